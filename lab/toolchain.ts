@@ -111,15 +111,21 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
   return batches;
 }
 
+/** The linker's `-w` would throw it away. */
+const noDebugInformation = '-gcflags=all=-dwarf=false';
+
+/** The compiler spends much of its time collecting garbage. With this limit two compilers still fit into the demo's 6 GiB. */
+const fewCollections = { GOGC: '400', GOMEMLIMIT: '2GiB' };
+
 /** How Go is called for a batch: flags and packages, and where. */
 function callOf({ module, programs }: Batch) {
   const { stamp, tags } = modules[module];
   return {
-    settings: ['-trimpath', `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
+    settings: ['-trimpath', noDebugInformation, `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
     packages: [...programs.values()].map((name) => tools[name].package),
     options: {
       cwd: join(repository, 'lab', 'toolchain', module),
-      env: { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
+      env: { ...fewCollections, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
     },
   };
 }
