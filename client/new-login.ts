@@ -3,7 +3,7 @@ import type { Settings } from '../activities/settings.ts';
 import type { AppRoleCredentials } from '../activities/vault/credentials.ts';
 import type { ClientCertificate } from './client-certificate.ts';
 import type { LoginFile } from './login-file.ts';
-import { pem } from './session.ts';
+import { pem } from '../activities/pem-files.ts';
 
 export interface NewLogin {
   context: string;

@@ -1,13 +1,11 @@
-import { readFileSync } from 'node:fs';
 import type { Client } from '@temporalio/client';
+import { etcdCredentials } from '../activities/pem-files.ts';
 import type { Settings } from '../activities/settings.ts';
 import { createStore, type Store } from '../activities/store/store.ts';
 import { vaultServers } from '../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import type { Person } from '../activities/vault/login.ts';
 import { createVault, type Vault, type VaultOptions } from '../activities/vault/vault.ts';
-import { CkeError } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
 import { clientSettings, loggedInPerson } from './contexts.ts';
 import { operatorName } from './operator.ts';
 import type { ConnectionOptions } from './options.ts';
@@ -69,11 +67,7 @@ function openSession(settings: Settings, person: Person | undefined): { session:
 const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
-  const credentials = {
-    ca: pem('etcd.ca_file', etcd.ca_file),
-    certificate: pem('etcd.cert_file', etcd.cert_file),
-    privateKey: pem('etcd.key_file', etcd.key_file),
-  };
+  const credentials = etcdCredentials(etcd);
   // With these credentials errors recommend a command that asks the members. From this machine it would not work.
   const files = ssh === undefined ? etcd : undefined;
   return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });
@@ -89,41 +83,4 @@ export function openVault(
     saveCredentials: (cluster, fresh) => writeAppRoleCredentials({ directory, cluster }, fresh),
     ...options,
   });
-}
-
-/**
- * The text of a PEM file that a field of the settings names, such as `etcd.key_file`.
- * @throws CkeError SettingsInvalid when the file cannot be read, or holds something else
- */
-export function pem(field: string, path: string): string {
-  const text = textOf(field, path);
-  const wanted = field.endsWith('key_file') ? 'private key' : 'certificate';
-  if (holds(text, wanted)) return text;
-  throw new CkeError({
-    code: 'SettingsInvalid',
-    message: `${path}: ${field} of the settings names a file without a ${wanted}`,
-    got: text.trim() === '' ? 'an empty file' : (contents.find((content) => holds(text, content)) ?? 'no PEM file'),
-    want: `a ${wanted} in PEM`,
-    fix: `name the file with the ${wanted} as ${field} in the settings`,
-    remedy: 'never',
-  });
-}
-
-const contents = ['private key', 'certificate'] as const;
-
-const holds = (text: string, content: (typeof contents)[number]): boolean =>
-  new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${content.toUpperCase()}-----`, 'm').test(text);
-
-function textOf(field: string, path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new CkeError({
-      code: 'SettingsInvalid',
-      message: `${path}: a file that the settings name cannot be read`,
-      got: fileTrouble(error, 'read'),
-      fix: `correct ${field} in the settings, or run as the user who may read the file`,
-      remedy: 'never',
-    });
-  }
 }

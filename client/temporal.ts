@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { status } from '@grpc/grpc-js';
 import {
@@ -9,10 +8,10 @@ import {
   makeGrpcRetryInterceptor,
   ServiceError,
 } from '@temporalio/client';
-import type { TLSConfig } from '@temporalio/client';
 import { modulePath } from '../activities/module-path.ts';
 import { openPayloadCodec } from '../activities/payloads/open.ts';
-import type { Settings, TemporalTls } from '../activities/settings.ts';
+import { temporalTls } from '../activities/pem-files.ts';
+import type { Settings } from '../activities/settings.ts';
 import type { Vault } from '../activities/vault/vault.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { taskQueue } from '../workflows/contracts.ts';
@@ -36,7 +35,12 @@ export async function connectTemporal(
   const { address, namespace, tls } = settings.temporal;
   const refusal = await probe(address);
   if (refusal !== undefined) throw unreachable(address, refusal);
-  const options = { address, connectTimeout: CONNECT_MS, interceptors: [inTime], ...(tls && { tls: tlsConfig(tls) }) };
+  const options = {
+    address,
+    connectTimeout: CONNECT_MS,
+    interceptors: [inTime],
+    ...(tls && { tls: temporalTls(tls) }),
+  };
   const connection = await Connection.connect(options).catch((error: unknown) => {
     if (isRefusal(error)) throw error;
     throw unreachable(address, error instanceof Error ? error.message : 'no reason given');
@@ -55,16 +59,6 @@ const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 /** The SDK's own retries with a limit: without a deadline it waits for a silent server for ever. */
 const inTime: typeof retry = (options, next) =>
   retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_MS }, next);
-
-/** TLS files of the settings, as Temporal's SDK wants them. */
-export function tlsConfig({ ca_file, cert_file, key_file, server_name }: TemporalTls): TLSConfig {
-  return {
-    ...(ca_file !== undefined && { serverRootCACertificate: readFileSync(ca_file) }),
-    ...(server_name !== undefined && { serverNameOverride: server_name }),
-    ...(cert_file !== undefined &&
-      key_file !== undefined && { clientCertPair: { crt: readFileSync(cert_file), key: readFileSync(key_file) } }),
-  };
-}
 
 /** Tries to connect first, because the SDK reports every failure as "deadline". Undefined, or why the port does not answer. */
 export async function probe(address: string): Promise<string | undefined> {

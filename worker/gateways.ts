@@ -6,7 +6,7 @@ import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { visibleText } from '../cluster/foreign-text.ts';
 import { nameIn } from './client-port.ts';
 import { serveEtcdGateway } from './etcd-gateway.ts';
-import { etcdCredentials } from './ports.ts';
+import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
@@ -16,7 +16,7 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
-  const own = await etcdCredentials(etcd);
+  const own = etcdCredentials(etcd);
   const shown = { ...own, ca: await readFile('/tls/people.crt', 'utf8') };
   onRenewal([etcd.cert_file], (file) => {
     console.error(renewedText(file));

@@ -6,7 +6,7 @@ import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { visibleText } from '../cluster/foreign-text.ts';
 import { nameIn } from './client-port.ts';
 import { admitFormerLogins, endOfFormerLogins } from './former-logins.ts';
-import { etcdCredentials } from './ports.ts';
+import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
@@ -22,13 +22,13 @@ const formerPort = 7233;
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
-  const credentials = await etcdCredentials(etcd);
+  const credentials = etcdCredentials(etcd);
   const store = createStore({ endpoints: etcd.endpoints, files: etcd, credentials });
   const own = new X509Certificate(credentials.certificate);
   await store.access.setUp(nameIn(credentials.certificate));
   const address = `0.0.0.0:${gatewayPort}`;
   const shownFiles = { ...etcd, cert_file: '/tls/gateway.crt', key_file: '/tls/gateway.key' };
-  const shown = await etcdCredentials(shownFiles);
+  const shown = etcdCredentials(shownFiles);
   onRenewal([etcd.cert_file, shownFiles.cert_file], (file) => {
     console.error(renewedText(file));
     process.exit(1);

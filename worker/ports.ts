@@ -1,26 +1,21 @@
-import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Ports } from '../activities/create-activities.ts';
-import type { EtcdCredentials } from '../activities/etcd/client.ts';
 import { createEtcdClusters } from '../activities/etcd/clusters.ts';
 import { createKubernetes } from '../activities/kubernetes/kubernetes.ts';
 import { createNodes } from '../activities/node/nodes.ts';
-import type { ManagementEtcdSettings, Settings } from '../activities/settings.ts';
+import { etcdCredentials } from '../activities/pem-files.ts';
+import type { Settings } from '../activities/settings.ts';
 import { createStore } from '../activities/store/store.ts';
 import { vaultServers } from '../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import { createVault } from '../activities/vault/vault.ts';
 
 /** The worker's connections to the outside world, according to the settings. */
-export async function openPorts({
-  etcd,
-  vault,
-  credentials_directory,
-}: Settings): Promise<Omit<Ports, 'wake' | 'endUpkeep'>> {
+export function openPorts({ etcd, vault, credentials_directory }: Settings): Omit<Ports, 'wake' | 'endUpkeep'> {
   const store = createStore({
     endpoints: etcd.endpoints,
     files: etcd,
-    credentials: await etcdCredentials(etcd),
+    credentials: etcdCredentials(etcd),
   });
   const secrets = createVault({
     ...vaultServers(vault),
@@ -38,15 +33,6 @@ export async function openPorts({
     etcd: createEtcdClusters(),
     kubernetes: createKubernetes(),
     snapshots: join(dirname(credentials_directory), 'snapshots'),
-  };
-}
-
-/** Of the manager itself, for the management etcd. */
-export async function etcdCredentials(files: ManagementEtcdSettings): Promise<EtcdCredentials> {
-  return {
-    ca: await readFile(files.ca_file, 'utf8'),
-    certificate: await readFile(files.cert_file, 'utf8'),
-    privateKey: await readFile(files.key_file, 'utf8'),
   };
 }
 

@@ -37,7 +37,7 @@ async function main(): Promise<void> {
   const token = tokenFile === undefined ? undefined : readCodecToken(tokenFile);
   const connection = await connectTemporal(settings.temporal);
   const { namespace } = settings.temporal;
-  const ports = await openPorts(settings);
+  const ports = openPorts(settings);
   const keyring = openPayloadKeyring({ settings, vault: ports.vault });
   const codec = createPayloadCodec(keyring);
   const dataConverter = { payloadCodecs: [codec], failureConverterPath };

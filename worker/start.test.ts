@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { startGreetingTemporal } from '../test/fixtures/greeting-temporal.ts';
+import { connectTemporal } from './temporal.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-worker-start-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -32,3 +33,10 @@ test.each(['main.ts', 'logins.ts', 'gateways.ts'])(
   },
   300_000,
 );
+
+test('a missing certificate for Temporal is named, and not taken for a server that is down', async () => {
+  const settings = { address: '127.0.0.1:1', namespace: 'default', tls: { ca_file: 'missing.crt' } };
+  await expect(connectTemporal(settings)).rejects.toMatchObject({
+    complaint: { code: 'SettingsInvalid', fix: expect.stringContaining('temporal.tls.ca_file') },
+  });
+});

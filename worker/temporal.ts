@@ -1,10 +1,10 @@
-import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { pid } from 'node:process';
 import type { DataConverter } from '@temporalio/common';
 import { NativeConnection, Worker } from '@temporalio/worker';
 import { CkeError } from '../cluster/errors.ts';
 import type { Activities } from '../activities/contracts/activities.ts';
+import { temporalTls } from '../activities/pem-files.ts';
 import type { TemporalSettings } from '../activities/settings.ts';
 import { workerIdentity } from '../activities/version.ts';
 import type { WorkflowBundle } from './bundle.ts';
@@ -15,10 +15,11 @@ const concurrentActivities = 200;
 /** How long activities may continue after SIGTERM, before they are cancelled and another worker repeats them. */
 const grace = '20 seconds';
 
-/** @throws CkeError TemporalUnavailable */
+/** @throws CkeError TemporalUnavailable, SettingsInvalid */
 export async function connectTemporal({ address, tls }: TemporalSettings): Promise<NativeConnection> {
+  const options = { address, ...(tls && { tls: temporalTls(tls) }) };
   try {
-    return await NativeConnection.connect({ address, ...(tls && { tls: await tlsOf(tls) }) });
+    return await NativeConnection.connect(options);
   } catch {
     throw new CkeError({
       code: 'TemporalUnavailable',
@@ -27,15 +28,6 @@ export async function connectTemporal({ address, tls }: TemporalSettings): Promi
       remedy: 'retry',
     });
   }
-}
-
-async function tlsOf({ ca_file, cert_file, key_file, server_name }: NonNullable<TemporalSettings['tls']>) {
-  return {
-    ...(ca_file !== undefined && { serverRootCACertificate: await readFile(ca_file) }),
-    ...(server_name !== undefined && { serverNameOverride: server_name }),
-    ...(cert_file !== undefined &&
-      key_file !== undefined && { clientCertPair: { crt: await readFile(cert_file), key: await readFile(key_file) } }),
-  };
 }
 
 /**

@@ -23,7 +23,7 @@ export async function certificates(site: Site): Promise<Figure[]> {
 }
 
 async function issuing({ settings, cluster }: Site): Promise<{ milliseconds: number; requests: number }> {
-  const ports = await openPorts(settings);
+  const ports = openPorts(settings);
   try {
     const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
     const [node] = declaration.nodes;

@@ -12,7 +12,7 @@ export interface Views {
 
 /** Client certificates as the worker has them: for the cluster's etcd, and for its API servers. */
 export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>) {
-  const ports = await openPorts(settings);
+  const ports = openPorts(settings);
   try {
     const own = ownCredentials(ports.vault);
     const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
@@ -24,7 +24,7 @@ export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'set
 
 /** A worker's eyes in this process. */
 export async function createViews({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>): Promise<Views> {
-  const ports = await openPorts(settings);
+  const ports = openPorts(settings);
   const credentials = ownCredentials(ports.vault);
   const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
   return {

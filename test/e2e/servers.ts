@@ -25,7 +25,7 @@ async function latest(store: Ports['store']): Promise<Declaration> {
 }
 
 async function withPorts<T>(use: (ports: Omit<Ports, 'wake' | 'endUpkeep'>) => Promise<T>): Promise<T> {
-  const ports = await openPorts(loadSettings(lab.paths.settings));
+  const ports = openPorts(loadSettings(lab.paths.settings));
   try {
     return await use(ports);
   } finally {

@@ -130,7 +130,7 @@ export const storedPrefixes = (): Promise<Record<string, number>> => storedMarks
 
 /** How many Secrets lie in etcd, by what is to be known of their values. */
 export async function storedMarks(mark: (value: Uint8Array) => string): Promise<Record<string, number>> {
-  const ports = await openPorts(loadSettings(lab.paths.settings));
+  const ports = openPorts(loadSettings(lab.paths.settings));
   try {
     const stored = await ports.store.declarations.get(cluster, 'latest');
     const declaration = declarationOf(cluster, { text: '', ...stored });

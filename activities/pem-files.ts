@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs';
+import type { TLSConfig } from '@temporalio/client';
+import { CkeError } from '../cluster/errors.ts';
+import { fileTrouble } from '../cluster/file-trouble.ts';
+import type { EtcdCredentials } from './etcd/client.ts';
+import type { ManagementEtcdSettings, TemporalTls } from './settings.ts';
+
+/** The files that the settings name for the management etcd. @throws as `pem` */
+export const etcdCredentials = ({ ca_file, cert_file, key_file }: ManagementEtcdSettings): EtcdCredentials => ({
+  ca: pem('etcd.ca_file', ca_file),
+  certificate: pem('etcd.cert_file', cert_file),
+  privateKey: pem('etcd.key_file', key_file),
+});
+
+/** The files that the settings name for Temporal, as its SDK wants them. @throws as `pem` */
+export function temporalTls({ ca_file, cert_file, key_file, server_name }: TemporalTls): TLSConfig {
+  return {
+    ...(ca_file !== undefined && { serverRootCACertificate: temporalFile('ca_file', ca_file) }),
+    ...(server_name !== undefined && { serverNameOverride: server_name }),
+    ...(cert_file !== undefined &&
+      key_file !== undefined && {
+        clientCertPair: { crt: temporalFile('cert_file', cert_file), key: temporalFile('key_file', key_file) },
+      }),
+  };
+}
+
+const temporalFile = (field: string, path: string): Buffer => Buffer.from(pem(`temporal.tls.${field}`, path));
+
+/**
+ * The text of a PEM file that a field of the settings names, such as `etcd.key_file`.
+ * @throws CkeError SettingsInvalid when the file cannot be read, or holds something else
+ */
+export function pem(field: string, path: string): string {
+  const text = textOf(field, path);
+  const wanted = field.endsWith('key_file') ? 'private key' : 'certificate';
+  if (holds(text, wanted)) return text;
+  throw new CkeError({
+    code: 'SettingsInvalid',
+    message: `${path}: ${field} of the settings names a file without a ${wanted}`,
+    got: text.trim() === '' ? 'an empty file' : (contents.find((content) => holds(text, content)) ?? 'no PEM file'),
+    want: `a ${wanted} in PEM`,
+    fix: `name the file with the ${wanted} as ${field} in the settings`,
+    remedy: 'never',
+  });
+}
+
+const contents = ['private key', 'certificate'] as const;
+
+const holds = (text: string, content: (typeof contents)[number]): boolean =>
+  new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${content.toUpperCase()}-----`, 'm').test(text);
+
+function textOf(field: string, path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new CkeError({
+      code: 'SettingsInvalid',
+      message: `${path}: a file that the settings name cannot be read`,
+      got: fileTrouble(error, 'read'),
+      fix: `correct ${field} in the settings, or run as the user who may read the file`,
+      remedy: 'never',
+    });
+  }
+}
