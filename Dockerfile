@@ -34,11 +34,14 @@ ENV NODE_ENV=production \
     MALLOC_ARENA_MAX=2 \
     NODE_COMPILE_CACHE=/opt/cke/compile-cache
 WORKDIR /opt/cke
-RUN install -d -o 10001 -g 10001 compile-cache
-USER 10001:10001
-# Both end at once, and leave their compiled code in the cache: each start takes a second less of CPU.
-RUN node --max-semi-space-size=8 worker/main.ts 2>/dev/null || cke-client --help >/dev/null
+# Node.js reads only the compiled code of the user who runs it: the compose files name the one of their containers.
+ARG CKE_UID=10001
+RUN install -d -o "$CKE_UID" -g "$CKE_UID" compile-cache
+USER $CKE_UID:$CKE_UID
+# These end at once, and leave their compiled code in the cache. Containers can't write there, and would compile at each start.
+RUN node --max-semi-space-size=8 worker/main.ts 2>/dev/null; cke-client --help >/dev/null \
+    && node --eval "for (const file of fs.globSync('client/{session,failure,commands/*}.ts')) import('./' + file)"
 EXPOSE 9464
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
-    CMD ["node", "-e", "fetch('http://127.0.0.1:9464/healthz').then((r) => process.exit(r.ok ? 0 : 1), () => process.exit(1))"]
+    CMD ["node", "-e", "http.get('http://127.0.0.1:9464/healthz', (r) => process.exit(r.statusCode === 200 ? 0 : 1))"]
 CMD ["node", "--max-semi-space-size=8", "worker/main.ts"]

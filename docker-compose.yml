@@ -20,7 +20,7 @@ services:
   # Makes the manager's own certificates and hands them out: each service sees its own key only. Renews what ends soon.
   prepare:
     image: cke-temporal:0.2.0
-    build: .
+    build: { context: ., args: { CKE_UID: '${CKE_UID:-10001}' } }
     user: '0:0'
     entrypoint: ['/bin/sh', '/prepare.sh']
     ulimits: *no-core-dumps

@@ -242,7 +242,7 @@ services:
   worker:
     <<: [*common, *hardened]
     image: cke-temporal:0.2.0
-    build: ../..
+    build: { context: ../.., args: { CKE_UID: '${CKE_UID}' } }
     user: '${CKE_UID}:${CKE_UID}'
     init: true
     # Activities get 20 s to end, then they are cancelled and taken up again by another worker.

@@ -170,7 +170,7 @@ describe('Dockerfile', () => {
       'quay.io/coreos/etcd:v3.7.4',
       'node:24-trixie-slim',
     ]);
-    expect(dockerfile).toMatch(/\nUSER 10001:10001\n/u);
+    expect(dockerfile).toMatch(/\nARG CKE_UID=10001\n.*\nUSER \$CKE_UID:\$CKE_UID\n/u);
   });
 
   test('is every folder that it copies sent to the builder?', () => {
