@@ -45,14 +45,14 @@ decrypt $settings "$backup" "$work/backup" 2>"$work/log" ||
 # Deletes what this script has made, unless the manager is complete.
 clean() {
   docker rm --force "$project-restored-etcd" "$project-restored-vault" >/dev/null 2>&1 || true
-  [ $mode = complete ] || { docker compose down && docker volume rm $(volumes); } >/dev/null 2>&1 || true
+  [ $mode = complete ] || { docker compose down --remove-orphans && docker volume rm $(volumes); } >/dev/null 2>&1 || true
 }
 trap 'clean; rm -r "$work"' EXIT
 # A check that was killed has left its volumes.
 [ $mode = restore ] || clean
 
 compose() {
-  docker compose "$@" >"$work/log" 2>&1 || stop "docker compose $1 failed"
+  docker compose "$@" </dev/null >"$work/log" 2>&1 || stop "docker compose $1 failed"
 }
 
 # Runs one program with the volumes of a service, and the backup at /backup.
