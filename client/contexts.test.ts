@@ -95,7 +95,7 @@ describe('one file from the manager', () => {
 
   test('whoever is told to have one made gets one that leads to the manager', () => {
     const fix = expect.stringMatching(
-      /login-file YOUR-NAME --role YOUR-ROLE --ssh YOUR-NAME@MANAGER --vault-token-stdin </u,
+      /login-file YOUR-NAME --role YOUR-ROLE --ssh YOUR-NAME@MANAGER --vault-token-stdin >/u,
     ) as unknown;
     expect(() => readLoginFile('', 'login.cke')).toThrow(
       expect.objectContaining({ complaint: expect.objectContaining({ fix }) }),

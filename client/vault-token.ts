@@ -48,7 +48,7 @@ function usable(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what 
     message: "this command needs an operator's token for Vault",
     got: token === '' ? nothing : `${source} contains ${strangeCharacter(token)}`,
     want: 'a token that may manage mounts, policies and AppRoles',
-    fix: 'repeat the command in a terminal, which asks for the token, or give it a file with the token: --vault-token-stdin < FILE',
+    fix: 'repeat the command in a terminal, which asks for the token, or pipe the token into it with --vault-token-stdin',
     remedy: 'never',
   });
 }

@@ -140,6 +140,8 @@ images:
 
 ssh:
   port: 22
+  # A new control plane gets the cluster's keys only with a declared host_key, or after a person has confirmed its key.
+  require_host_keys: true
   # All nodes are reached through this machine. Leave it out when the manager reaches them directly.
   bastion:
     address: 192.0.2.10

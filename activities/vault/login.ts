@@ -159,7 +159,7 @@ function beyondRole(cluster: string, { name, role }: Person): Complaint {
       ? { want: 'the manager itself', fix: 'run the same command on the manager' }
       : {
           want: 'operator for kubeconfigs and the content of Secrets, administrator for SSH keys and everything else',
-          fix: newLoginText({ name, role: 'operator' }),
+          fix: newLoginText({ name, role: role === 'operator' ? 'administrator' : 'operator' }),
         }),
     remedy: 'never',
   };

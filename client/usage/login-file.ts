@@ -30,7 +30,7 @@ role allows: without --role, that is everything. ${tokenNote}`,
     .option('--people <settings>', 'a settings file with ports for people alone, where everybody needs a role')
     .action(calls(async () => (await import('../commands/login-file.ts')).printLoginFile));
   return withExamples(withVaultToken(withConfig(command)), [
-    'docker compose run --rm -T login-file alice --ssh alice@manager.example.com --vault-token-stdin < token-file > login.cke',
+    'echo "$token" | docker compose run --rm -T login-file alice --ssh alice@manager.example.com --vault-token-stdin > login.cke',
     'cke-client login-file alice --ca /etc/cke/ca --ttl 7d > login.cke',
     'cke-client login-file bob --role viewer > login.cke',
   ]);

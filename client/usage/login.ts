@@ -16,6 +16,6 @@ It is kept in ~/.config/cke-client. --config and CKE_CONFIG win over it.`,
     .action(calls(async () => (await import('../commands/login.ts')).login));
   return withExamples(withFile(command), [
     'cke-client login login.cke',
-    'ssh manager "cd cke && docker compose run --rm -T login-file alice --ssh manager --vault-token-stdin" < token-file | cke-client login -',
+    'echo "$token" | ssh manager "cd cke && docker compose run --rm -T login-file alice --ssh manager --vault-token-stdin" | cke-client login -',
   ]);
 }

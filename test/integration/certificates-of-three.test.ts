@@ -63,7 +63,9 @@ test('… and the worker and its own services into Temporal', async () => {
   for (const believed of [own, others]) {
     const verify = ['verify', '-partial_chain', '-trusted', believed.replace('/tls/', `${file('temporal', '')}/`)];
     const codes = await Promise.all(
-      programs.map((program) => attempt('openssl', [...verify, file(program, 'tls.crt')])),
+      programs
+        .map((program) => file(program, 'tls.crt'))
+        .map((chain) => attempt('openssl', [...verify, '-untrusted', chain, chain])),
     );
     expect(programs.filter((_, index) => codes[index]?.code === 0)).toEqual(['temporal', 'manager']);
   }

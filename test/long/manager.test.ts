@@ -27,6 +27,12 @@ function nextKey(): string {
   return key;
 }
 
+/** The page's `read` gets a prompt, at which the root token is pasted. */
+const pastingToken = (...more: Deviation[]): Typing => ({
+  instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...more],
+  answers: { Paste: vault.rootToken },
+});
+
 describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () => {
   let stopDns: (() => Promise<void>) | undefined;
   let manager: ManagerMachine;
@@ -78,14 +84,12 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     vault.rootToken = /Initial Root Token: (\S+)/u.exec(said)?.[1] ?? '';
     expect(vault.unsealKeys).toHaveLength(5);
     await unsealed(unseal);
-    const pasted = { instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }], answers: { Paste: vault.rootToken } };
-    expect(await typedThere(switchOnAudit, pasted)).toContain('Enabled the file audit device');
-    expect(await typedThere(lookAtAudit, pasted)).toContain('file/');
+    expect(await typedThere(switchOnAudit, pastingToken())).toContain('Enabled the file audit device');
+    expect(await typedThere(lookAtAudit, pastingToken())).toContain('file/');
 
     await writeSshKey(manager);
-    await manager.write('token-file', `${vault.rootToken}\n`);
     const name = { guide: 'init prod', here: `init ${cluster} --ssh-key id_ed25519` };
-    expect(await typedThere(init, { instead: [name] })).toMatch(/^ssh-ed25519 \S+/mu);
+    expect(await typedThere(`token=${vault.rootToken}\n${init}`, { instead: [name] })).toMatch(/^ssh-ed25519 \S+/mu);
     await declare(manager);
     const apply = 'rm id_ed25519\ncke-client apply cluster.yaml';
     const applied = await typedThere(apply, { answers: { 'Are they right? Type yes': 'yes' } });
@@ -96,6 +100,13 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     await untilWell();
   });
 
+  test('cke-client finds its compiled code in the image', async () => {
+    const said = await manager.type(
+      'docker compose run --rm -T -e NODE_DEBUG_NATIVE=COMPILE_CACHE client history 2>&1',
+    );
+    expect(said).toMatch(/commands\/history\.ts was accepted/u);
+  });
+
   test('somebody uses it from another machine with a login file (README.md, client.md)', { retry: 0 }, async () => {
     const [onManager = '', onLaptop = ''] = blocksOf('client.md', 'On another machine', 2);
     const [, , inReadme = ''] = blocksOf('README.md', 'CKE on Temporal', 3);
@@ -104,7 +115,9 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     const address = manager.node.address;
 
     const laptop = await laptopWithClient(install);
-    await typedThere(onManager, { instead: [{ guide: 'alice@manager.example.com', here: `cke@${address}` }] });
+    await typedThere(onManager, pastingToken({ guide: 'alice@manager.example.com', here: `cke@${address}` }));
+    expect(await manager.type('stat --format %a login.cke')).toBe('600\n');
+    expect(await manager.type(`grep -rlF ${vault.rootToken} . || true`), 'files with the token').toBe('');
     const logIn = async () =>
       laptop(`cat >login.cke <<'END'\n${await manager.type('cat login.cke')}\nEND\n${use.join('\n')}`);
     expect(await logIn()).toContain(cluster);
@@ -116,7 +129,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     expect(await laptop(deviating(ofTemporal, [workflow]))).toContain('WorkflowExecutionStarted');
 
     const [ofViewer = ''] = blocksOf('client.md', 'Roles', 1);
-    await typedThere(ofViewer, { instead: [{ guide: 'bob@manager.example.com', here: `cke@${address}` }] });
+    await typedThere(ofViewer, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
     expect(await logIn()).toContain(cluster);
     expect(await laptop('cke-client history')).toContain('converged');
     const refused = await laptop('cke-client pause --reason "a test" 2>&1 || true');
@@ -257,7 +270,15 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     await typedThere(check, { answers: { 'Unseal Key': nextKey } });
     const unseal = others.pop() ?? '';
     const restore = 'deploy/restore.sh manager.backup';
-    const interrupted = { guide: restore, here: `timeout --signal=INT 15 ${restore} || ${restore}` };
+    // Ctrl-C as soon as etcd is restored: `timeout` passes the signal on to all processes of the script.
+    const interrupted = {
+      guide: restore,
+      here: `timeout 600 ${restore} </dev/null &
+until docker container inspect cke-restored-etcd >/dev/null 2>&1; do kill -0 $!; sleep 0.5; done
+kill -INT $!
+if wait $!; then exit 1; fi
+${restore}`,
+    };
     await typedThere(others.join('\n'), { instead: [{ guide: 'RELEASE', here: 'HEAD~1' }, interrupted] });
     expect(await manager.type('git status --porcelain --untracked-files=no docker-compose.yml')).toBe('');
     await unsealed(unseal);

@@ -45,7 +45,7 @@ test('each server lets in the programs that need it, and no other', long, async 
   const [first, second] = managers();
   const isServed = async (owner: string, port: number) => {
     const own = `/var/lib/docker/volumes/cke-three_${owner}-tls/_data/tls`;
-    const connect = `openssl s_client -connect ${second.address}:${port} -cert ${own}.crt -key ${own}.key 2>&1`;
+    const connect = `openssl s_client -connect ${second.address}:${port} -cert ${own}.crt -cert_chain ${own}.crt -key ${own}.key 2>&1`;
     // A server says no after it has read the certificate.
     return !(await first.exec(['sh', '-c', `sleep 1 | ${connect} || true`])).includes('alert');
   };
@@ -64,8 +64,9 @@ test('people use it from another machine within their roles, until their logins 
   const [command = ''] = blocksOf(page, 'People');
   const { rootToken } = await vaultKeys();
   const makeLogin = (...named: Deviation[]) => {
-    const making = deviating(command, [...named, { guide: 'alice@10.0.0.21', here: `cke@${first.address}` }]);
-    return type(first, `echo '${rootToken}' >~/cke/deploy/three/token-file\n${making}cat login.cke`);
+    const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
+    const making = deviating(command, [...named, token, { guide: 'alice@10.0.0.21', here: `cke@${first.address}` }]);
+    return type(first, `${making}cat login.cke`);
   };
   const laptop = await addLaptop();
   await laptop('cat >login.cke && cke-client login login.cke', await makeLogin());
