@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hedge } from './hedge.ts';
 
 type Behaviour = 'answers' | 'fails' | 'refuses' | 'silent';
@@ -34,4 +34,22 @@ describe('a read that may go to several servers', () => {
   ])('%j: %s', async (servers, result, asked) => {
     expect(await outcome(servers)).toEqual({ result, asked });
   });
+});
+
+test.each([
+  ['is asked alone while its pages keep coming', [8, 8, 8, 8], ['first']],
+  ['gets company when a page is late', [8, 30], ['first', 'second']],
+])('the server of a long list %s', async (_what, pages, wanted) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const asked: string[] = [];
+  const ask = async (server: string, progress: () => void) => {
+    asked.push(server);
+    for (const milliseconds of pages) await new Promise((resolve) => setTimeout(resolve, milliseconds)).then(progress);
+  };
+  await Promise.all([
+    hedge({ servers: ['first', 'second'], patience: 10, ask, isAnswer: () => false }),
+    vi.runAllTimersAsync(),
+  ]);
+  expect(asked).toEqual(wanted);
 });

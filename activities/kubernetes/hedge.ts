@@ -3,7 +3,8 @@ interface HedgeInput<S, T> {
   servers: readonly S[];
   /** Milliseconds without an answer after which the next server is asked as well. */
   patience: number;
-  ask: (server: S) => Promise<T>;
+  /** A read of several requests calls `progress` after each answer, which starts the patience again. */
+  ask: (server: S, progress: () => void) => Promise<T>;
   /** Whether a failure is a final answer, which every server would give. */
   isAnswer: (failure: unknown) => boolean;
 }
@@ -23,13 +24,17 @@ export function hedge<S, T>({ servers, patience, ask, isAnswer }: HedgeInput<S, 
       asked = servers.length;
       conclude();
     };
+    const progress = () => {
+      clearTimeout(timer);
+      if (asked < servers.length) timer = setTimeout(askNext, patience);
+    };
     const askNext = () => {
       clearTimeout(timer);
       const server = servers[asked];
       if (server === undefined) return;
       asked += 1;
-      timer = setTimeout(askNext, patience);
-      ask(server).then(
+      progress();
+      ask(server, progress).then(
         (result) => settle(() => resolve(result)),
         (failure: Error) => {
           failures += 1;

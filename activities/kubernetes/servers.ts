@@ -37,7 +37,7 @@ export interface ServerPool {
 
 const nobodyKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
 
-/** Milliseconds within which a healthy API server answers any read of an observation. */
+/** Milliseconds within which a healthy API server answers any one request of an observation. */
 const readPatience = 700;
 
 /** Keeps one client per API server while the credentials stay the same. */
@@ -61,8 +61,9 @@ export function createServerPool(): ServerPool {
 
   return {
     async read(servers, what, read) {
-      const ask = async (address: string) => {
-        const result = await read(serverAt(servers, address));
+      const ask = async (address: string, progress: () => void) => {
+        const server = serverAt(servers, address);
+        const result = await read({ ...server, send: (request) => server.send(request).finally(progress) });
         preferred.set(servers.cluster, address);
         return result;
       };
