@@ -18,6 +18,7 @@ import { serversOf } from './kubernetes/servers-of.ts';
 import { notifyActivities } from './notify/notify.ts';
 import { operationActivities, viewActivities } from './operation.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
+import { createQuietNodes } from './observe/quiet-nodes.ts';
 import { peopleActivities } from './people.ts';
 import { recoveryActivities } from './recover.ts';
 import { rotationActivities } from './rotations.ts';
@@ -76,6 +77,7 @@ export function createActivities(ports: Ports): Activities {
   const places = createPlaces({ declarations, nodes, store, vault });
   const onEtcd = { places, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
+  const quiet = createQuietNodes();
   const judgingUpgrades = (declaration: Declaration) => observeCluster(observe, declaration, { upgrades: 'judged' });
   const campaigning = {
     store,
@@ -87,7 +89,7 @@ export function createActivities(ports: Ports): Activities {
     now: () => new Date(),
   };
   const looking = {
-    ...operationActivities({ store, declarations, observe, ...(seen && { seen }) }),
+    ...operationActivities({ store, declarations, observe, quiet, ...(seen && { seen }) }),
     ...viewActivities({ store, declarations, observe }),
     ...certificateViewActivities({ declarations, observe }),
   };
@@ -139,6 +141,8 @@ export function createActivities(ports: Ports): Activities {
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),
     ...asActivities(inventoryActivities({ store, look: judgingUpgrades }), { attempts: 3 }),
     ...asActivities(steps),
-    ...asActivities(watchActivities({ store, declarations, nodes, followRequests, wake }), { attempts: Infinity }),
+    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, wake }), {
+      attempts: Infinity,
+    }),
   };
 }

@@ -5,6 +5,7 @@ import type { NodeDocker } from './node/docker.ts';
 import { fileContainerName } from './node/our-names.ts';
 import { isRefusal } from './node/refused-logins.ts';
 import { damagedCode } from './node/publish-script.ts';
+import type { EventStream } from './observe/quiet-nodes.ts';
 
 export interface FollowNode {
   node: string;
@@ -14,11 +15,13 @@ export interface FollowNode {
   signal: AbortSignal;
   /** Resolves when the node answers to any other caller, such as an observation or a step. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
+  /** Called before any alarm: at each event, and when the stream opens or breaks. */
+  onChange?: (stream: EventStream) => void;
 }
 
 /** Raises an alarm when a container of ours on a node ends or is removed, and when the node stops answering or answers again. */
 export async function followNode(input: FollowNode): Promise<void> {
-  const { node, docker, alarms, begun, signal, nextLogin } = input;
+  const { node, docker, alarms, begun, signal, nextLogin, onChange } = input;
   let last: 'not asked yet' | 'answers' | 'silent' = 'not asked yet';
   let silentSince = 0;
   let wereDamaged = false;
@@ -27,11 +30,13 @@ export async function followNode(input: FollowNode): Promise<void> {
       await docker.events({
         signal,
         onOpen: () => {
+          onChange?.('open');
           if (last === 'silent') alarms.raise({ key: node, because: `${node} answers again` });
           else if (begun === 'again') alarms.raise({ key: 'watch', because: 'the watch of the nodes was interrupted' });
           last = 'answers';
         },
         onEvent: (event) => {
+          onChange?.('open');
           if (event.container !== fileContainerName || event.action !== 'die') return tell({ node, alarms, event });
           // The file container ends whenever files were published or checked. That is an alarm only when files have become damaged.
           const areDamaged = event.exitCode === damagedCode;
@@ -42,6 +47,7 @@ export async function followNode(input: FollowNode): Promise<void> {
       });
     } catch (error) {
       if (last !== 'silent') {
+        onChange?.('broken');
         alarms.raise({ key: node, because: `${node} stopped answering` });
         silentSince = Date.now();
       }

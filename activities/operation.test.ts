@@ -1,14 +1,17 @@
 import { expect, test, vi } from 'vitest';
 import { converged, declare } from '../cluster/decide/testing/fleet.ts';
 import type { Round } from './contracts/operations.ts';
+import { observeCluster } from './observe/observe-cluster.ts';
+import { createQuietNodes } from './observe/quiet-nodes.ts';
 import { operationActivities, viewActivities } from './operation.ts';
 
 const { declaration, observation } = converged(declare());
-vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: async () => observation }));
+vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: vi.fn(async () => observation) }));
 
 type Ports = Parameters<typeof operationActivities>[0];
 
 const mayBeCured = vi.fn();
+const quiet = createQuietNodes();
 
 function operation(pause?: { by: string; because: string; at: string }, round: Partial<Round> = { epoch: 7 }) {
   const store = {
@@ -25,6 +28,7 @@ function operation(pause?: { by: string; because: string; at: string }, round: P
   const activities = operationActivities({
     store,
     declarations,
+    quiet,
     observe: { nodes: { mayBeCured } },
   } as unknown as Ports);
   return activities.observeAndDecide({ cluster: 'test', setAside: [], requestedBy: 'timer', ...round });
@@ -45,6 +49,16 @@ test.each<[string, Partial<Round>, number]>([
   mayBeCured.mockClear();
   await operation(undefined, round);
   expect(mayBeCured).toHaveBeenCalledTimes(times);
+});
+
+test.each([
+  ['a person asks', 'askAll', { requestedBy: 'alice' }],
+  ['the interval has passed', 'askAll', { requestedBy: 'timer' }],
+  ['something happened', 'askChanged', { requestedBy: 'event' }],
+  ['a later round', 'askChanged', { requestedBy: 'alice', epoch: 8 }],
+] as const)('%s: the look is %s', async (_what, way, round) => {
+  await operation(undefined, round);
+  expect(vi.mocked(observeCluster).mock.lastCall?.[2]?.lookAtNode).toBe(quiet[way]);
 });
 
 test.each([

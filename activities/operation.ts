@@ -10,6 +10,7 @@ import { losingSupport } from '../cluster/node-needs/old-runtimes.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { subscriptionsOf } from '../cluster/notification.ts';
 import type { Plan } from '../cluster/plan.ts';
+import { nodesOf } from '../cluster/steps/step.ts';
 import { viewCluster } from '../cluster/view.ts';
 import { approvalFacts, leftOver, pendingOf } from './approvals.ts';
 import type { Decision, OperationActivities, Round, ViewActivities } from './contracts/operations.ts';
@@ -18,18 +19,26 @@ import { identityOf } from './plan-identity.ts';
 import { acceptPlanned, ifAccepted } from './planned-change.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
+import type { QuietNodes } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
 interface OperationPorts {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
   declarations: AcceptedDeclarations;
   observe: ObservePorts;
+  quiet: QuietNodes;
   /** Called with each observation. */
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
 }
 
 /** Plans each round of an operation from a new observation, and records what was done. */
-export function operationActivities({ store, declarations, observe, seen }: OperationPorts): OperationActivities {
+export function operationActivities({
+  store,
+  declarations,
+  observe,
+  quiet,
+  seen,
+}: OperationPorts): OperationActivities {
   return {
     observeAndDecide: async (round) => {
       const { cluster, setAside, planned, spent = [] } = round;
@@ -43,8 +52,9 @@ export function operationActivities({ store, declarations, observe, seen }: Oper
             text: planned.declaration,
           })
         : await declarations.get(cluster, 'latest');
+      const lookAtNode = wantsFullLook(round) ? quiet.askAll : quiet.askChanged;
       const [seenNow, paused, records, policy] = await Promise.all([
-        observeCluster(observe, declaration, { files: 'check when due' }),
+        observeCluster(observe, declaration, { files: 'check when due', lookAtNode }),
         store.pauses.get(cluster),
         store.approvals.list(cluster),
         store.approvals.policy(cluster),
@@ -54,6 +64,7 @@ export function operationActivities({ store, declarations, observe, seen }: Oper
       const now = new Date();
       const approvals = approvalFacts(records, revision, now, policy);
       const plan = decide({ declaration, observation, setAside, approvals });
+      quiet.forget(cluster, plan.steps.flatMap(nodesOf));
       if (planned) await acceptPlanned({ store, saved: planned, declaration, revision, plan, observation });
       const inForce = policyInForce({ declaration, approvals });
       if (isNews(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
@@ -97,6 +108,9 @@ async function recordMembers(
 
 /** Whether a person asked for this operation. Then nodes that refused a login are tried again at once, since the reason may be fixed. */
 const isAskedFor = ({ requestedBy = 'nobody' }: Round): boolean => !['nobody', 'timer', 'event'].includes(requestedBy);
+
+/** An operation begins with a look at all nodes, unless an event has told which ones have changed. */
+const wantsFullLook = ({ epoch, requestedBy }: Round): boolean => epoch === undefined && requestedBy !== 'event';
 
 async function epochOf({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Round): Promise<number> {
   if (epoch === undefined) return epochs.acquire(cluster);
@@ -151,7 +165,7 @@ function sameStory(a: Told, b: Told): boolean {
   return told(a) === told(b);
 }
 
-interface ViewPorts extends Omit<OperationPorts, 'store'> {
+interface ViewPorts extends Omit<OperationPorts, 'store' | 'quiet'> {
   store: Pick<Store, 'declarations' | 'approvals'>;
 }
 

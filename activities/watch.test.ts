@@ -14,6 +14,7 @@ test('a CertificateSigningRequest that awaits its certificate wakes the cluster'
     },
     declarations: { get: () => Promise.reject(new Error('nothing is declared yet')) },
     nodes: {} as never,
+    quiet: {} as never,
     followRequests: async ({ alarms }: { alarms: Alarms }) => alarms.raise({ key: because, because }),
     wake: async (...told) => woken.resolve(told),
   });

@@ -8,12 +8,14 @@ import { followNode } from './follow-node.ts';
 import type { NodeDocker } from './node/docker.ts';
 import type { Nodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
+import type { QuietNodes } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
 export interface WatchPorts {
   store: Pick<Store, 'watch' | 'records'>;
   declarations: AcceptedDeclarations;
   nodes: Nodes;
+  quiet: QuietNodes;
   /** Raises an alarm when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
   /** Signals the cluster's entity. */
@@ -21,12 +23,19 @@ export interface WatchPorts {
 }
 
 /** Watches records and containers, and wakes the entity when one changes, so that it acts before its next interval. */
-export function watchActivities({ store, declarations, nodes, followRequests, wake }: WatchPorts): WatchActivities {
+export function watchActivities({
+  store,
+  declarations,
+  nodes,
+  quiet,
+  followRequests,
+  wake,
+}: WatchPorts): WatchActivities {
   return {
     async watchCluster({ cluster, begun }) {
       const { cancellationSignal: signal, info } = Context.current();
       const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
-      const follow = followNodes({ nodes, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
+      const follow = followNodes({ nodes, quiet, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
       const refresh = async () => {
         try {
           const { declaration } = await declarations.get(cluster, 'latest');
@@ -52,6 +61,7 @@ export function watchActivities({ store, declarations, nodes, followRequests, wa
 
 interface FollowInput {
   nodes: Nodes;
+  quiet: QuietNodes;
   signal: AbortSignal;
   alarms: Alarms;
   begun: WatchBegun;
@@ -63,7 +73,7 @@ type Follow = (declaration: Declaration, all: readonly NodeDeclaration[]) => voi
  * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Removed nodes that could not be
  * cleaned are followed, too: they are cleaned when they answer again.
  */
-function followNodes({ nodes, signal, alarms, ...first }: FollowInput): Follow {
+function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): Follow {
   const followed = new Map<string, AbortController>();
   let { begun } = first;
   return (declaration, all) => {
@@ -81,13 +91,15 @@ function followNodes({ nodes, signal, alarms, ...first }: FollowInput): Follow {
       const own = new AbortController();
       followed.set(key, own);
       const events: NodeDocker['events'] = (options) => nodes.docker(target).events(options);
+      const ended = AbortSignal.any([signal, own.signal]);
       void followNode({
         node: target.name,
         docker: { events },
         nextLogin: (until) => nodes.nextLogin(target, until),
         alarms,
         begun,
-        signal: AbortSignal.any([signal, own.signal]),
+        signal: ended,
+        onChange: quiet.follow(target, ended),
       });
     }
     begun = 'at first';

@@ -18,21 +18,19 @@ import { probeComponent } from '../probe.ts';
 import { nodeTarget } from '../node/target.ts';
 import type { ObservePorts } from './ports.ts';
 import { observeResources } from './observe-resources.ts';
-import { observeNode } from './observe-node.ts';
+import { observeNode, provenSeconds } from './observe-node.ts';
+import type { LookAtNode } from './quiet-nodes.ts';
 
 /** Nodes that are observed at the same time. */
 const lanes = 100;
-
-/**
- * Seconds after which a running component that was healthy is not asked any more: Docker's restart policy and the kubelet watch over it.
- */
-const provenSeconds = 60;
 
 export interface LookOptions {
   /** Whether files on the nodes are checked when that is due. Only for callers who may repair them. */
   files?: 'as checked last' | 'check when due';
   /** Whether to read facts that only upgrades need: versions of etcd's data, and of the nodes' cgroups. */
   upgrades?: 'not judged' | 'judged';
+  /** Which of the declared nodes are asked; all by default. */
+  lookAtNode?: LookAtNode;
 }
 
 /**
@@ -42,7 +40,7 @@ export interface LookOptions {
 export async function observeCluster(
   ports: ObservePorts,
   declaration: Declaration,
-  { files = 'as checked last', upgrades = 'not judged' }: LookOptions = {},
+  { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_about, ask) => ask() }: LookOptions = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const records = await ports.store.records.all(declaration.name);
@@ -55,8 +53,8 @@ export async function observeCluster(
   // Kubelets that refuse cgroup version 1 were configured to accept it, or don't run there.
   const mayMind = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = mayMind ? 'asked for' : 'not asked for';
-  const look = async (node: NodeDeclaration) => {
-    const seen = await observeNode({
+  const ask = (node: NodeDeclaration) =>
+    observeNode({
       declaration,
       node,
       records,
@@ -67,18 +65,17 @@ export async function observeCluster(
       authorityBundle: (authority) => ports.vault.authorityBundle({ cluster: declaration.name, authority }),
       health: (component, container) => health(node, component, container),
     });
-    return [node.name, { node, seen }] as const;
-  };
+  const look = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => ask(node));
   // Awaited together, since an unhandled rejection would end this process, for example when Vault is sealed.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
-    mapLanes(declaration.nodes, lanes, look),
-    mapLanes(departed, lanes, look),
+    mapLanes(declaration.nodes, lanes, async (node) => [node.name, await look(node)] as const),
+    mapLanes(departed, lanes, async (node) => [node.name, { node, seen: await ask(node) }] as const),
     etcd,
     kubernetes,
   ]);
   return {
     at,
-    nodes: Object.fromEntries(nodes.map(([name, { seen }]) => [name, seen])),
+    nodes: Object.fromEntries(nodes),
     etcd: seenEtcd,
     kubernetes: seenKubernetes,
     records,

@@ -22,6 +22,11 @@ import { explainDamage } from './damage.ts';
 /** Seconds for which a new container is inspected in detail, since it may be crashing. */
 const youngSeconds = 10;
 
+/**
+ * Seconds after which a running component that was healthy is not asked any more: Docker's restart policy and the kubelet watch over it.
+ */
+export const provenSeconds = 60;
+
 /** Restarts after which a new container does not count as healthy, even while it runs. */
 const manyRestarts = 3;
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer as createHttpServer } from 'node:http';
+import { createServer as createHttpServer, type ServerResponse } from 'node:http';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { containerLabels } from '../../activities/labels.ts';
 import { parseSpec } from '../../cluster/components/drift.ts';
@@ -24,6 +24,8 @@ export interface HollowNodes {
   /** Where all of them listen. */
   port: number;
   count: () => Counts;
+  /** Sends the event of a kubelet that has died; the node's list stays as it is. */
+  reportDeath: (node: string) => void;
   close: () => void;
 }
 
@@ -38,18 +40,18 @@ export interface Counts {
 }
 
 /**
- * Nodes that are no machines: to each address an sshd answers, and behind it a Docker that lists the containers that were observed and has no
- * events to tell.
+ * Nodes that are no machines: to each address an sshd answers, and behind it a Docker that lists the containers that were observed.
  */
 export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes> {
-  const counts = { connections: 0, streams: 0, lists: 0 };
+  const counts = { connections: 0, lists: 0 };
+  const streams = new Map<ServerResponse, string>();
   const names = new Map(Object.entries(fleet.addresses).map(([name, address]) => [address, name]));
   const engine = createHttpServer((request, response) => {
     const name = sshd.nodeOf(request);
     const answer = () => {
       if (request.url?.includes('/events')) {
-        counts.streams += 1;
-        response.on('close', () => (counts.streams -= 1));
+        streams.set(response, name);
+        response.on('close', () => streams.delete(response));
         return response.writeHead(200, { 'Content-Type': 'application/json' }).flushHeaders();
       }
       if (!request.url?.includes('/containers/json')) return response.writeHead(404).end('{"message":"not played"}');
@@ -79,7 +81,11 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
   }
   return {
     port,
-    count: () => ({ ...counts, ...sshd.counts }),
+    count: () => ({ ...counts, ...sshd.counts, streams: streams.size }),
+    reportDeath: (node) => {
+      const event = { Action: 'die', Actor: { ID: '1', Attributes: { name: 'kubelet' } }, timeNano: Date.now() * 1e6 };
+      for (const [stream, name] of streams) if (name === node) stream.write(`${JSON.stringify(event)}\n`);
+    },
     close: () => {
       for (const listener of listeners) listener.close();
       for (const socket of open) socket.destroy();

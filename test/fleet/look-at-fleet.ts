@@ -1,6 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createNodes } from '../../activities/node/nodes.ts';
 import { observeCluster } from '../../activities/observe/observe-cluster.ts';
+import { createQuietNodes } from '../../activities/observe/quiet-nodes.ts';
 import { newSshKey } from '../../activities/vault/ssh-keys.ts';
 import { watchActivities } from '../../activities/watch.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
@@ -37,6 +38,8 @@ export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): F
 
 export interface Watched {
   look: () => Promise<Observation>;
+  /** As after an event, or in a later round of an operation. */
+  lookAtChanged: () => Promise<Observation>;
   /** Follows events of all nodes, as a worker does beside its looks, until `close`. */
   watch: () => void;
   close: () => void;
@@ -71,7 +74,9 @@ export function reachFleet(
   const environment = new MockActivityEnvironment();
   const forever = ({ signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
+  const quiet = createQuietNodes();
   const activities = watchActivities({
+    quiet,
     nodes,
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     store: { ...ports.store, watch: forever },
@@ -79,7 +84,8 @@ export function reachFleet(
     wake: async () => undefined,
   });
   return {
-    look: () => observeCluster(ports, declaration),
+    look: () => observeCluster(ports, declaration, { lookAtNode: quiet.askAll }),
+    lookAtChanged: () => observeCluster(ports, declaration, { lookAtNode: quiet.askChanged }),
     watch: () => {
       const watch = () => activities.watchCluster({ cluster: 'fleet', begun: 'at first' });
       environment.run(watch).catch(() => undefined);

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { startHollowNodes } from '../fleet/hollow-nodes.ts';
 import { planFleet, reachFleet } from '../fleet/look-at-fleet.ts';
 
@@ -19,4 +19,28 @@ test('a worker starts among 100 nodes: the first look sees all that are up, besi
     worker.close();
     hollow.close();
   }
+});
+
+test('between full looks only control planes are asked, and nodes that have sent an event', async () => {
+  const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
+  const hollow = await startHollowNodes(plan.fleet);
+  const worker = reachFleet(plan, hollow.port);
+  onTestFinished(() => {
+    worker.close();
+    hollow.close();
+  });
+  const listsOf = async (look: typeof worker.look) => {
+    const before = hollow.count().lists;
+    await look();
+    return hollow.count().lists - before;
+  };
+  const patience = { timeout: 60_000 };
+  worker.watch();
+  await expect.poll(() => listsOf(worker.lookAtChanged), patience).toBe(3);
+  expect(await listsOf(worker.look)).toBe(60);
+  hollow.reportDeath('worker-9');
+  await expect.poll(() => listsOf(worker.lookAtChanged), patience).toBe(4);
+  expect((await worker.lookAtChanged()).nodes).toEqual((await worker.look()).nodes);
+  hollow.close();
+  await expect.poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, patience).toBe('unreachable');
 });

@@ -46,8 +46,8 @@ export async function looks(options: FleetOptions): Promise<string[][]> {
   };
 
   const down = new Set([...plan.fleet.silent, ...plan.fleet.closed]);
-  const look = async (): Promise<string> => {
-    const { nodes } = await worker.look();
+  const look = async (observe = worker.look): Promise<string> => {
+    const { nodes } = await observe();
     return String(Object.entries(nodes).filter(([name, { state }]) => state !== 'observed' && !down.has(name)).length);
   };
 
@@ -60,6 +60,7 @@ export async function looks(options: FleetOptions): Promise<string[][]> {
     return '';
   });
   for (const what of ['second look', 'third look']) await measure(what, look);
+  await measure('a look between full looks', () => look(worker.lookAtChanged));
   const observation = await worker.look();
   for (const what of ['first decision', 'second decision'])
     await measure(what, async () => {

@@ -1,0 +1,68 @@
+import { expect, test, vi } from 'vitest';
+import { converged } from '../../cluster/decide/testing/fleet.ts';
+import type { NodeObservation } from '../../cluster/observation.ts';
+import { declareFleet } from '../../test/fleet/declare-fleet.ts';
+import { createQuietNodes, type EventStream } from './quiet-nodes.ts';
+
+const large = converged(declareFleet(51));
+const unreachable: NodeObservation = { state: 'unreachable', code: 'NodeUnreachable', because: 'it is off' };
+
+const upFor = (upSeconds: number): NodeObservation => ({
+  state: 'observed',
+  preflight: 'passed',
+  etcdDirectory: 'unknown',
+  containers: {
+    kubelet: { id: '1', state: 'running', upSeconds, epoch: 1, certificates: [], health: { state: 'healthy' } },
+  },
+});
+
+/** A node that the watch follows, after a full look. */
+async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60), stream = 'open' as EventStream }) {
+  const { declaration, observation } = facts;
+  const node = declaration.nodes.find((one) => one.name === name) ?? expect.fail(`there is no ${name}`);
+  const about = { declaration, node, records: { ...observation.records } };
+  const [clock, watch] = [{ now: 0 }, new AbortController()];
+  const quiet = createQuietNodes(() => clock.now);
+  const onChange = quiet.follow({ cluster: 'fleet', name }, watch.signal);
+  onChange(stream);
+  await quiet.askAll(about, async () => seen);
+  const isAsked = async () => {
+    const ask = vi.fn(async () => seen);
+    expect(await quiet.askChanged(about, ask)).toBe(seen);
+    return ask.mock.calls.length > 0;
+  };
+  return { quiet, about, clock, watch, onChange, isAsked };
+}
+
+test.each([
+  ['a worker that is well', false, {}],
+  ['a worker that is down for the watch, too', false, { seen: unreachable, stream: 'broken' }],
+  ['a worker that was unreachable while its stream is open', true, { seen: unreachable }],
+  ['a worker without a stream of events', true, { stream: 'broken' }],
+  ['a worker with a young container', true, { seen: upFor(59) }],
+  ['a control plane', true, { name: 'cp-1' }],
+  ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
+] as const)('is %s asked again without an event? %s', async (_what, wanted, given) => {
+  expect(await (await followedNode(given)).isAsked()).toBe(wanted);
+});
+
+test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>([
+  ['an event', ({ onChange }) => onChange('open')],
+  [
+    'an event during a look',
+    ({ quiet, about, onChange }) => quiet.askAll(about, async () => (onChange('open'), upFor(60))),
+  ],
+  ['a step on it', ({ quiet }) => quiet.forget('fleet', ['worker-1'])],
+  ['the end of the watch', ({ watch }) => watch.abort()],
+  ['the interval', ({ clock, about }) => (clock.now = about.declaration.reconcile.interval_seconds * 1000)],
+  ['another revision', ({ about }) => (about.declaration = { ...about.declaration })],
+  ['the start of its repair', ({ about }) => (about.records.repairs = { [about.node.address]: {} as never })],
+  [
+    'the start of its drain',
+    ({ about }) => (about.records.drains = { 'worker-1': { since: '', at: '', refused: [] } }),
+  ],
+])('a quiet worker is asked again after %s', async (_what, happen) => {
+  const node = await followedNode({});
+  await happen(node);
+  expect(await node.isAsked()).toBe(true);
+});
