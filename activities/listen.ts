@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Server } from 'node:net';
 import { CkeError } from '../cluster/errors.ts';
 
-interface Place {
+interface ListenAddress {
   /** Path of the setting that names the address, e.g. `metrics.address`. */
   setting: string;
   /** `host:port` */
@@ -13,7 +13,7 @@ interface Place {
  * Starts a server at the address of a setting.
  * @throws CkeError SettingsInvalid if another process has the port, or this machine doesn't have the address
  */
-export async function listenAt<T extends Server>(server: T, { setting, address }: Place): Promise<T> {
+export async function listenAt<T extends Server>(server: T, { setting, address }: ListenAddress): Promise<T> {
   const [, host = '127.0.0.1', port = '0'] = /^(.*):(\d+)$/.exec(address) ?? [];
   try {
     await once(server.listen(Number(port), host.replace(/^\[|\]$/g, '')), 'listening');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { canonicalJson } from '../cluster/canonical.ts';
 import type { CertificateRequest, IssuedCertificate } from '../cluster/certificates/certificate.ts';
-import { wantedGeneration, type Rotation } from '../cluster/certificates/expiry.ts';
+import { wantedGeneration, type ReissueOrder } from '../cluster/certificates/expiry.ts';
 import type { ComponentSpec, FileSpec } from '../cluster/components/spec.ts';
 import { loginAddress, type PrivateRegistry } from '../cluster/declaration/private-registries.ts';
 import { memoByIdentity } from '../cluster/memo.ts';
@@ -38,7 +38,7 @@ export async function renderFiles(input: {
   node: string;
   spec: ComponentSpec;
   vault: Vault;
-  rotations: Rotation[];
+  rotations: ReissueOrder[];
 }): Promise<RenderedSet> {
   const { cluster, node, spec, vault, rotations } = input;
   const issued = new Map<string, Promise<IssuedPair>>();

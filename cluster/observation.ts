@@ -1,5 +1,5 @@
 import type { IssuedCertificate } from './certificates/certificate.ts';
-import type { Rotation } from './certificates/expiry.ts';
+import type { ReissueOrder } from './certificates/expiry.ts';
 import type { ApprovedRequest } from './certificates/signing-request.ts';
 import type { Component } from './components/component.ts';
 import type { EncryptionRecord } from './encryption/key-change.ts';
@@ -180,7 +180,7 @@ export interface ClusterRecords {
   /** How Secrets are encrypted; absent for a cluster that was created before this was recorded. */
   encryption?: EncryptionRecord;
   /** Orders of people to renew certificates; absent when there are none. */
-  rotations?: Rotation[];
+  rotations?: ReissueOrder[];
   /** Certificates that a running container has reloaded, by component and node. */
   takenUp?: Partial<Record<Component, Record<string, TakenUp>>>;
 }

@@ -116,7 +116,7 @@ export interface RepairView {
 }
 
 /** Whether a repair goes on, or has failed. */
-export const needsEyes = ({ stage }: RepairView): boolean => stage !== 'succeeded' && stage !== 'cancelled';
+export const isOpenOrFailed = ({ stage }: RepairView): boolean => stage !== 'succeeded' && stage !== 'cancelled';
 
 /** Those that have their turn first, then the others in the order of the requests. */
 export function viewRepairs(known: Known): RepairView[] {

@@ -15,7 +15,7 @@ import type {
   UnreachableNode,
 } from './observation.ts';
 import { viewReboots, type RebootView } from './reboot.ts';
-import { needsEyes, viewRepairs, type RepairView } from './repair.ts';
+import { isOpenOrFailed, viewRepairs, type RepairView } from './repair.ts';
 import { losingSupport, type OldRuntime } from './node-needs/old-runtimes.ts';
 import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import { driftOnNode } from './decide/node-drift.ts';
@@ -98,7 +98,7 @@ export function viewCluster(input: {
   const { rebootPause, repairPause } = observation.records;
   const old = losingSupport({ declaration, observation });
   const reboots = viewReboots({ declaration, observation });
-  const repairs = viewRepairs({ declaration, observation }).filter(needsEyes);
+  const repairs = viewRepairs({ declaration, observation }).filter(isOpenOrFailed);
   const leaving = Object.values(departing).map(({ node, seen }) => viewLeaving({ node, seen, observation }));
   return {
     at: observation.at,

@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import type { BackupOutcome } from '../activities/contracts/operations.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { backupActivities } from './proxies.ts';
 import { tell } from './tell.ts';
 
@@ -16,7 +16,7 @@ export async function backUpEtcd({ cluster }: { cluster: string }): Promise<Back
     return { outcome: 'kept', backup: await backupActivities.copyBackup({ cluster, backup: taken.backup }) };
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
-    const { message, got } = complaintOf(error);
+    const { message, got } = complaintOfFailure(error);
     await tellFailure(cluster, got === undefined ? message : `${message}: ${got}`);
     throw error;
   }

@@ -17,7 +17,7 @@ import {
   type ClusterStatus,
 } from './contracts.ts';
 import { describeCluster } from './details.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { demandNoOtherPlan } from './saved-plans.ts';
 import { tell } from './tell.ts';
 import { reconcile, type ReconcileResult } from './reconcile.workflow.ts';
@@ -172,7 +172,7 @@ async function tellNews(state: ClusterState): Promise<void> {
 /** The operation itself failed, or a person cancelled it. The entity records that, and continues. */
 function failedReport(error: unknown, last: OperationReport | undefined): OperationReport {
   const outcome = wf.isCancellation(error) ? 'cancelled' : 'failed';
-  const { code, message } = complaintOf(error);
+  const { code, message } = complaintOfFailure(error);
   const failed = outcome === 'failed' ? [{ step: 'reconcile', code, message }] : [];
   return {
     outcome,

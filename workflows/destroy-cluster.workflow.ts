@@ -9,7 +9,7 @@ import {
   type DestroyCluster,
   type DestructionProgress,
 } from './contracts.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { dismantlingActivities, lookingActivities } from './proxies.ts';
 import { showDetails } from './show-details.ts';
 import { joinMarkdown, inMarkdown } from '../cluster/foreign-text.ts';
@@ -38,13 +38,13 @@ export async function destroyCluster({ carried, ...input }: DestroyClusterInput)
   const isOpen = (node: string) => !seen.has(node);
   const [workers, controlPlanes] = [order.workers.filter(isOpen), order.controlPlanes.filter(isOpen)];
   Object.assign(state, { data: order.data, waiting: [...workers, ...controlPlanes] });
-  await silence(cluster);
-  await takeAllApart(state, mandate, { stage: 'workers', nodes: workers, input });
-  await takeAllApart(state, mandate, { stage: 'control planes', nodes: controlPlanes, input });
+  await cancelWorkflows(cluster);
+  await cleanNodes(state, mandate, { stage: 'workers', nodes: workers, input });
+  await cleanNodes(state, mandate, { stage: 'control planes', nodes: controlPlanes, input });
   const done = state.cleaned.map((node) => `clean ${node}`);
   await lookingActivities.concludeDestruction({ ...mandate, by, done, left: state.left });
   // Somebody may have started the entity again meanwhile.
-  await silence(cluster);
+  await cancelWorkflows(cluster);
   state.stage = 'done';
   show(mandate, state);
   return state;
@@ -56,35 +56,31 @@ interface Stage {
   input: DestroyCluster;
 }
 
-async function takeAllApart(
-  state: DestructionProgress,
-  mandate: Mandate,
-  { stage, nodes, input }: Stage,
-): Promise<void> {
+async function cleanNodes(state: DestructionProgress, mandate: Mandate, { stage, nodes, input }: Stage): Promise<void> {
   state.stage = stage;
   for (let first = 0; first < nodes.length; first += nodesAtOnce) {
-    await mapBounded(nodes.slice(first, first + nodesAtOnce), lanes, (node) => takeApart(state, mandate, node));
+    await mapBounded(nodes.slice(first, first + nodesAtOnce), lanes, (node) => cleanNode(state, mandate, node));
     const { cleaned, left } = state;
     if (wf.workflowInfo().continueAsNewSuggested)
       await wf.continueAsNew<typeof destroyCluster>({ ...input, carried: { cleaned, left } });
   }
 }
 
-async function takeApart(state: DestructionProgress, mandate: Mandate, node: string): Promise<void> {
+async function cleanNode(state: DestructionProgress, mandate: Mandate, node: string): Promise<void> {
   show(mandate, state);
   try {
     await dismantle({ ...mandate, node }, state.data, dismantlingActivities);
     state.cleaned.push(node);
   } catch (error) {
     if (wf.CancellationScope.current().consideredCancelled) throw error;
-    state.left.push({ node, because: complaintOf(error).message });
+    state.left.push({ node, because: complaintOfFailure(error).message });
   }
   state.waiting = state.waiting.filter((name) => name !== node);
   show(mandate, state);
 }
 
 /** Ends the entity, its operation and its watch, if they run. Whatever they have begun is fenced off. */
-async function silence(cluster: string): Promise<void> {
+async function cancelWorkflows(cluster: string): Promise<void> {
   for (const id of [clusterWorkflowId, operationWorkflowId, watchWorkflowId])
     await wf
       .getExternalWorkflowHandle(id(cluster))

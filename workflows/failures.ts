@@ -2,7 +2,7 @@ import { ActivityFailure, ApplicationFailure, ChildWorkflowFailure, TimeoutFailu
 import type { Complaint, ErrorCode } from '../cluster/errors.ts';
 
 /** The error of a failed activity or child workflow, with its fix, for people. */
-export function complaintOf(error: unknown): Complaint {
+export function complaintOfFailure(error: unknown): Complaint {
   const cause = innermost(error);
   if (cause instanceof ApplicationFailure) {
     const [details] = (cause.details ?? []) as Partial<Complaint>[];

@@ -5,7 +5,7 @@ import type { InventoryOrder, TemplateOrder } from '../activities/contracts/inve
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import type { InventoryRun } from '../cluster/inventory/inventory-run.ts';
 import { inventoryWorkflowId, repairWorkflowId, searchAttributes } from './contracts.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { inventoryActivities } from './proxies.ts';
 import { repairNode } from './repair-node.workflow.ts';
 import { tell } from './tell.ts';
@@ -25,7 +25,7 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
     return run;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
-    const { message, got } = complaintOf(error);
+    const { message, got } = complaintOfFailure(error);
     const because = got === undefined ? message : `${message}: ${got}`;
     await tell({ cluster, ...(await inventoryActivities.recordFailedInventory({ cluster, because })) });
     throw error;

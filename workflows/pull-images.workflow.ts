@@ -2,7 +2,7 @@ import * as wf from '@temporalio/workflow';
 import { describeComplaint } from '../cluster/errors.ts';
 import { mapBounded } from './bounded.ts';
 import { imagesProgress, type ImagesProgress, type PullImages } from './contracts.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { imageActivities } from './proxies.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
@@ -34,7 +34,7 @@ export async function pullImages({ carried, ...input }: PullImagesInput): Promis
       state.pulled += pulled;
     } catch (error) {
       if (wf.isCancellation(error)) throw error;
-      state.failed.push({ node, because: describeComplaint(complaintOf(error)) });
+      state.failed.push({ node, because: describeComplaint(complaintOfFailure(error)) });
     }
     state.done += 1;
     tell();

@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import type { Drill } from '../cluster/etcd/backup.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { drillActivities } from './proxies.ts';
 import { tell } from './tell.ts';
 
@@ -13,7 +13,7 @@ export async function restoreDrill({ cluster }: { cluster: string }): Promise<Dr
     return await drillActivities.restoreForTest({ cluster });
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
-    const { message, got } = complaintOf(error);
+    const { message, got } = complaintOfFailure(error);
     const because = got === undefined ? message : `${message}: ${got}`;
     const webhooks = await drillActivities.recordFailedDrill({ cluster, because });
     const title = `${cluster}: the restore drill of etcd failed`;

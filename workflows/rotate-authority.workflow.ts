@@ -5,7 +5,7 @@ import { lookAtRotation } from './campaigns/rotation-look.ts';
 import { directRotation, rotationProgress } from './contracts.ts';
 import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { lookingActivities, rotationActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { showDetails } from './show-details.ts';
@@ -93,7 +93,7 @@ async function tried<T>(act: () => Promise<T>, say: (because: string) => void): 
     return await act();
   } catch (error) {
     if (wf.CancellationScope.current().consideredCancelled) throw error;
-    const { message, fix } = complaintOf(error);
+    const { message, fix } = complaintOfFailure(error);
     say(fix === undefined ? message : `${message} (${fix})`);
     return undefined;
   }
@@ -106,7 +106,7 @@ async function whenPossible<T>(act: () => Promise<T>, say: (because: string) => 
       return await act();
     } catch (error) {
       if (wf.CancellationScope.current().consideredCancelled) throw error;
-      const { message, remedy } = complaintOf(error);
+      const { message, remedy } = complaintOfFailure(error);
       if (remedy === 'never') throw error;
       say(message);
       await wf.sleep(pauseSeconds * 1000, { summary: 'it can’t begin yet' });

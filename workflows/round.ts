@@ -8,7 +8,7 @@ import { asksAgain, describeStep, nodesOf, type Step, unitsOf } from '../cluster
 import type { batch } from './batch.workflow.ts';
 import { mapBounded } from './bounded.ts';
 import { batchWorkflowId, type OperationProgress } from './contracts.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { stepActivities } from './proxies.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
@@ -108,7 +108,7 @@ export async function runUnits({
   const failed: UnitFailure[] = [];
   for (const [index, unit] of units.entries()) {
     const result = results[index];
-    if (result?.status === 'rejected') failed.push(failureOf(step, unit, complaintOf(result.reason)));
+    if (result?.status === 'rejected') failed.push(failureOf(step, unit, complaintOfFailure(result.reason)));
     else done.push({ title: unit.title, aside: targetOf(step, unit) });
   }
   return { done, failed };
@@ -152,7 +152,7 @@ function asideForAll(step: Step, { code, message }: Complaint): SetAside[] {
 function collect(parts: Step[], results: PromiseSettledResult<RoundResult>[]): RoundResult {
   const all = results.map((result, index): RoundResult => {
     if (result.status === 'fulfilled') return result.value;
-    const [part, complaint] = [parts[index], complaintOf(result.reason)];
+    const [part, complaint] = [parts[index], complaintOfFailure(result.reason)];
     const failed = part && { title: describeStep(part), complaint, aside: asideForAll(part, complaint) };
     return { done: [], failed: failed ? [failed] : [] };
   });

@@ -1,7 +1,7 @@
 import * as wf from '@temporalio/workflow';
 import { lookAtKeyChange } from './campaigns/key-change-look.ts';
 import { keyChangeProgress, type KeyChangeProgress } from './contracts.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { rotationActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
@@ -50,7 +50,7 @@ async function begin({ cluster, by }: ChangeSecretsKey, tell: Tell): Promise<voi
     tell({ change, stage: 'adding', because: 'the key is made' });
     await wakeEntity(cluster, `${by} changes the key of Secrets`);
   } catch (error) {
-    const { message, remedy } = complaintOf(error);
+    const { message, remedy } = complaintOfFailure(error);
     if (wf.isCancellation(error) || remedy === 'never') throw error;
     tell({ because: message });
     await wf.sleep(idleSeconds * 1000);
@@ -65,7 +65,7 @@ async function oneLook(cluster: string, tell: Tell): Promise<number> {
     return pace === 'busy' ? busySeconds : idleSeconds;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
-    tell({ because: complaintOf(error).message });
+    tell({ because: complaintOfFailure(error).message });
     return idleSeconds;
   }
 }

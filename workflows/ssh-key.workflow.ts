@@ -1,6 +1,6 @@
 import type { ServerOutcome } from '../activities/contracts/access.ts';
 import { mapBounded } from './bounded.ts';
-import { complaintOf } from './failures.ts';
+import { complaintOfFailure } from './failures.ts';
 import { sshKeyActivities } from './proxies.ts';
 
 /** Servers that are changed at the same time. */
@@ -19,7 +19,7 @@ export async function sshKeyWorkflow({ cluster, change }: ChangeSshKey): Promise
       else await sshKeyActivities.withdrawPreviousKey({ cluster, node: server });
       outcomes.push({ server, state: 'done' });
     } catch (error) {
-      outcomes.push({ server, state: 'failed', because: complaintOf(error).message });
+      outcomes.push({ server, state: 'failed', because: complaintOfFailure(error).message });
     }
   });
   return outcomes;

@@ -87,7 +87,7 @@ function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes)
   );
   const supporters = (list: MemberList) => ours.filter(({ clusterId }) => clusterId === list.clusterId).length;
   const [best] = ours.toSorted((a, b) => supporters(b) - supporters(a));
-  if (best === undefined) return { state: 'none', because: nobodyReads(nodes, probes, lists.length) };
+  if (best === undefined) return { state: 'none', because: whyNoMemberList(nodes, probes, lists.length) };
   const rival = ours.find((list) => list.clusterId !== best.clusterId && supporters(list) === supporters(best));
   if (rival === undefined) return { state: 'read', list: best };
   return {
@@ -96,7 +96,7 @@ function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes)
   };
 }
 
-function nobodyReads(nodes: EtcdReach['nodes'], probes: Probes, foreign: number): string {
+function whyNoMemberList(nodes: EtcdReach['nodes'], probes: Probes, foreign: number): string {
   const each = nodes.map(({ name, address }) => `${name}: ${conditionOf(probes.get(clientUrl(address)))}`).join('; ');
   const what = foreign > 0 ? 'only a cluster with none of our members answers' : 'no member can read through a quorum';
   return `${what} (${quorum(nodes.length)} of ${nodes.length} control planes are one): ${each}`;

@@ -24,7 +24,7 @@ interface Core {
 
 type Server = Pick<ApiServer, 'send'>;
 
-interface Place {
+interface ObjectName {
   name: string;
   namespace?: string;
 }
@@ -44,7 +44,7 @@ interface Page<T> {
   metadata?: { continue?: string };
 }
 
-export const corePath = (plural: keyof Core, place: Partial<Place> = {}): string =>
+export const corePath = (plural: keyof Core, place: Partial<ObjectName> = {}): string =>
   pathOf({ apiVersion: 'v1', plural, ...place });
 
 export async function listCore<K extends keyof Core>(
@@ -56,12 +56,12 @@ export async function listCore<K extends keyof Core>(
   return (await send({ method: 'GET', path, query: { ...query } })) as Page<Core[K]>;
 }
 
-export async function readCore<K extends keyof Core>({ send }: Server, plural: K, place: Place): Promise<Core[K]> {
+export async function readCore<K extends keyof Core>({ send }: Server, plural: K, place: ObjectName): Promise<Core[K]> {
   return (await send({ method: 'GET', path: corePath(plural, place) })) as Core[K];
 }
 
 /** A merge patch: `null` takes a field away, and a list replaces the one that is there. */
-export async function patchCore({ send }: Server, plural: keyof Core, place: Place, body: object): Promise<void> {
+export async function patchCore({ send }: Server, plural: keyof Core, place: ObjectName, body: object): Promise<void> {
   const query = { fieldManager };
   await send({ method: 'PATCH', path: corePath(plural, place), query, contentType: mergePatch, body });
 }

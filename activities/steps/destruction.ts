@@ -55,7 +55,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
 
     async giveUpData(mandate) {
       const place = await places.departed(mandate);
-      const membership = await membershipOf(ports, mandate);
+      const membership = await membershipIfAny(ports, mandate);
       if (membership === undefined) return;
       if ((await filesOf(place)) === 'ours') await putAway(ports, { mandate, place, membership });
       await dropMembership(ports, mandate);
@@ -113,7 +113,7 @@ async function putAway(ports: DestructionPorts, { mandate, place, membership }: 
   await files.renamePath({ from, to: etcdDataDirectory(declaration, `trash/${name}`) });
 }
 
-async function membershipOf(
+async function membershipIfAny(
   { store }: DestructionPorts,
   { cluster, node }: NodeMandate,
 ): Promise<Membership | undefined> {

@@ -2,7 +2,7 @@ import { cniConfiguration } from '../../cluster/components/cni.ts';
 import { type Component, namingOf } from '../../cluster/components/component.ts';
 import { componentsOf } from '../../cluster/components/component-spec.ts';
 import { withResolvConf } from '../../cluster/components/kubelet-config.ts';
-import { lifetimesOf, whyRenew, type Rotation } from '../../cluster/certificates/expiry.ts';
+import { lifetimesOf, whyRenew, type ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { ImageActivities } from '../contracts/operations.ts';
@@ -134,7 +134,7 @@ function imagesOf({ images }: Pick<Declaration, 'images'>, components: Component
 interface Wanted {
   declaration: Declaration;
   mandate: { node: string };
-  rotations: Rotation[];
+  rotations: ReissueOrder[];
 }
 
 /** Whether the installed certificates can stay (C-03): an interrupted attempt may have renewed them already. */

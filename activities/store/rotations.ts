@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Rotation } from '../../cluster/certificates/expiry.ts';
+import type { ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { rotationSchema } from '../certificate-schemas.ts';
 import type { StoreConnection } from './connection.ts';
@@ -9,12 +9,12 @@ import { readValue } from './value.ts';
 /** People's orders to renew certificates. An order stays recorded after it was carried out, when it has no further effect. */
 export interface Rotations {
   /** All recorded orders. */
-  list(cluster: string): Promise<Rotation[]>;
+  list(cluster: string): Promise<ReissueOrder[]>;
   /**
    * Records an order. Idempotent by id. Earlier orders that the new one covers are deleted.
    * @returns the generation that certificates get by it
    */
-  ask(cluster: string, wish: Omit<Rotation, 'generation'>): Promise<number>;
+  ask(cluster: string, wish: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }
 
 const attempts = 10;
@@ -46,7 +46,7 @@ export function storeRotations(connection: StoreConnection): Rotations {
   };
 }
 
-type Scope = Pick<Rotation, 'kind' | 'node'>;
+type Scope = Pick<ReissueOrder, 'kind' | 'node'>;
 
 const covers = (wide: Scope, narrow: Scope): boolean =>
   (wide.kind ?? narrow.kind) === narrow.kind && (wide.node ?? narrow.node) === narrow.node;

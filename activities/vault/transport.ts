@@ -18,15 +18,15 @@ export interface TransportAnswer {
 }
 
 /** How far a request came. In the phase `connecting` nothing was sent; afterwards the server may have carried it out. */
-export type Phase = 'connecting' | 'waiting';
+export type RequestPhase = 'connecting' | 'waiting';
 
 /** The error for a request without an answer. It contains neither the request nor the underlying error, since both contain the token. */
 export class TransportFailure extends Error {
-  readonly phase: Phase;
+  readonly phase: RequestPhase;
   /** `ECONNREFUSED`, `UNABLE_TO_VERIFY_LEAF_SIGNATURE`, … or `deadline`. */
   readonly reason: string;
 
-  constructor(phase: Phase, reason: string) {
+  constructor(phase: RequestPhase, reason: string) {
     super(`no answer from Vault while ${phase}: ${reason}`);
     this.name = 'TransportFailure';
     this.phase = phase;
@@ -79,7 +79,7 @@ function exchange(asked: TransportRequest, { agent, deadline, connectDeadline }:
   const payload = asked.json === undefined || asked.json === true ? undefined : Buffer.from(JSON.stringify(asked.json));
   const headers = { ...asked.headers, 'X-Vault-Request': 'true', ...bodyHeaders(payload) };
   return new Promise((resolve, reject) => {
-    let phase: Phase = 'connecting';
+    let phase: RequestPhase = 'connecting';
     const timers: NodeJS.Timeout[] = [];
     const request = httpsRequest(url, { method: asked.method, headers, agent });
     const settle = () => timers.forEach((timer) => clearTimeout(timer));
@@ -119,7 +119,7 @@ function onConnected(request: ClientRequest, on: { connecting: () => void; conne
   });
 }
 
-function failureOf(request: ClientRequest, phase: Phase, reason: string): TransportFailure {
+function failureOf(request: ClientRequest, phase: RequestPhase, reason: string): TransportFailure {
   const stale = request.reusedSocket && staleConnection.has(reason);
   return stale ? new StaleConnection('connecting', reason) : new TransportFailure(phase, reason);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CertificateKind } from './certificate.ts';
-import { wantedGeneration, whyRenew, type Rotation } from './expiry.ts';
+import { wantedGeneration, whyRenew, type ReissueOrder } from './expiry.ts';
 
 const at = '2026-11-01T00:00:00Z';
 
@@ -12,7 +12,7 @@ const certificate = (rest: { notAfter?: string; notBefore?: string; generation?:
   ...rest,
 });
 
-const asked = (generation: number, scope: Pick<Rotation, 'kind' | 'node'> = {}): Rotation => ({
+const asked = (generation: number, scope: Pick<ReissueOrder, 'kind' | 'node'> = {}): ReissueOrder => ({
   generation,
   by: 'alice',
   at,

@@ -7,7 +7,7 @@ const hour = 3_600_000;
 const slack = 5 * 60_000;
 
 /** A person's order to issue new certificates: all, or only those of a kind, of a node, or both. */
-export interface Rotation {
+export interface ReissueOrder {
   /** One more than the generation of the rotation before. Matching certificates with a lower generation are renewed. */
   generation: number;
   kind?: CertificateKind;
@@ -21,7 +21,7 @@ export interface Rotation {
 
 /** The generation of a certificate that is issued now: 1, plus one for each rotation that covers it. */
 export function wantedGeneration(
-  rotations: readonly Rotation[],
+  rotations: readonly ReissueOrder[],
   { kind, node }: { kind: CertificateKind; node: string },
 ): number {
   const about = rotations.filter((one) => (one.kind ?? kind) === kind && (one.node ?? node) === node);
@@ -36,7 +36,7 @@ export interface Renewal {
   at: string;
   renewBeforeHours: number;
   lifetimeHours: number;
-  rotations?: readonly Rotation[];
+  rotations?: readonly ReissueOrder[];
 }
 
 /** The declared lifetimes, in the form that `whyRenew` takes. */

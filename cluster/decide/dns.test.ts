@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { DnsHealth, IdlePod, Serving } from '../resources/built-in/dns-health.ts';
+import type { DnsHealth, IdlePod, PodCounts } from '../resources/built-in/dns-health.ts';
 import { decide } from './decide.ts';
 import { forecast } from './forecast.ts';
 import { converged } from './testing/fleet.ts';
 
-const serving: Serving = { ready: 2, wanted: 2 };
+const serving: PodCounts = { ready: 2, wanted: 2 };
 const pod = (change: Partial<IdlePod> = {}): IdlePod => ({
   name: 'cluster-dns-1',
   node: 'worker-1',

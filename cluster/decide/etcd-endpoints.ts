@@ -2,7 +2,7 @@ import type { EtcdMember } from '../observation.ts';
 import { addressOf } from './etcd-nodes.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
-import { isLeaving } from './leaving-members.ts';
+import { isUndeclaredMember } from './undeclared-member.ts';
 
 /**
  * The Service kube-system/cke-etcd leads to the voters in sync. Learners and members that are out of sync or can't be observed are listed
@@ -18,7 +18,7 @@ export const etcdEndpoints: PhaseRule = (facts) => {
     return address === undefined ? [] : [{ address, member }];
   });
   const serving = members.filter(serves);
-  const leaving = serving.filter(({ member }) => isLeaving(facts, member));
+  const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
   // When most members are to leave, clients need them until their successors serve.
   const draining = leaving.length * 2 < serving.length ? leaving : [];
   const asked = serving.filter((one) => !draining.includes(one));

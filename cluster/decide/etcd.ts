@@ -2,7 +2,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { quorum } from '../etcd/quorum.ts';
 import { bootstrapEtcd } from './etcd-bootstrap.ts';
 import { maintainEtcd } from './etcd-maintenance.ts';
-import { isLeaving } from './leaving-members.ts';
+import { isUndeclaredMember } from './undeclared-member.ts';
 import { changeMembership } from './membership.ts';
 import { startLeaving, startStopped } from './etcd-start.ts';
 import { alarmedMembers, isComingUp, unsyncedMembers } from './etcd-voters.ts';
@@ -27,7 +27,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const serves = voters.filter(({ sync }) => sync === 'synced').length > voters.length / 2 ? 'yes' : 'no';
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
-  const staying = voters.filter((member) => !isLeaving(facts, member));
+  const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
   // Without a quorum everything waits also for members that are to leave.
   const unsynced = unsyncedMembers(serves === 'yes' ? staying : voters, members);
   const explained = new Set(start.blockers.map(({ node }) => node));

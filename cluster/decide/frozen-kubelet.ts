@@ -13,21 +13,21 @@ interface Frozen {
   /** Command-line flag that sets the same, and overrides the field. */
   flag: string;
   /** What holds where neither is there. */
-  otherwise: string;
+  kubeletDefault: string;
 }
 
 /** Fields that can't change under a running kubelet, because its pods were started with them. (CKE keeps the old value of these.) */
 const frozen: Frozen[] = [
-  { field: 'kubeletCgroups', flag: 'kubelet-cgroups', otherwise: 'nothing' },
-  { field: 'systemCgroups', flag: 'system-cgroups', otherwise: 'nothing' },
-  { field: 'cgroupRoot', flag: 'cgroup-root', otherwise: 'nothing' },
-  { field: 'cgroupsPerQOS', flag: 'cgroups-per-qos', otherwise: 'true' },
-  { field: 'cgroupDriver', flag: 'cgroup-driver', otherwise: 'the container runtime’s' },
-  { field: 'cpuManagerPolicy', flag: 'cpu-manager-policy', otherwise: 'none' },
-  { field: 'topologyManagerPolicy', flag: 'topology-manager-policy', otherwise: 'none' },
-  { field: 'qosReserved', flag: 'qos-reserved', otherwise: 'nothing' },
-  { field: 'systemReservedCgroup', flag: 'system-reserved-cgroup', otherwise: 'nothing' },
-  { field: 'kubeReservedCgroup', flag: 'kube-reserved-cgroup', otherwise: 'nothing' },
+  { field: 'kubeletCgroups', flag: 'kubelet-cgroups', kubeletDefault: 'nothing' },
+  { field: 'systemCgroups', flag: 'system-cgroups', kubeletDefault: 'nothing' },
+  { field: 'cgroupRoot', flag: 'cgroup-root', kubeletDefault: 'nothing' },
+  { field: 'cgroupsPerQOS', flag: 'cgroups-per-qos', kubeletDefault: 'true' },
+  { field: 'cgroupDriver', flag: 'cgroup-driver', kubeletDefault: 'the container runtime’s' },
+  { field: 'cpuManagerPolicy', flag: 'cpu-manager-policy', kubeletDefault: 'none' },
+  { field: 'topologyManagerPolicy', flag: 'topology-manager-policy', kubeletDefault: 'none' },
+  { field: 'qosReserved', flag: 'qos-reserved', kubeletDefault: 'nothing' },
+  { field: 'systemReservedCgroup', flag: 'system-reserved-cgroup', kubeletDefault: 'nothing' },
+  { field: 'kubeReservedCgroup', flag: 'kube-reserved-cgroup', kubeletDefault: 'nothing' },
 ];
 
 /** A frozen field whose value would change on a node that stays. */
@@ -76,8 +76,8 @@ function frozenChanges({ accepted, wished }: Change): FrozenChange[] {
     if (old === undefined) return [];
     const [is, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
     return frozen.flatMap((one) => {
-      const from = saidOf(is, one) ?? one.otherwise;
-      const to = saidOf(wanted, one) ?? one.otherwise;
+      const from = declaredValue(is, one) ?? one.kubeletDefault;
+      const to = declaredValue(wanted, one) ?? one.kubeletDefault;
       if (from === to) return [];
       const steps = old.pool === node.pool ? placeOf({ accepted, wished }, node, one) : ['nodes', index, 'pool'];
       return [{ node: node.name, field: one.field, steps, from, to }];
@@ -90,7 +90,7 @@ interface Settings {
   config?: ConfigDocument;
 }
 
-function saidOf({ extra_args, config }: Settings, { field, flag }: Frozen): string | undefined {
+function declaredValue({ extra_args, config }: Settings, { field, flag }: Frozen): string | undefined {
   const value = flagValue(extra_args, flag) ?? config?.[field];
   if (value === undefined || value === '') return undefined;
   return typeof value === 'string' ? value : canonicalJson(value);
@@ -99,7 +99,7 @@ function saidOf({ extra_args, config }: Settings, { field, flag }: Frozen): stri
 /** Path of the field in the declaration: in the node's pool, or in the options of all nodes. */
 function placeOf({ accepted, wished }: Change, node: NodeDeclaration, one: Frozen): PathStep[] {
   const layers = [accepted, wished].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
-  const inPool = layers.some((kubelet) => saidOf(kubelet, one) !== undefined);
+  const inPool = layers.some((kubelet) => declaredValue(kubelet, one) !== undefined);
   const index = wished.pools.findIndex(({ name }) => name === node.pool);
   const above: PathStep[] = inPool ? ['pools', index, 'kubelet'] : ['options', 'kubelet'];
   const isFlag = flagValue(optionsOf(wished, node).kubelet.extra_args, one.flag) !== undefined;

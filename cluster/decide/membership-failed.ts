@@ -1,7 +1,7 @@
 import { memberLabel, votersOf } from '../etcd/quorum.ts';
 import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
 import { usableNode, type Contribution } from './facts.ts';
-import { isLeaving } from './leaving-members.ts';
+import { isUndeclaredMember } from './undeclared-member.ts';
 import { hasFailedChange, notYet, removal, step, type MembershipContext } from './membership-change.ts';
 
 /** Seconds that an undeclared member may be down before it is removed: a slow member has not failed (I-09). */
@@ -10,7 +10,7 @@ export const departedGraceSeconds = 10;
 /** Removes failed members before any is added (I-06), and only with a reason besides being down (I-09). */
 export function removeFailed(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
-  const failed = votersOf(etcd).filter((member) => member.sync !== 'synced' && isLeaving(facts, member));
+  const failed = votersOf(etcd).filter((member) => member.sync !== 'synced' && isUndeclaredMember(facts, member));
   const [member] = failed.filter(({ node }) => node !== undefined);
   if (member === undefined) return undefined;
   const verdict = mayRemoveFailedVoter({

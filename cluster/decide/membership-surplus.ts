@@ -4,14 +4,14 @@ import { mayRemoveHealthyVoter } from '../etcd/removal.ts';
 import type { EtcdMember } from '../observation.ts';
 import { isDeparted } from './departing.ts';
 import type { Contribution } from './facts.ts';
-import { isLeaving } from './leaving-members.ts';
+import { isUndeclaredMember } from './undeclared-member.ts';
 import { blocked, held, hasFailedChange, notYet, removal, type MembershipContext } from './membership-change.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /** Removes a healthy voter that is not declared any more: followers before the leader, each withdrawn from the endpoints first. */
 export function removeSurplus(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
-  const surplus = votersOf(etcd).filter((member) => isLeaving(facts, member));
+  const surplus = votersOf(etcd).filter((member) => isUndeclaredMember(facts, member));
   const foreign = surplus.find(({ node }) => node === undefined);
   if (foreign)
     return blocked(undefined, {

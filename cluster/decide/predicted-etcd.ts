@@ -49,7 +49,7 @@ export function addedMember(draft: Draft, name: string): void {
 }
 
 export function settledMember(draft: Draft, name: string): void {
-  const membership = membershipOf(draft, name);
+  const membership = predictedMembership(draft, name);
   if (membership === undefined) return;
   changeMembership(draft, name, { ...membership, state: 'settled' });
   withContainer(draft, name, 'etcd');
@@ -65,7 +65,7 @@ export function promotedMember(draft: Draft, id: string): void {
 }
 
 export function removedMember(draft: Draft, id: string, name: string): void {
-  const membership = membershipOf(draft, name);
+  const membership = predictedMembership(draft, name);
   changeMembers(draft, (members) => members.filter((one) => one.id !== id));
   if (membership !== undefined) changeMembership(draft, name, { ...membership, state: 'removed' });
 }
@@ -85,7 +85,7 @@ function changeMembers({ observation }: Draft, change: (members: EtcdMember[]) =
   observation.etcd = { ...etcd, members };
 }
 
-function membershipOf({ observation }: Draft, name: string): Membership | undefined {
+function predictedMembership({ observation }: Draft, name: string): Membership | undefined {
   const { etcd } = observation.records;
   return etcd.state === 'never' ? undefined : etcd.memberships[name];
 }

@@ -38,17 +38,17 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const open = placements.filter(({ aside }) => aside === undefined);
   const blocked = new Set(open.filter((one) => wouldComeUp(one) && limits.blockNewSpec?.(one) !== undefined));
   const missing = open.filter((one) => isMissing(one) && !blocked.has(one));
-  const halted = open.filter(isHalted);
+  const downWithOldSpec = open.filter(isDownWithOldSpec);
   const unproven = whyUnproven(placements);
   const turns = takeTurns({ placements, missing, unproven, ...limits });
   const waitsForProof = unproven !== undefined || (turns.now.length > 0 && !placements.some(isProof));
-  const run = waitsForProof ? missing : [...missing, ...halted.filter((one) => !blocked.has(one))];
+  const run = waitsForProof ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
   const isStarted = (one: Placement): boolean => {
     if (one.condition !== 'stopped') return false;
     return hasWantedSpec(one) ? !blocked.has(one) : waitsForProof || blocked.has(one);
   };
-  const unwell = open.filter((one) => isUnwell(one) && !isHalted(one) && !isOutdated(one));
-  const stuck = unproven === undefined ? [] : halted.filter(({ condition }) => condition !== 'stopped');
+  const unready = open.filter((one) => isUnready(one) && !isDownWithOldSpec(one) && !isOutdated(one));
+  const stuck = unproven === undefined ? [] : downWithOldSpec.filter(({ condition }) => condition !== 'stopped');
   const replaced = (targets: Placement[], disruption: 'none' | 'restart') =>
     step({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
   return {
@@ -62,8 +62,8 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
       }),
       ...replaced(turns.now.filter(isHealthy), 'restart'),
     ],
-    blockers: unwell.filter(isCrashLoop).map(crashLoop),
-    waits: unwell.filter((one) => !isCrashLoop(one)).map(startingUp),
+    blockers: unready.filter(isCrashLoop).map(crashLoop),
+    waits: unready.filter((one) => !isCrashLoop(one)).map(startingUp),
     held: [
       ...turns.held,
       ...stuck.map((one) => holdBack(one, unproven ?? '')),
@@ -75,7 +75,8 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
 const step = (one: RunComponent | StartComponent): Step[] => (one.targets.length === 0 ? [] : [one]);
 
 /** Not running, and has to be recreated before it is started. */
-const isHalted = (one: Placement): boolean => one.drift !== undefined && !isRunning(one) && one.condition !== 'dead';
+const isDownWithOldSpec = (one: Placement): boolean =>
+  one.drift !== undefined && !isRunning(one) && one.condition !== 'dead';
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
@@ -88,7 +89,7 @@ export const isOutdated = (one: Placement): boolean =>
   one.drift !== undefined && (one.condition === 'healthy' || one.condition === 'failing');
 
 /** Exists, has not stopped, and is not known to serve. */
-const isUnwell = ({ condition }: Placement): boolean => !['absent', 'stopped', 'healthy'].includes(condition);
+const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 'healthy'].includes(condition);
 
 /**
  * Why the wanted spec is deployed to no more nodes for now: it is healthy nowhere, and has failed or is just starting on some node. An
@@ -99,7 +100,7 @@ export function whyUnproven(placements: Placement[]): string | undefined {
   const tried = placements.find(({ aside }) => aside?.code === 'CrashLoop' || aside?.code === 'NotHealthy');
   if (tried?.aside) return tried.aside.because;
   const made = placements.filter(hasWantedSpec);
-  const dying = made.find((one) => isCrashLoop(one) && isUnwell(one));
+  const dying = made.find((one) => isCrashLoop(one) && isUnready(one));
   if (dying) return crashLoop(dying).because;
   const [starting] = made;
   return starting && waitFor(starting);

@@ -15,7 +15,7 @@ import {
   secretsEncryptionSchema,
   sshSchema,
   updateStrategySchema,
-} from './keeping-schema.ts';
+} from './operations-schema.ts';
 import { isDnsLabel, qualifiedNameFinding } from './kubernetes-names.ts';
 import { rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
 import { MAX_NODES, nodeSchema } from './node-schema.ts';

@@ -1,7 +1,7 @@
 import { isRetiredAddon } from './addons.ts';
 import type { Declaration } from './declaration.ts';
 import { flagOf } from './extra-args.ts';
-import { constraintsSchema } from './keeping-schema.ts';
+import { constraintsSchema } from './operations-schema.ts';
 import { idlePools } from './pool-rules.ts';
 import { poolOf } from './pools.ts';
 import type { Pool } from './pools.ts';

@@ -21,12 +21,12 @@ export async function lookAtRotation(
     await activities.settleHolders(place);
     await activities.advanceRotation({ ...place, stage: rotation.stage });
     await wake(`${place.of}: ${rotation.stage} is complete`);
-  } else if (isToldBefore(place.of, rotation)) {
+  } else if (needsHoldersFirst(place.of, rotation)) {
     await activities.settleHolders(place);
   }
   return seen;
 }
 
 /** Whether this stage needs `settleHolders` before it can be complete: pods have to be restarted, or Vault has to trust other CAs. */
-const isToldBefore = (of: Rotatable, { pods, stage }: Rotation): boolean =>
+const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === pluginAuthority || (pods === 'restart' && stage === 'trust-both');

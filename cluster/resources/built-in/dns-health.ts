@@ -4,12 +4,12 @@ import { dnsNames } from './labels.ts';
 /** How much of DNS serves: `ready` pods of those `wanted`. */
 export interface DnsHealth {
   /** CoreDNS: the cluster's own names. */
-  cluster: Serving;
+  cluster: PodCounts;
   /** Unbound: the cache of each node. */
-  nodes: Serving;
+  nodes: PodCounts;
 }
 
-export interface Serving {
+export interface PodCounts {
   ready: number;
   wanted: number;
   /** The pod that best explains why names don't resolve, everywhere or on a Ready node. Absent when they do. */
