@@ -27,6 +27,6 @@ test('a repair that is asked for while another one of the machine goes on is ref
     } as never;
     return campaignActivities(ports).askForRepair(wish);
   };
-  await expect(askWhile('harmless')).rejects.toThrow('another one is queued or running');
+  await expect(askWhile('harmless')).rejects.toThrow('another repair is queued or running');
   await askWhile('fails');
 });

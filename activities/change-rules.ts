@@ -21,7 +21,7 @@ export interface Change {
   /** Absent for the first declaration of a cluster. */
   accepted: Declaration | undefined;
   wished: Declaration;
-  /** Names of control planes whose machines are gone for good, with the quorum of etcd. */
+  /** Names of control planes whose machines are gone for good, so that etcd has lost its quorum. */
   lost?: readonly string[] | undefined;
 }
 

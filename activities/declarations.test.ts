@@ -5,7 +5,7 @@ import { codeOf } from '../test/fixtures/code-of.ts';
 import { acceptedDeclarations, declarationOf, judgeDeclaration, judgeEdit } from './declarations.ts';
 import { ifAccepted } from './planned-change.ts';
 
-/** What a rule of today refuses: it stands for a text that was accepted before there was that rule. */
+/** A declaration that today's rules refuse, as if it had been accepted before these rules existed. */
 const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
 const stored = { revision: 3, text, by: 'alice', at: '2026-01-01T00:00:00Z' };
 
@@ -25,7 +25,7 @@ test('a revision is parsed once, and again when its text has changed with a rest
   expect(restored).toMatchObject({ revision: 3, declaration: { dns_exporter: true } });
 });
 
-test('a new one is judged by today’s rules', async () => {
+test('a new declaration is judged by today’s rules', async () => {
   const wished = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
   expect(await codeOf((async () => judgeDeclaration(wished))())).toBe('DeclarationRefused');
   expect(await codeOf((async () => ifAccepted(wished))())).toBe('DeclarationRefused');

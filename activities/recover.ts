@@ -70,7 +70,7 @@ function demandNewest({ cluster, from }: { cluster: string; from: string }, surv
   if (verdict.kind === 'allowed') return;
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `etcd of ${cluster} does not begin anew with the data of ${from}: ${verdict.because}`,
+    message: `etcd of ${cluster} can't be recovered with the data of ${from}: ${verdict.because}`,
     fix: 'name the node with the highest raft index; where none has data, restore a snapshot: cke-client etcd backups',
     remedy: 'never',
   });

@@ -28,7 +28,7 @@ export interface TemporalSettings {
   ui?: string | undefined;
   /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: not at all. */
   codec_server?: string | undefined;
-  /** Only who has opened the link of `cke-client web-ui`, or sends the token, is answered there. */
+  /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
   codec_login?: boolean | undefined;
   /** File with a token that opens the codec server. */
   codec_token_file?: string | undefined;
@@ -112,7 +112,7 @@ const hostAndPort = z
     abort: true,
   })
   .refine(hasPort, 'want a port up to 65535, e.g. 127.0.0.1:7233');
-/** Never an option of ssh. */
+/** A target can't begin with a dash, which ssh would read as an option. */
 const sshTarget = z.string().regex(/^[A-Za-z0-9_][\w.@:%-]*$/u, 'want user@host, or a host of your ssh settings');
 const httpsUrl = z.url({ protocol: /^https$/u, error: 'want an https:// address, e.g. https://10.0.0.5:2379' });
 const vaultUrl = z
@@ -120,7 +120,7 @@ const vaultUrl = z
   .refine(hasNoCredentials, 'want an address without a user and password')
   .refine(isNoMetadataService, 'want a server of yours: link-local addresses belong to the machine’s provider');
 
-/** Port 0 is any free one, for what the worker serves. */
+/** Port 0 is allowed: the worker then listens on any free port. */
 function hasPort(address: string): boolean {
   return Number(address.split(':').at(-1)) <= 65_535;
 }

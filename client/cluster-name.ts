@@ -16,7 +16,7 @@ export async function chosenCluster(session: Session, options: ClusterOptions): 
   return cluster;
 }
 
-/** The same for commands that also work for a cluster that is being destroyed, or is gone. */
+/** The cluster of a command that also works while the cluster is being destroyed, or is gone. */
 export async function knownCluster(
   session: Session,
   options: ClusterOptions,

@@ -7,7 +7,9 @@ export function freshLines(before: DestructionProgress | undefined, now: Destruc
   const began = now.stage !== before?.stage && now.stage !== 'beginning' && now.stage !== 'done';
   return [
     ...now.cleaned.filter((node) => !known.has(node)).map((node) => `✓ ${node} is clean`),
-    ...now.left.filter(({ node }) => !known.has(node)).map(({ node, because }) => `! ${node} is left: ${because}`),
+    ...now.left
+      .filter(({ node }) => !known.has(node))
+      .map(({ node, because }) => `! ${node} was not cleaned: ${because}`),
     ...(began ? [`cleaning the ${now.stage}`] : []),
   ];
 }

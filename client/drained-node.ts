@@ -86,7 +86,7 @@ async function whyNotEmpty(node: string, { evict, observe }: DrainPorts): Promis
 
 async function whyNotBack(node: string, { observe }: DrainPorts): Promise<string | undefined> {
   const { ready, runtime } = await observe(node);
-  if (isOldRuntime(runtime)) return `its kubelet has ${runtime} still`;
+  if (isOldRuntime(runtime)) return `its kubelet still reports ${runtime}`;
   return ready === 'true' ? undefined : 'its kubelet is not Ready';
 }
 

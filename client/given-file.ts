@@ -16,7 +16,7 @@ export function givenFile(argument: string | undefined, { file }: FileOptions): 
   throw refused(`two files are named: ${argument} and ${file}`, `leave out one of them`);
 }
 
-/** The same for a command that needs a file, such as `example`. @throws CkeError InvalidRequest for two, and for none */
+/** The file of a command that needs one; the error suggests `example`. @throws CkeError InvalidRequest for two files, and for none */
 export function demandFile(argument: string | undefined, options: FileOptions, example?: string): string {
   return givenFile(argument, options) ?? missingFile(example);
 }
@@ -33,7 +33,7 @@ export interface SourceOptions {
   file?: string[];
 }
 
-/** The same for commands that take several files. */
+/** `-f FILE...` as an alternative to the arguments, for commands that take several files. */
 export function withSources(command: Command): Command {
   return command.option('-f, --file <source...>', 'the same as the arguments');
 }

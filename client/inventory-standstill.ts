@@ -2,10 +2,10 @@ import { isGenerated } from '../activities/inventory/generated-declaration.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** A declaration of a person's own counts until the template is set again, so the inventory changes nothing more. */
+/** Warns that a declaration written by hand stops updates from the inventory until the template is set again. */
 export async function warnOfStandstill(session: Session, cluster: string, text: string): Promise<void> {
   if (isGenerated(text) || (await session.store().inventory.template(cluster)) === undefined) return;
   stderr.write(
-    `warning: ${cluster} follows an inventory, which changes nothing more after this. To go on with it: put the change into the template, and run cke-client inventory set template.yaml\n`,
+    `warning: ${cluster} follows an inventory, and this declaration stops its updates. To resume them: put the change into the template, and run cke-client inventory set template.yaml\n`,
   );
 }

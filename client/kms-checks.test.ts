@@ -88,9 +88,7 @@ describe('what the provider kms needs of Vault', () => {
 
   test('the key was recreated', async () => {
     const results = await examine({ key: { latest: 1, oldest: 1 } });
-    expect(complaints(results)).toEqual([
-      'transit key: prod: the transit key is another one than Secrets were written with',
-    ]);
+    expect(complaints(results)).toEqual(['transit key: prod: Secrets were written with a different transit key']);
     expect(cures(results)[0]).toMatch(/^restore Vault from a backup/);
   });
 

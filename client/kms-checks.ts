@@ -44,7 +44,7 @@ function demandVersions(cluster: string, { key, needed }: { key: TransitKey; nee
   if (key.latest < most)
     throw new CkeError({
       code: 'VaultFailed',
-      message: `${cluster}: the transit key is another one than Secrets were written with`,
+      message: `${cluster}: Secrets were written with a different transit key`,
       got: `its newest version is ${key.latest}`,
       want: `version ${most}, which Secrets name`,
       fix: 'restore Vault from a backup that has this version: what it has wrapped can be read with nothing else',

@@ -12,7 +12,7 @@ export interface LoginFile {
   files: Record<string, string>;
 }
 
-/** For somebody of whom nothing is known. */
+/** Placeholders for a person whose name and role are unknown. */
 export const anybody = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
 
 /** No part may begin with a dot, so that nothing is written outside of the context's directory. */

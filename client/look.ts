@@ -34,7 +34,7 @@ export async function askInventoryPlan(client: Client, input: InventoryOrder): P
   });
 }
 
-/** The same with a template that is not stored. */
+/** What an inventory run would change with a template that is not stored. Changes nothing. */
 export async function askTemplatePlan(client: Client, input: TemplateOrder): Promise<InventoryRun> {
   return look<InventoryRun>(client, {
     type: 'planFromTemplate',

@@ -61,7 +61,7 @@ interface Awaited {
   session: Session;
   names: string[];
   look: () => Promise<QueuedMachine[]>;
-  /** Of the workflow that puts on record what is wanted for a machine. */
+  /** Id of the workflow that records the request for a machine. */
   workflowId: (name: string) => string;
   /** What has become of a machine that has left the queue, and not because somebody cancelled its entry. */
   fate: (name: string) => Promise<string>;

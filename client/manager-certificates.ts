@@ -7,7 +7,7 @@ const check = 'certificates';
 
 const day = 86_400_000;
 
-/** From then on deploy/prepare.sh renews a certificate. */
+/** deploy/prepare.sh renews a certificate this long before it expires. */
 const renewedBefore = 30 * day;
 
 /** What `cke-client doctor` says of the manager's own certificates: nothing renews them by itself. */

@@ -43,7 +43,7 @@ export function colouredText(text: string): string {
   return pieces(text, (code) => `\u001b[${code}m`);
 }
 
-/** The same for text that still has to be laid out in columns: our colours stay marks. */
+/** Escapes control characters in text that still has to be laid out in columns: our colours stay marks. */
 export function measurableText(text: string): string {
   return pieces(text, mark);
 }

@@ -12,7 +12,7 @@ interface User {
 }
 
 /**
- * The management etcd for one command. Approvals depend on who asked for a change, so for people with a login the worker writes it, with
+ * The management etcd for one command. Approvals depend on who asked for a change, so for people with a login the worker writes the change, with
  * the name in their certificate. On the manager the client itself writes.
  */
 export function personalStore(store: Store, { person, temporal }: User): Store {

@@ -56,12 +56,12 @@ function waitedFor(waits: number, pending: number): string {
   return [...(waits === 0 ? [] : [`${count(waits, 'thing')} to wait for`]), ...asked].join(', ');
 }
 
-/** With the numbers, and the fix on a line of its own. */
+/** A blocker's reason and code, and its fix on a line of its own. */
 export function blockerText({ because, fix, code }: Blocker): string {
   return `${because} (${code})${fix === undefined ? '' : `\n    fix  ${fix}`}`;
 }
 
-/** With the necessary edit on a line of its own. */
+/** A warning about the end of support, and its fix on a line of its own. */
 export function supportText({ because, fix }: SupportWarning, paint: Paint): string {
   return `${paint.yellow(because)}${fix === undefined ? '' : `\n    fix  ${fix}`}`;
 }

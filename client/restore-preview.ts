@@ -11,7 +11,7 @@ import type { Session } from './session.ts';
 /** What etcd is restored from: a snapshot, or the data of a member. */
 export type Source = { snapshot: string } | { member: string };
 
-/** With the time and revision from the snapshot's name. */
+/** The source of a restore. Time and revision come from the snapshot's name. */
 type ToldSource = { snapshot: string; at?: string; revision?: string } | { member: string };
 
 /** The effects of `etcd restore` and `etcd recover`. */

@@ -7,7 +7,7 @@ import { startSilentServer } from '../test/fixtures/silent-server.ts';
 import { explainFailure } from './failure.ts';
 import { servingNodes } from './serving-nodes.ts';
 
-/** For one question: whoever asks has two minutes, as docs/client.md promises. */
+/** Time limit of one request. docs/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;
 
 const credentials = { ca: '', certificate: '', privateKey: '' };
@@ -46,7 +46,7 @@ describe.concurrent('an API server says nothing', () => {
     ['nodes prepare --upgrade-runtime, to drain', () => draining.evict('worker-1')],
     ['nodes prepare --upgrade-runtime, to look', () => draining.observe('worker-1')],
     ['nodes prepare --upgrade-runtime, to uncordon', () => draining.uncordon('worker-1')],
-  ])('%s: is it said in time?', async (_, ask) => {
+  ])('%s: is the silence reported in time?', async (_, ask) => {
     const late = new Promise((resolve) => setTimeout(resolve, limitMs, 'it still waits'));
     const said = await Promise.race([ask().then(JSON.stringify, explainFailure), late]);
     expect(said).toContain('no answer in time');

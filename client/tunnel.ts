@@ -18,7 +18,7 @@ export function withManagersAddresses(text: string): string {
   return renamed(text, (own, machine) => `${own} (through ${machine})`);
 }
 
-/** The same for an error: nobody knows the local ports, and the fix has to be applied on the other machine. */
+/** Rewrites an error from behind a tunnel: the user does not know the local ports, and has to apply the fix on the manager. */
 export function asOnManager({ message, got, fix, ...rest }: Complaint): Complaint {
   return {
     ...rest,

@@ -77,7 +77,7 @@ export function describeComplaint({ code, message, got, want, fix }: Complaint):
   return lines.join('\n');
 }
 
-/** The same on one line, for use inside a sentence. */
+/** `describeComplaint` on one line, for use inside a sentence. */
 export function describeOnOneLine(complaint: Complaint): string {
   return describeComplaint(complaint).replaceAll(/\s+/g, ' ');
 }

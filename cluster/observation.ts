@@ -217,7 +217,7 @@ export interface RebootRecord {
   at: string;
   /** Set once the machine was told to reboot: when, its boot id before, and when it was last checked. */
   begun?: { at: string; bootId: string; askedAt?: string };
-  /** `told`: what `begun` was, if the machine was told to reboot and seemed not to. */
+  /** `told` keeps the value of `begun` when the machine got the reboot command and seemed not to reboot. */
   postponed?: Postponement & { told?: { at: string; bootId: string } };
 }
 

@@ -71,7 +71,7 @@ export function isOutForRepair(known: Known, node: string): boolean {
   return record !== undefined && isUnderWay(known.observation.records, record);
 }
 
-/** Whether a machine has its turn. While repairs are paused only those count whose command has run. */
+/** Whether a machine has its turn. While repairs are paused, a repair counts only if its command has run. */
 export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
   hasTurn(record) && (record.command !== undefined || repairPause === undefined);
 
@@ -111,14 +111,14 @@ export interface RepairView {
   /** When it was requested, RFC 3339. */
   at: string;
   because: string;
-  /** Set when it gets no further until a person has acted, although it is tried again. */
+  /** Set when retries can't succeed until a person has acted. */
   needs?: 'person';
 }
 
 /** Whether a repair goes on, or has failed. */
 export const isOpenOrFailed = ({ stage }: RepairView): boolean => stage !== 'succeeded' && stage !== 'cancelled';
 
-/** Those that have their turn first, then the others in the order of the requests. */
+/** All repairs as people see them, in the order of `repairQueue`. */
 export function viewRepairs(known: Known): RepairView[] {
   const { declaration, observation } = known;
   return repairQueue(observation.records).map((record) => {
@@ -132,14 +132,14 @@ export function viewRepairs(known: Known): RepairView[] {
   });
 }
 
-/** Those that have their turn first, then the others in the order of the requests. */
+/** All repairs: first the repairs that have their turn, then the others in the order of the requests. */
 export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): RepairRecord[] {
   return Object.values(repairs).toSorted(
     (a, b) => Number(hasTurn(b)) - Number(hasTurn(a)) || Date.parse(a.at) - Date.parse(b.at),
   );
 }
 
-/** What only a person can mend; undefined when there is nothing, or when it is tried again now. */
+/** The postponement of a repair that needs a person; undefined when there is none, or its time is over. */
 function troubleOf({ over, postponed }: RepairRecord, at: string): Postponement | undefined {
   return over === undefined && postponed?.needs && postponed.until > at ? postponed : undefined;
 }
@@ -168,13 +168,13 @@ type Wish = Pick<RepairRecord, 'machineType' | 'operation'>;
 export const isSameRepair = (one: Wish, other: Wish): boolean =>
   one.operation === other.operation && one.machineType === other.machineType;
 
-/** Refuses a request for a machine whose unfinished repair, `standing`, is another one: a machine has one repair at a time. */
+/** Refuses a request that differs from the machine's unfinished repair, `standing`: a machine has one repair at a time. */
 export function demandSameRepair(place: { cluster: string; machine: string }, standing: Wish, wish: Wish): void {
   if (isSameRepair(standing, wish)) return;
   const { cluster, machine } = place;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${machine}: the repair ${wish.operation} was not asked for, because another one is queued or running`,
+    message: `${machine}: the repair ${wish.operation} is refused, because another repair is queued or running`,
     got: `${standing.operation}, for machines of type ${standing.machineType}`,
     fix: `wait for it, or: cke-client repair cancel ${machine} --cluster ${cluster}`,
     remedy: 'never',

@@ -72,7 +72,7 @@ test.each([
   expect(runningVersion({ nodes })).toEqual(version && versionOf(version));
 });
 
-test('an image without a tag: the kubelet beside it tells the version, that of a worker does not', () => {
+test('an image without a tag: the version comes from the control plane’s kubelet, not from a worker’s', () => {
   const nodes = [
     node({ kubeletVersion: 'v1.34.4', components: [apiServer({})] }),
     node({ kubeletVersion: 'v1.33.13', role: 'worker' }),

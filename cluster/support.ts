@@ -10,7 +10,7 @@ const WARNING_DAYS = 60;
 export interface Support {
   /** `1.34.4` */
   version: string;
-  /** The last day of support, such as `2026-10-27`. Absent, as `daysLeft` is, for a minor that came out after this release. */
+  /** The last day of support, such as `2026-10-27`. This and `daysLeft` are absent for a minor that came out after this release. */
   supportedUntil?: string;
   /** Days until then; negative when support has ended. */
   daysLeft?: number;

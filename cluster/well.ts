@@ -30,7 +30,7 @@ function isEtcdWell(etcd: EtcdView): boolean {
   return etcd.state === 'observed' && etcd.members.every(({ role, sync }) => role !== 'voter' || sync === 'synced');
 }
 
-/** Without wanted pods there is no DNS, which is not well either. */
+/** Whether all pods of cluster DNS and node DNS are ready. Each needs at least one pod. */
 export function isDnsWell({ cluster, nodes }: DnsHealth): boolean {
   return [cluster, nodes].every(({ ready, wanted }) => ready > 0 && ready >= wanted);
 }

@@ -25,7 +25,7 @@ export const repairWorkflowId = (cluster: string, machine: string): string => `c
 export const vaultWorkflowId = (cluster: string): string => `cluster/${cluster}/vault`;
 export const backupWorkflowId = (cluster: string): string => `cluster/${cluster}/backup`;
 export const drillWorkflowId = (cluster: string): string => `cluster/${cluster}/restore-drill`;
-/** `place`: that of the snapshot. Another one is another order. */
+/** `place` says where the snapshot is. A different snapshot makes a different request. */
 export const restoreWorkflowId = (cluster: string, place: string): string => `cluster/${cluster}/restore/${place}`;
 export const recoverWorkflowId = (cluster: string): string => `cluster/${cluster}/recover`;
 export const inventoryWorkflowId = (cluster: string): string => `cluster/${cluster}/inventory`;

@@ -25,7 +25,7 @@ export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionP
 
 /**
  * Destroys a whole cluster: ends its reconciliation, then cleans the workers, then the control planes. A node that does not answer holds up
- * no other: it is named at the end, and stays on record. Started by `cke-client destroy`, id `cluster/<name>/destroy`; the order is a
+ * no other: it is named at the end, and stays on record. Started by `cke-client destroy`, id `cluster/<name>/destroy`; the request is a
  * record in the management etcd, so that another run goes on where this one was stopped.
  */
 export async function destroyCluster({ carried, ...input }: DestroyClusterInput): Promise<DestructionProgress> {
@@ -92,6 +92,6 @@ async function cancelWorkflows(cluster: string): Promise<void> {
 
 function show({ cluster }: Mandate, { stage, waiting, cleaned, left }: DestructionProgress): void {
   const state = inMarkdown`**${cluster}** is being destroyed · ${stage}: ${cleaned.length} nodes are clean, ${waiting.length} to go`;
-  const lines = left.map(({ node, because }) => inMarkdown`- ${node} is left: ${because}`);
+  const lines = left.map(({ node, because }) => inMarkdown`- ${node} was not cleaned: ${because}`);
   showDetails(joinMarkdown([state, ...lines], '\n'));
 }

@@ -28,7 +28,7 @@ describe('a file that is to be restored', () => {
   test('is refused when a byte of it is another one', async () => {
     const damaged = Buffer.from(whole);
     damaged[0] = 0;
-    await expect(openSnapshotFile(written(damaged))).rejects.toThrow('its checksum is not that of its content');
+    await expect(openSnapshotFile(written(damaged))).rejects.toThrow('its checksum does not match its content');
   });
 
   test('is refused when it was copied out of a data directory: that has no checksum', async () => {

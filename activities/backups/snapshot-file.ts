@@ -28,7 +28,7 @@ export async function openSnapshotFile(place: string): Promise<SnapshotFile> {
   return verifiedFile(place, pathHere(place));
 }
 
-/** The same as far as it can be seen at once, without reading gigabytes. @throws CkeError BackupFailed */
+/** Checks only the place and the size of a snapshot file, without reading gigabytes. @throws CkeError BackupFailed */
 export async function demandSnapshotFile(place: string): Promise<void> {
   demandUsable(place, endsInChecksum(await sizeOf(place, pathHere(place))));
 }
@@ -39,7 +39,7 @@ function pathHere(place: string): string {
   return path;
 }
 
-/** The same for a file that was downloaded from `place`, which errors name. @throws CkeError BackupFailed */
+/** Verifies the checksum of the snapshot at `path`. Errors name `place`, where it came from. @throws CkeError BackupFailed */
 export async function verifiedFile(place: string, path: string): Promise<SnapshotFile> {
   const bytes = await sizeOf(place, path);
   demandUsable(place, endsInChecksum(bytes));

@@ -8,14 +8,14 @@ import { CkeError } from '../../cluster/errors.ts';
 
 /** PEM texts of an etcd that listens on 127.0.0.1. */
 export interface ServerCertificate {
-  /** Of its clients. */
+  /** The CA of this server's clients. */
   ca: string;
   certificate: string;
   privateKey: string;
 }
 
 interface Throwaway {
-  /** Of the snapshot; the data are unpacked beside it. */
+  /** Path of the snapshot; the data are unpacked beside it. */
   path: string;
   server: ServerCertificate;
 }

@@ -27,7 +27,7 @@ export interface InventoryNews {
 export interface InventoryActivities {
   /** Returns what `applyInventory` would change, and changes nothing. */
   planFromInventory(input: InventoryOrder): Promise<InventoryRun>;
-  /** The same with another template. It asks the inventory that this names, which may be a command. */
+  /** Like `planFromInventory`, for a template that is not stored. Asks the template's inventory, which may run a command. */
   planFromTemplate(input: TemplateOrder): Promise<InventoryRun>;
   /**
    * Generates the declaration from the inventory, accepts it as the next revision, and records the run. `repairs`: machines that it added

@@ -8,7 +8,7 @@ export interface EtcdReach {
   cluster: string;
   /** Control planes; their etcd serves clients on port 2379 and peers on port 2380. */
   nodes: { name: string; address: string }[];
-  /** Of the user root. */
+  /** Credentials of etcd's user root. */
   credentials: EtcdCredentials;
 }
 

@@ -4,7 +4,7 @@ import type { EtcdGateways } from './gateways.ts';
 import { observeMembers } from './observe.ts';
 import { createProber } from './probe.ts';
 
-/** Of the member on 10.0.0.N, whose id is N. */
+/** The answer of the member on 10.0.0.N, whose id is N. */
 interface Told {
   clusterId?: string;
   /** Ids in its list. */
@@ -31,7 +31,7 @@ const status = (number: number, clusterId: string) => ({
   alarms: [],
 });
 
-/** What is seen of three control planes that each tell this. */
+/** Observes three control planes that give these answers. */
 function look(told: [Told, Told, Told], knownMembers?: string[]) {
   const gatewayOf = (endpoint: string): Partial<EtcdGateway> => {
     const number = Number(/10\.0\.0\.(\d+)/u.exec(endpoint)?.[1]);
@@ -79,7 +79,7 @@ describe('the members report one cluster, or nothing is known (I-14)', () => {
     });
   });
 
-  test('two clusters are told by as many members each', async () => {
+  test('two clusters have the same number of answering members', async () => {
     const own = (number: number) => ({ clusterId: String(number), lists: [number] });
     const seen = await look([own(1), own(2), own(3)]);
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('two clusters') as string });

@@ -92,14 +92,14 @@ function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes)
   if (rival === undefined) return { state: 'read', list: best };
   return {
     state: 'none',
-    because: `there are two clusters, ${best.clusterId} and ${rival.clusterId}, told by as many members each`,
+    because: `there are two clusters, ${best.clusterId} and ${rival.clusterId}, with the same number of answering members`,
   };
 }
 
 function whyNoMemberList(nodes: EtcdReach['nodes'], probes: Probes, foreign: number): string {
   const each = nodes.map(({ name, address }) => `${name}: ${conditionOf(probes.get(clientUrl(address)))}`).join('; ');
   const what = foreign > 0 ? 'only a cluster with none of our members answers' : 'no member can read through a quorum';
-  return `${what} (${quorum(nodes.length)} of ${nodes.length} control planes are one): ${each}`;
+  return `${what} (a quorum is ${quorum(nodes.length)} of ${nodes.length} control planes): ${each}`;
 }
 
 function conditionOf(probe: Probe | undefined): string {

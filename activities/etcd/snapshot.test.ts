@@ -61,7 +61,7 @@ test('a snapshot that arrived whole is kept', async () => {
 
 test.each<[string, Taking, RegExp]>([
   ['that broke off', { blobs: [content.subarray(0, 9_000)] }, /there is no checksum at its end/],
-  ['with another checksum', { blobs: [content, randomBytes(32)] }, /its checksum is not that of its content/],
+  ['with another checksum', { blobs: [content, randomBytes(32)] }, /its checksum does not match its content/],
   ['of a revision below the one before', { blobs: [content, checksum], revision: '89' }, /is below 90/],
   ['taken while a store was full', { blobs: [content, checksum], alarms: ['NOSPACE'] }, /NOSPACE/],
 ])('a snapshot %s is not relied on, nor kept (W-10)', async (_, taking, says) => {

@@ -39,7 +39,7 @@ export interface TakeSnapshot extends Pick<EtcdReach, 'cluster' | 'credentials'>
 /** A verified snapshot. */
 export interface Snapshot {
   path: string;
-  /** Of etcd, decimal: a cluster that was restored has another one. */
+  /** etcd's cluster id, decimal. A restore changes it. */
   clusterId: string;
   revision: string;
   keys?: KeyCounts;

@@ -96,7 +96,7 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   };
 }
 
-const onlyText = 'write the declaration anew: its text changes, and no setting does';
+const onlyText = 'rewrite the declaration: its text changes, and no setting does';
 
 /** The schedule never creates a cluster. Its first declaration has to be ordered by a person, also after the cluster was destroyed. */
 function unbuilt({ cluster, by }: InventoryOrder): InventoryRefusal | undefined {

@@ -204,9 +204,7 @@ export function createKubernetes(): Kubernetes {
     deleteNode: ({ node, ...servers }) =>
       pool.call(servers, `deleting the Node object of ${node}`, (server) => deleteNodeAt(server, node)),
     rewriteSecret: ({ namespace, name, ...servers }) =>
-      pool.call(servers, `writing Secret ${namespace}/${name} anew`, (server) =>
-        rewriteAt(server, { namespace, name }),
-      ),
+      pool.call(servers, `rewriting Secret ${namespace}/${name}`, (server) => rewriteAt(server, { namespace, name })),
     updateNodeAttributes: ({ addresses, credentials, ...update }) =>
       pool.call(
         { cluster: update.declaration.name, addresses, credentials },

@@ -66,7 +66,7 @@ const details: Readonly<Record<string, SubjectDetail>> = {
   '550411': 'postal_code',
 };
 
-/** Of a Name: a sequence of sets of pairs of type and value. */
+/** Reads the subject from an X.509 Name: a sequence of sets of pairs of type and value. */
 function subjectIn(name: Buffer): Subject {
   const pairs = elementsIn(name)
     .flatMap((set) => elementsIn(set.content))
@@ -111,7 +111,7 @@ function namesIn(attributes: Buffer): Names {
   };
 }
 
-/** Of sequences that begin with an identifier, the last elements of those that have this one: a flag may stand between. */
+/** The value of each sequence that begins with `identifier`. The value is the last element, since a flag may come before it. */
 function valuesIn(sequences: Element[], identifier: string): Element[] {
   return sequences.flatMap((sequence) => {
     const [type, ...rest] = elementsIn(sequence.content);

@@ -31,7 +31,7 @@ export interface ServerPool {
    * @throws CkeError KubernetesUnavailable when none answers, KubernetesRefused when one says no
    */
   call<T>(servers: ApiServers, what: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
-  /** The same for reads, which don't wait for a silent server while another one answers. */
+  /** Reads from any API server, and does not wait for a silent server while another one answers. */
   read<T>(servers: ApiServers, what: string, read: (server: ApiServer) => Promise<T>): Promise<T>;
 }
 

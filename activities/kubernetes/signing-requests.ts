@@ -127,7 +127,7 @@ export async function answerRequestAt(
   });
 }
 
-/** With the reason that Kubernetes' own signer gives. */
+/** The condition `Failed`, with the reason that Kubernetes' own signer gives. */
 const failure = (message: string) => ({
   type: 'Failed',
   status: 'True',

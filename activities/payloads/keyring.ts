@@ -6,7 +6,7 @@ import type { PayloadKey } from './sealed.ts';
 export interface PayloadKeyring {
   /** The key that encrypts. */
   current(): Promise<PayloadKey>;
-  /** The same as Vault has it now, where it answers: this machine may not know yet that the key was rotated. */
+  /** The key that encrypts, read again from Vault if Vault answers: this machine may not know yet that the key was rotated. */
   latest(): Promise<PayloadKey>;
   /** The key of that id, old ones included. */
   named(id: string): Promise<PayloadKey>;

@@ -76,7 +76,7 @@ async function sameSnapshot({ place, digest }: EtcdRestore): Promise<SnapshotFil
   });
 }
 
-/** For a container that somebody has removed. */
+/** The exit code of a container that somebody has removed. */
 const lost = -1;
 
 interface Unpacking {

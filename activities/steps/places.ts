@@ -48,7 +48,7 @@ export interface Places {
   departed(mandate: NodeMandate): Promise<BarePlace>;
   /** A declared node, or one that has left. */
   anywhere(mandate: NodeMandate): Promise<BarePlace>;
-  /** The same for an etcd member that has to run on such a node: it counts until it is removed. */
+  /** The node of an etcd member, even if the node has left the declaration: the member counts until it is removed. */
   ofMember(mandate: NodeMandate): Promise<NodePlace>;
 }
 

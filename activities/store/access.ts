@@ -50,7 +50,7 @@ const formerManager = 'client';
 /** All clusters, as one worker keeps them. It can't make users, widen roles, switch authentication off or change etcd's members. */
 const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: root }];
 
-/** Of the manager's own users. */
+/** Whether these roles belong to one of the manager's own users. */
 const isOwn = (roles: readonly string[]): boolean => roles.includes('root') || roles.includes(etcdRole('worker'));
 
 /**
@@ -88,7 +88,7 @@ export function storeAccess(connection: StoreConnection): Access {
   const rolesOf = async (user: string) =>
     (await users()).includes(user) ? (await read((client) => client.userGet({ name: user }))).roles : [];
 
-  /** Those that a role may change already: it was last given when they existed. */
+  /** The clusters that a role may change already: they existed when the role was last granted. */
   const clustersOf = async (role: PersonRole) => {
     const { perm } = await auth((client) => client.roleGet({ role: etcdRole(role) }));
     return [...new Set(perm.flatMap(({ key }) => clusterOfKey(key.toString()) ?? []))];

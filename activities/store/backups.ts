@@ -48,7 +48,7 @@ export function storeBackups(connection: StoreConnection): BackupRecords {
       throw new CkeError({
         code: 'StoreConflict',
         message: `${cluster}: the list of its backups was changed by others ${tries} times in a row`,
-        want: 'one change at a time; it is read again',
+        want: 'one change at a time; the next attempt reads the record again',
         remedy: 'retry',
       });
     },

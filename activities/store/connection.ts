@@ -32,7 +32,7 @@ export interface StoreConnection {
    * not
    */
   write<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
-  /** The same for a transaction. Returns whether its comparisons held. */
+  /** Sends a transaction once, to the endpoint that answered last. Returns whether its comparisons held. */
   commit(transaction: (client: Etcd3) => ComparatorBuilder): Promise<boolean>;
   /** A separate client for a long stream, connected to the endpoint that answered last. The caller closes it. */
   openStreamClient(): { client: Etcd3; endpoint: string };

@@ -18,7 +18,7 @@ export interface Destructions {
   begin(cluster: string, order: { by: string; data: DataFate }): Promise<Destruction>;
   /**
    * Ends the destruction: deletes the declaration, the pause, open questions, and the records of all nodes except those that were left.
-   * @throws CkeError Fenced when it is not this order that stands there
+   * @throws CkeError Fenced when the stored request is a different one
    */
   conclude(cluster: string, end: { left: LeftNode[]; epoch: number }): Promise<Destruction>;
 }

@@ -48,7 +48,7 @@ export function storeEncryption(connection: StoreConnection): EncryptionRecords 
       throw new CkeError({
         code: 'StoreConflict',
         message: `${cluster}: the record of its encryption was changed by somebody else in the meantime`,
-        want: 'one change at a time; it is read again',
+        want: 'one change at a time; the next attempt reads the record again',
         remedy: 'retry',
       });
     },

@@ -68,7 +68,7 @@ export async function initialiseCluster(options: InitialiseOptions): Promise<Ini
   }
 }
 
-/** The same for a manager that logs in with a client certificate, signed by `caFile`. It needs no AppRole credentials. */
+/** Prepares Vault for a cluster whose manager logs in with a client certificate, signed by `caFile`, and not by AppRole. */
 export async function initialiseByCertificate(
   options: InitialiseOptions & { caFile: string; certFile: string },
 ): Promise<Prepared> {

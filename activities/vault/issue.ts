@@ -82,7 +82,7 @@ function warnOfOldPolicy({ cluster, warned }: Asked): void {
 
 type Outcome = { state: 'right'; pair: IssuedPair } | { state: 'wrong'; error: CkeError };
 
-/** `path`: that of the role, below the mount. */
+/** `path` is the role's path below the mount. */
 async function tryOnce(asked: Asked, path: string): Promise<Outcome> {
   const { client, token, cluster, request } = asked;
   try {

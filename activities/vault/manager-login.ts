@@ -6,9 +6,9 @@ import type { OperatorCall } from './mounts.ts';
 import { certificateLogin, identityName } from './paths.ts';
 
 interface CertificateLogin extends BoundLogin {
-  /** Of the CA that signs the manager's certificates. */
+  /** File of the CA that signs the manager's certificates. */
   caFile: string;
-  /** With which this machine logs in. */
+  /** File of the certificate with which this machine logs in. */
   certFile: string;
 }
 

@@ -4,7 +4,7 @@ import type { VaultClient } from './client.ts';
 import { demandVersions, readValue, updateValue } from './kv.ts';
 import { payloadKeysPath } from './paths.ts';
 
-/** `namespace`: that of Temporal. */
+/** `namespace` is Temporal's namespace, not Vault's. */
 export interface NamespaceCall {
   client: VaultClient;
   token: string;

@@ -42,7 +42,7 @@ export function clusterPolicy(cluster: string, namespace: string): string {
   return [...administratorRules(cluster, namespace), ...exchangeRules(cluster)].map(ruleText).join('');
 }
 
-/** The same for a person, without the worker's own login. */
+/** An administrator's rights in Vault for one cluster: the worker's rights, without the worker's own login. */
 export function administratorRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => authorityRules(authorityMount(cluster, authority))),

@@ -76,7 +76,7 @@ export function withoutSecretId(when: RenewSecretId['when']): 'kept' {
   });
 }
 
-/** For a client that can't store credentials. */
+/** Refuses to exchange the secret-id, for a client that can't store credentials. */
 export function nowhereToSave(): Promise<never> {
   const message = 'the secret-id cannot be exchanged here: there is no place to keep it';
   throw new CkeError({ code: 'InvalidRequest', message, remedy: 'never' });

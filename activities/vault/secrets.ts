@@ -17,13 +17,13 @@ export const sshSecret = z.record(z.string(), z.string());
 
 const pair = z.object({ public_key: z.string(), private_key: z.string() });
 
-/** Key pairs for service-account tokens, PEM, the same on all control planes: the first one, and by name those of rotations. */
+/** Key pairs for service-account tokens, PEM, the same on all control planes: the first pair, and in `others` the pairs of rotations. */
 export const serviceAccountSecret = pair.extend({ others: z.record(z.string(), pair).optional() });
 
 /** Name of the first key pair in rotations. */
 export const firstTokenKey = 'key-1';
 
-/** The keys for Secrets that existed when the cluster was created, the one that encrypts first. Later keys have entries of their own. */
+/** The keys for Secrets that existed when the cluster was created; the first key encrypts. Later keys have entries of their own. */
 export const encryptionSecret = z.object({
   provider: z.enum(['secretbox', 'aescbc']),
   /** `secret` is base64 of 32 bytes. */
@@ -88,7 +88,7 @@ function noLogin(cluster: string, entry: string, state: 'missing' | 'unreadable'
     message: `the login ${entry} of private_registries can't be used`,
     got: state === 'missing' ? 'no such entry in the secret registries' : 'an entry of another form',
     want: 'USERNAME:PASSWORD',
-    fix: `vault kv patch -mount=${secretsMount(cluster)} registries ${entry}=@FILE (the first entry of all: vault kv put)`,
+    fix: `vault kv patch -mount=${secretsMount(cluster)} registries ${entry}=@FILE (use vault kv put if the secret does not exist yet)`,
     remedy: 'never',
   });
 }

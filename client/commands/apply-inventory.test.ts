@@ -34,7 +34,7 @@ async function saidBy(text: string, template: object | undefined): Promise<strin
 }
 
 test('apply says that the inventory stands still after it, before it changes anything', async () => {
-  const warning = 'warning: demo follows an inventory, which changes nothing more after this';
+  const warning = 'warning: demo follows an inventory, and this declaration stops its updates';
   expect(await saidBy(after, {})).toContain(warning);
   expect(await saidBy(after, undefined)).not.toContain('inventory');
   const nodes = [{ address: '10.0.0.1', user: 'cke', control_plane: true }];

@@ -47,12 +47,12 @@ export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): 
   return withMeanwhile(entries, 'answers', answered);
 }
 
-/** The same for certificates that were issued to people. Pure. */
+/** Adds each certificate that was issued to a person to the next operation that ended. Pure. */
 export function withAccess(entries: ToldEntry[], given: IssuedRecord[]): ToldEntry[] {
   return withMeanwhile(entries, 'access', given.map(dated));
 }
 
-/** The same for rotations of the SSH key. Pure. */
+/** Adds each rotation of the SSH key to the next operation that ended. Pure. */
 export function withLoginKeys(entries: ToldEntry[], keys: LoginKeyRecord[]): ToldEntry[] {
   return withMeanwhile(entries, 'loginKeys', keys.map(dated));
 }

@@ -17,7 +17,7 @@ type Options = ClusterOptions & OutputOptions & FileOptions;
 interface Preview {
   cluster: string;
   run: InventoryRun;
-  /** The command that follows; undefined when there is nothing to do. */
+  /** The command to suggest next; undefined when there is nothing to do. */
   next: string | undefined;
 }
 

@@ -37,8 +37,8 @@ export async function acceptHostKey(
 function declared(node: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `the host key of ${node} stands in the declaration, which counts`,
-    fix: `put the new one at nodes of ${node}, ssh.host_key; then: cke-client apply cluster.yaml`,
+    message: `the host key of ${node} is set in the declaration, and can only be changed there`,
+    fix: `set ssh.host_key of ${node} to the new key; then: cke-client apply cluster.yaml`,
     remedy: 'never',
   });
 }

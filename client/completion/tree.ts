@@ -71,5 +71,5 @@ export const place = (path: string): string => (path === '' ? '' : ` ${path}`);
 export const paths = (commands: CommandWords[]): string[] =>
   commands.filter(({ path }) => path !== '').map(({ path }) => place(path));
 
-/** For bash and zsh. */
+/** Quotes a text for bash and zsh. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

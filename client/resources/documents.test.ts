@@ -60,7 +60,7 @@ data:
   key: two
 `);
     expect(objects[0]?.object).toMatchObject({ data: { key: 'two' } });
-    expect(notes).toEqual(['web.yaml: a key stands there twice (line 7); the last one counts']);
+    expect(notes).toEqual(['web.yaml: a key appears twice (line 7); the last one counts']);
   });
 });
 

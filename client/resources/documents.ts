@@ -46,7 +46,7 @@ function valueOf(document: Document, where: string, reading: Reading): unknown {
   const [first] = document.errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
   const repeated = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
   for (const { linePos } of repeated)
-    reading.notes.push(`${where}: a key stands there twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
+    reading.notes.push(`${where}: a key appears twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
   if (first === undefined) return document.toJS({ maxAliasCount: 1000 });
   reading.problems.push(
     `${where}: no YAML: ${first.message.split('\n')[0]}; look at the indentation, colons and quotes there`,

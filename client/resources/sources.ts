@@ -29,7 +29,7 @@ export async function readSources(sources: readonly string[]): Promise<Wishes> {
   return wishesOf(texts, sources);
 }
 
-/** The same for texts, each with a name for error messages. @throws CkeError InvalidRequest with every complaint */
+/** Reads objects from texts, each with a name for error messages. @throws CkeError InvalidRequest with every complaint */
 export function wishesOf(
   texts: readonly { text: string; name: string }[],
   sources: readonly string[] = texts.map(({ name }) => name),
@@ -74,7 +74,7 @@ async function textOf(file: string): Promise<string> {
 function doubles(all: FoundObject[]): string[] {
   const byKey = Map.groupBy(all, ({ object }) => keyOf(object));
   return [...byKey].flatMap(([key, [first, second]]) =>
-    first && second ? [`${second.where}: ${describeResource(key)} stands in ${first.where} already`] : [],
+    first && second ? [`${second.where}: ${describeResource(key)} is already defined in ${first.where}`] : [],
   );
 }
 

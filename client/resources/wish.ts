@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 /** How given definitions differ from the stored ones. */
 export interface ResourceChanges {
   created: ResourceKey[];
-  /** With a line for each changed field. Of a Secret's data only the names of the entries are shown. */
+  /** Changed objects, with a line for each changed field. A Secret shows only the names of its entries. */
   changed: { key: ResourceKey; lines: string[] }[];
   unchanged: ResourceKey[];
   /** Stored, but not among the given definitions. Without objects of add-ons, which the declaration manages. */

@@ -14,7 +14,7 @@ export function calls<Typed extends unknown[]>(load: () => Promise<Deed<Typed>>)
   };
 }
 
-/** The same for a command that needs the manager's servers. It gets a session, which is closed afterwards. */
+/** The action of a command that needs the manager's servers. It gets a session, which is closed afterwards. */
 export function callsManager<Typed extends unknown[]>(load: () => Promise<Deed<[session: Session, ...typed: Typed]>>) {
   return async function (this: Command, ...typed: Typed): Promise<void> {
     const [{ inSession }, deed] = await Promise.all([import('../session.ts'), load()]);

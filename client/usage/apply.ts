@@ -6,7 +6,7 @@ import { calls } from './action.ts';
 
 export function applyCommand(): Command {
   const command = new Command('apply')
-    .description('accept a declaration and make the cluster like it')
+    .description('accept a declaration and make the cluster match it')
     .argument('[file]', 'cluster.yaml, or - for standard input')
     .option('--plan <plan>', 'instead of a file: carry out exactly what plan --out has saved, or refuse')
     .action(calls(async () => (await import('../commands/apply.ts')).apply));

@@ -5,7 +5,7 @@ import { callsManager } from './action.ts';
 
 export function destroyCommand(): Command {
   const command = new Command('destroy')
-    .description('take the whole cluster off its nodes; nothing of it runs after that')
+    .description('stop and remove all components of the cluster on its nodes')
     .option('--purge', "delete etcd's data at once, instead of keeping them in the trash of each control plane")
     .action(callsManager(async () => (await import('../commands/destroy.ts')).destroy));
   withWait(command, { habit: 'waits', help: 'return as soon as it has begun' });

@@ -13,7 +13,7 @@ export interface Holding {
 
 const pki = '/etc/kubernetes/pki';
 
-/** Where certificates land. Keys are readable for root alone, as whom every component reads them. */
+/** Where certificates land. Only root can read the keys; every component reads them as root. */
 export const holdings: Record<CertificateKind, Holding> = {
   'etcd-server': on('etcd', '/etc/etcd/pki/server'),
   'etcd-peer': on('etcd', '/etc/etcd/pki/peer'),

@@ -100,7 +100,7 @@ function settingsOf({ check, params: { extra_args } }: ProxyConfiguration) {
   };
 }
 
-/** Of a duration as `extra_args` has it: a whole number and `ms`, `s` or `m`. */
+/** Milliseconds of a duration in `extra_args`: a whole number and `ms`, `s` or `m`. */
 function milliseconds(duration: string): number {
   const unit = duration.endsWith('ms') ? 1 : duration.endsWith('s') ? 1000 : 60_000;
   return Number.parseInt(duration, 10) * unit;

@@ -56,7 +56,7 @@ export function kubeletConfig(options: KubeletOptions, node: NodeDeclaration): s
 export const foundOnNode = '# found on the node';
 
 /**
- * The kubelet's files on a node whose resolvers are listed at `resolvConf`; what the user declares holds, and stands there even if it is
+ * The kubelet's files on a node whose resolvers are listed at `resolvConf`; a declared value wins, and is written into the file even if it is
  * a flag: checks of the file know no flags. The spec is the same on all nodes, so that no kubelet is recreated where /etc/resolv.conf
  * lists them.
  */

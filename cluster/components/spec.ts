@@ -62,7 +62,7 @@ export type FileContent =
   | { content: 'encryption-configuration'; ciphers?: Cipher[] };
 
 /**
- * What one component must be on one node: pure, secret-free data whose canonical JSON is drift's measure and stands in
+ * What one component must be on one node: pure, secret-free data whose canonical JSON is compared for drift, and stored in
  * the container's label. `root` is the host directory below which all its files lie; the set is switched atomically.
  */
 export interface ComponentSpec {

@@ -12,7 +12,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 /** Seconds between two attempts to evict the remaining pods. */
 const evictionPauseSeconds = 5;
 
-/** The same once the drain has exceeded its time limit: it is reported, and goes on. */
+/** Seconds between two attempts to evict once the drain has exceeded its time limit. Such a drain is reported, and goes on. */
 const latePauseSeconds = 30;
 
 /** How long a drain may take, by `reboot` or `repair` of the declaration. */

@@ -20,7 +20,7 @@ export function etcdNodes(declaration: Declaration, records: ClusterRecords): Et
   return [...masters, ...others];
 }
 
-/** Of a declared node, or of one that was enrolled and has left. */
+/** The address of a declared node, or of an enrolled node that has left. */
 export function addressOf(declaration: Declaration, { nodes }: ClusterRecords, name: string): string | undefined {
   return knownNode(declaration, name, nodes)?.address;
 }

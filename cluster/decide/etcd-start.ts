@@ -101,7 +101,7 @@ function failedMember(facts: Facts, { node }: Placement, members: Placement[]): 
   };
 }
 
-/** One failed member can be replaced while the others are a quorum. Without them etcd begins anew with what is left. */
+/** One failed member can be replaced while the others are a quorum. Without a quorum etcd has to be recovered or restored. */
 function wayBack(facts: Facts, failed: string, members: Placement[]): string {
   const left = members.filter((one) => {
     const directory = usableNode(facts, one.node.name)?.etcdDirectory;

@@ -43,7 +43,7 @@ export interface Facts {
 
 export type Looked = Map<Component, Map<NodeDeclaration, Placement | undefined>>;
 
-/** Why a container with this label is not what a component must be on a node; undefined when it is. */
+/** How the spec in a container's label differs from the wanted spec; undefined when they are equal. */
 export type Compare = (wanted: Parameters<typeof componentSpec>[0], label: string | undefined) => string | undefined;
 
 /** What a rule adds to the plan. */
@@ -51,7 +51,7 @@ export interface Contribution {
   steps: Step[];
   blockers: Blocker[];
   waits: Wait[];
-  /** Steps that wait for something else in the plan: waits while anything moves, blockers when nothing else does. */
+  /** Work that waits for other work. Reported as a wait while the plan makes progress, and as a blocker otherwise. */
   held: Held[];
 }
 
@@ -168,7 +168,9 @@ function differenceOf(facts: Facts, standing: Standing): Pick<Placement, 'drift'
     (entry) => entry.step === 'renew-certificates' && entry.component === component && entry.code === 'NotHealthy',
   );
   if (takesUp(component) === 'restart' || container.state !== 'running') return { drift: why };
-  return hasFailed ? { drift: `${why}, and it goes on with the old one` } : { drift: undefined, renewal: why };
+  return hasFailed
+    ? { drift: `${why}, and the component still uses the old certificate` }
+    : { drift: undefined, renewal: why };
 }
 
 function driftOf(

@@ -5,7 +5,7 @@ import type { Facts } from './facts.ts';
 import { forecast } from './forecast.ts';
 import { converged, declare } from './testing/fleet.ts';
 
-/** Nothing stands on the nodes yet. */
+/** Nodes without any container. */
 function empty(declaration: Declaration): Facts {
   const node = { state: 'observed', containers: {}, preflight: 'unknown', etcdDirectory: 'unknown' } as const;
   const observation: Observation = {

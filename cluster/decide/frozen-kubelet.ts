@@ -12,7 +12,7 @@ interface Frozen {
   field: string;
   /** Command-line flag that sets the same, and overrides the field. */
   flag: string;
-  /** What holds where neither is there. */
+  /** The kubelet's value when neither the field nor the flag is set. */
   kubeletDefault: string;
 }
 
@@ -64,7 +64,7 @@ export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<Clu
 
 function refusal({ steps, field, from, to }: FrozenChange, nodes: string): Problem {
   const hint =
-    `${field} ${from} → ${to} under the running kubelet of ${nodes}, whose pods were started with the old one: drain the node and ` +
+    `${field} ${from} → ${to} under the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
     'stop its kubelet first (cke-client pause --node NAME --reason TEXT), or take the node out and add it again; for all nodes, move one after the other into a pool that has the new value';
   return problemAt(steps, to, { code: 'frozen-field', want: from, hint });
 }

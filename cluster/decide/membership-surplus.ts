@@ -34,7 +34,7 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
     stableSeconds: stableSeconds(etcd),
   });
   if (verdict.kind !== 'allowed') return notYet(next.node, verdict);
-  const because = isDeparted(facts, next.node) ? 'it has left the declaration' : 'it is no control plane any more';
+  const because = isDeparted(facts, next.node) ? 'it has left the declaration' : 'it is no longer a control plane';
   return removal(input, next, { manner: 'healthy-voter', because });
 }
 

@@ -52,7 +52,7 @@ function repair(step: Step, { node }: Target, { declaration, observation }: Fact
   return [{ risk: 'repair', subject, because, askedBy: asked.by }];
 }
 
-/** D-05: a shrink to one control plane. Where etcd began anew without the others, it has happened already. */
+/** D-05: a shrink to one control plane. If etcd was restored without the others, it has shrunk already. */
 const alone = 'one control plane tolerates no failure, and neither do two on the way there';
 
 /** All steps that remove one node from the cluster, or one control plane from etcd, share one question. */

@@ -29,7 +29,7 @@ export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   return [...groups.slice(0, mostReasons).flat(), more];
 }
 
-/** The same for waits. */
+/** Joins waits with the same reason into one, with the number of nodes and the first names. */
 export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= listedEach) return waits;
   const general = withoutNodes(facts);

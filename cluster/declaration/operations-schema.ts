@@ -217,7 +217,7 @@ export const notificationsSchema = strict({
             .array(z.enum(['blocked', 'approval-needed', 'crash-loop', 'converged', 'failed', 'certificate-expiry']))
             .min(1)
             .default(['blocked', 'approval-needed', 'crash-loop', 'failed', 'certificate-expiry'])
-            .describe('What it is told.'),
+            .describe('Events that are sent to this webhook.'),
         }),
         ({ url, url_secret }) =>
           (url === undefined) === (url_secret === undefined) ? [{ at: [], finding: oneUrl }] : [],
@@ -225,7 +225,7 @@ export const notificationsSchema = strict({
     )
     .max(20)
     .default([])
-    .describe('Who is told about what.'),
+    .describe('Webhooks, each with the events that it gets.'),
 });
 
 const oneUrl: Finding = {

@@ -20,7 +20,7 @@ export function otherText(source: string | Uint8Array, problems: readonly Proble
   return /^\W*(nodes|service_subnet)["']?\s*:/mu.test(text) ? undefined : otherDocument;
 }
 
-/** The same for YAML of another kind, such as a Kubernetes manifest. */
+/** One problem for YAML of another kind, such as a Kubernetes manifest, instead of one per field. */
 export function otherMapping(root: Mapping): Problem | undefined {
   if ('nodes' in root || 'service_subnet' in root) return undefined;
   const unknown = Object.keys(root).filter((key) => !(key in declarationSchema.shape));

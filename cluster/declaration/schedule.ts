@@ -5,7 +5,7 @@ interface ScheduleField {
   what: string;
   least: number;
   most: number;
-  /** Names for the numbers from `least` on; their first `letters` letters are enough. */
+  /** Names of the values, beginning with `least`. A name may be shortened to `letters` characters. */
   names?: { words: readonly string[]; letters: number };
 }
 

@@ -99,7 +99,7 @@ export const declarationSchema = strict({
   secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are kept in etcd.'),
   constraints: constraintsSchema.prefault({}).describe('Numbers that must hold.'),
   approvals: approvalsSchema.prefault({}).describe('What needs a person.'),
-  notifications: notificationsSchema.prefault({}).describe('Who is told.'),
+  notifications: notificationsSchema.prefault({}).describe('Where notifications are sent.'),
   update_strategy: updateStrategySchema.prefault({}).describe('How changes are rolled out.'),
   addons: addonsSchema.default([]).describe('Manifests of others that belong to the cluster.'),
   trusted_rest_mappings: trustedRestMappings

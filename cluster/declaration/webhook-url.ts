@@ -24,7 +24,7 @@ export function webhookFinding(text: string): Finding | undefined {
     : undefined;
 }
 
-/** The same for a webhook that gets notifications: only https. */
+/** What is wrong with the address of a webhook that gets notifications, which also has to be https. */
 export function encryptedFinding(text: string): Finding | undefined {
   return (
     webhookFinding(text) ??

@@ -62,7 +62,7 @@ function whyStillRunning(
       ? { node, because: `${node} can't be observed, and an API server may still run there` }
       : undefined;
   if (seen.containers['kube-apiserver'] === undefined) return undefined;
-  return { node, because: `${node} is no control plane any more, and its API server still stands` };
+  return { node, because: `${node} is no longer a control plane, and still has an API server` };
 }
 
 function formerRole({ records: { etcd } }: Observation, node: string): 'control plane' | 'worker' {

@@ -26,7 +26,7 @@ export interface BackupRecord {
 }
 
 export interface CountedKeys {
-  /** Of the snapshot. */
+  /** Where the snapshot is. */
   place: string;
   /** Number of keys by prefix, e.g. `/registry/pods/`. */
   keys: Readonly<Record<string, number>>;

@@ -29,7 +29,7 @@ export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
     endsInChecksum(facts.size),
     checksumFits(facts.checksum),
     revisionVerdict(facts),
-    facts.copy === 'elsewhere' ? allowed : refused('W-10', 'its only copy stands on the node itself'),
+    facts.copy === 'elsewhere' ? allowed : refused('W-10', 'its only copy is on the node itself'),
     facts.alarms.length === 0 ? allowed : refused('W-10', `taken while etcd had raised ${facts.alarms.join(', ')}`),
   );
 }
@@ -44,7 +44,7 @@ export function checksumFits(checksum: SnapshotFacts['checksum']): Verdict {
   if (checksum === 'matches') return allowed;
   return checksum === 'unknown'
     ? unknown('W-10', 'its checksum was not verified')
-    : refused('W-10', 'its checksum is not that of its content');
+    : refused('W-10', 'its checksum does not match its content');
 }
 
 function revisionVerdict({ revision, previousRevision, restoredSince }: SnapshotFacts): Verdict {

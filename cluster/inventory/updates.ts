@@ -67,7 +67,7 @@ function sayUpdates(updates: readonly Update[]): string {
     .join('; ');
 }
 
-/** With its value, unless each node has its own, such as a serial number. */
+/** Names a changed field with its value, unless each node has a value of its own, such as a serial number. */
 function sayField(key: string, updates: readonly Update[]): string {
   const [value = '', ...others] = new Set(updates.map((update) => update.value));
   return value === '' || others.length > 0 ? key : `${key}=${quoted(value)}`;

@@ -53,7 +53,7 @@ test('where the declaration does not say how long a boot may take, it is 900 s',
   expect(repairsAfter(900)).toHaveLength(1);
 });
 
-test('nothing is asked for that nobody has declared steps for', () => {
+test('no repair is requested without declared steps', () => {
   expect(wanted({ state: 'unhealthy', type: 'r7525' })).toHaveLength(1);
   expect(wanted({ state: 'unreachable', type: 'r7525' })).toEqual([]);
   expect(wanted({ state: 'unhealthy', type: 'other' })).toEqual([]);

@@ -5,7 +5,7 @@ export interface NodeFacts {
   /** The node's clock minus ours, in milliseconds, with the precision of that measurement. */
   clockOffset: { milliseconds: number; uncertainty: number };
   memoryKilobytes: number | undefined;
-  /** Below /var/lib. */
+  /** Free disk space below /var/lib. */
   freeKilobytes: number | undefined;
   cgroupVersion: 1 | 2;
   /** Active swap areas. */
@@ -18,7 +18,7 @@ export interface NodeFacts {
   /** Kernel settings by their path below /proc/sys. */
   settings: Record<string, string>;
   mounts: { path: string; propagation: 'shared' | 'private' }[];
-  /** Those of `knownPrograms` that are installed. */
+  /** The installed programs among `knownPrograms`. */
   programs: string[];
   /** Unix sockets below /run. */
   sockets: string[];
@@ -39,7 +39,7 @@ export type DockerState =
   | {
       state: 'answers';
       version: string;
-      /** Version of its containerd, such as `1.7.24`; absent where it does not tell. */
+      /** Version of Docker's containerd, such as `1.7.24`; absent when Docker does not report it. */
       containerd?: string;
       engine: 'Docker' | 'Podman';
       rootDirectory: string;
@@ -56,7 +56,7 @@ export interface ContainerdFacts {
   disabledPlugins: string;
   /** Directory in which it looks for CNI plug-ins; absent for containerd's default. */
   cniDirectory: string | undefined;
-  /** CNI programs in that place. */
+  /** The programs in containerd's CNI directory. */
   cniPrograms: string[];
   /** Whether the file was changed after containerd had started. */
   configuration: 'in force' | 'newer than the process';

@@ -25,7 +25,7 @@ export function cureText(cure: Cure): string {
   return cure.by === 'person' ? cure.advice : cure.commands.join(' && ');
 }
 
-/** The same for a list: a command a line, behind the prompt of root. */
+/** The fix as lines: one command a line, behind the prompt of root. */
 export function cureLines(cure: Cure): string[] {
   return cure.by === 'person' ? [cure.advice] : cure.commands.map((command) => `# ${command}`);
 }
@@ -34,7 +34,7 @@ export function lackText({ what, cure }: Lack): string {
   return `${what}: ${cureText(cure)}`;
 }
 
-/** The same for a fix that no program may apply. */
+/** Turns the commands of a fix into advice, so that no program runs them. */
 export function leftToPerson({ what, cure }: Lack): Lack {
   return { what, cure: advice(cureText(cure)) };
 }

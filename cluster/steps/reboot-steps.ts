@@ -34,7 +34,7 @@ export const rebootSteps = {
 
   'check-boot': onEachNode<CheckBoot>({
     phase,
-    title: (step) => `see whether the reboot is over of ${nodesAndReasons(step)}`,
+    title: (step) => `check the reboot of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.checkBoot(place),
     after: (seen, { node }, { rebooted }) => rebooted(seen, node),
   }),

@@ -9,7 +9,7 @@ import { unboundConf } from './unbound-conf.ts';
 const declaration = accepted(document(fleet(3, 2)));
 const objects = builtInObjects({ declaration, upstreams: [] });
 
-test('each has a key of its own, and what runs pods comes last', () => {
+test('each built-in object has a key of its own, and workloads come last', () => {
   expect(objects.map(objectKey)).toEqual([
     'ClusterRole/system:kube-apiserver-to-kubelet',
     'ClusterRoleBinding/system:kube-apiserver',
@@ -42,7 +42,7 @@ test('the group of kubeconfigs is bound to cluster-admin with the second default
   });
 });
 
-test('each bears the label by which all of them are listed', () => {
+test('each built-in object has the label by which they are listed', () => {
   for (const { metadata } of objects) expect(metadata.labels).toMatchObject(builtIn);
 });
 

@@ -82,7 +82,7 @@ test.each<[string, Situation, string | undefined]>([
       known: { ...applied, certificate: { ...certificate('2026-02-01T00:00:00Z'), issuer: 'root-0' } },
       live: { fields: 'f' },
     },
-    'its certificate is of another CA than it should be',
+    'its certificate is signed by the wrong CA',
   ],
 ])('why is an object applied? %s', (_, situation, because) => {
   const holds = because?.match(/certificate|webhooks/) ? { holds: 'kubernetes-webhook' } : {};

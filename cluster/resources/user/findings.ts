@@ -124,7 +124,7 @@ function whyCertify(declaration: Looked['declaration'], { trusts, certificate }:
     return 'its webhooks trust other CAs than they should';
   if (certificate === undefined) return undefined;
   if (certificate.issuer !== signingIssuer(declaration.trust, 'kubernetes-webhook'))
-    return 'its certificate is of another CA than it should be';
+    return 'its certificate is signed by the wrong CA';
   return whyRenew({ certificates: [certificate], node: '', at, ...lifetimesOf(declaration) });
 }
 

@@ -82,7 +82,7 @@ export const membersSeenByTests: Mutant[] = [
       { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
     ],
   ]),
-  ...inTest({ ...looks, name: 'two clusters are told by as many members each' }, [
+  ...inTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
     [
       'I-14',
       'of two clusters none is taken for ours',
