@@ -8,54 +8,11 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import { nearest } from '../cluster/declaration/suggestion.ts';
 
 /** Addresses of the manager's own servers, for the worker and for cke-client. Names files with secrets, and contains none. */
-export interface Settings {
-  /** The machine through which cke-client reaches these servers, in the form that `ssh` takes. */
-  ssh?: string | undefined;
-  temporal: TemporalSettings;
-  etcd: ManagementEtcdSettings;
-  vault: VaultSettings;
-  /** Directory with `<cluster>/role-id` and `<cluster>/secret-id`, absolute. */
-  credentials_directory: string;
-  /** Where the worker serves its metrics and health, e.g. `127.0.0.1:9464`. */
-  metrics?: { address: string } | undefined;
-}
-
-export interface TemporalSettings {
-  /** `host:port` of the frontend. */
-  address: string;
-  namespace: string;
-  /** Web UI, shown to people only. */
-  ui?: string | undefined;
-  /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: not at all. */
-  codec_server?: string | undefined;
-  /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
-  codec_login?: boolean | undefined;
-  /** File with a token that opens the codec server. */
-  codec_token_file?: string | undefined;
-  tls?: TemporalTls | undefined;
-}
-
-export interface TemporalTls {
-  ca_file?: string | undefined;
-  cert_file?: string | undefined;
-  key_file?: string | undefined;
-  server_name?: string | undefined;
-}
-
-export interface ManagementEtcdSettings {
-  endpoints: string[];
-  ca_file: string;
-  cert_file: string;
-  key_file: string;
-}
-
-export interface VaultSettings {
-  addresses: string[];
-  ca_file?: string | undefined;
-  /** With a client certificate there are no secret-ids: Vault identifies the manager by the certificate. */
-  cert_file?: string | undefined;
-  key_file?: string | undefined;
-}
+export type Settings = z.output<ReturnType<typeof schema>>;
+export type TemporalSettings = Settings['temporal'];
+export type TemporalTls = NonNullable<TemporalSettings['tls']>;
+export type ManagementEtcdSettings = Settings['etcd'];
+export type VaultSettings = Settings['vault'];
 
 const DEFAULT_PATH = '/etc/cke/cke.yaml';
 
@@ -147,13 +104,19 @@ function schema(directory: string) {
     server_name: z.string().optional(),
   });
   return z.strictObject({
+    /** The machine through which cke-client reaches these servers, in the form that `ssh` takes. */
     ssh: sshTarget.optional(),
     temporal: z.strictObject({
+      /** `host:port` of the frontend. */
       address: hostAndPort,
       namespace: z.string().min(1).default('default'),
+      /** Web UI, shown to people only. */
       ui: z.url().optional(),
+      /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: not at all. */
       codec_server: hostAndPort.optional(),
+      /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
       codec_login: z.boolean().optional(),
+      /** File with a token that opens the codec server. */
       codec_token_file: file.optional(),
       tls: tls.refine(pairOrNothing, 'cert_file and key_file go together').optional(),
     }),
@@ -163,6 +126,7 @@ function schema(directory: string) {
         address: vaultUrl.optional(),
         addresses: z.array(vaultUrl).min(1).optional(),
         ca_file: file.optional(),
+        /** With a client certificate there are no secret-ids: Vault identifies the manager by the certificate. */
         cert_file: file.optional(),
         key_file: file.optional(),
       })
@@ -170,7 +134,9 @@ function schema(directory: string) {
       .refine(pairOrNothing, 'cert_file and key_file go together')
       .refine(hasAuthorityForPair, 'cert_file needs ca_file, the CA that signed it')
       .transform(({ address, addresses, ...others }) => ({ ...others, addresses: addresses ?? [address ?? ''] })),
+    /** Directory with `<cluster>/role-id` and `<cluster>/secret-id`, absolute. */
     credentials_directory: file,
+    /** Where the worker serves its metrics and health, e.g. `127.0.0.1:9464`. */
     metrics: z.strictObject({ address: hostAndPort }).optional(),
   });
 }

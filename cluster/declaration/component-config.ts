@@ -4,7 +4,7 @@ import type { PlacedFinding } from './field.ts';
 import { isDnsSubdomain } from './kubernetes-names.ts';
 import { taintSchema } from './node-schema.ts';
 
-function configDocument({ apiVersion, kind }: { apiVersion: string; kind: string }) {
+export function configDocument({ apiVersion, kind }: { apiVersion: string; kind: string }) {
   return z.object({ apiVersion: z.literal(apiVersion), kind: z.literal(kind) }).catchall(z.json());
 }
 

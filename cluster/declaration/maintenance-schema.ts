@@ -33,7 +33,7 @@ const selector = strict({
   matchExpressions: z.array(requirement).max(100).exactOptional().describe('Further conditions.'),
 });
 
-const evictionLimits = {
+export const evictionLimits = {
   eviction_timeout_seconds: whole({ least: 1, most: DAY })
     .default(600)
     .describe('How long a drain may take; it is given up then, and tried again later.'),

@@ -14,15 +14,13 @@ const bootTaints = z
   .describe('Taints that a node has when it registers, and again after each boot, before its kubelet starts.');
 const criEndpoint = checked(z.string(), criFinding).describe('Socket of the container runtime for pods.');
 const inPlaceUpdate = z.boolean().describe('Whether a running, outdated kubelet is restarted.');
-const cniConfFile = placed(
-  strict({
-    name: matching(/^[0-9A-Za-z_.-]{1,128}$/, { want: 'a file name', hint: 'letters, digits, _, . and -' }).describe(
-      'File name in /etc/cni/net.d.',
-    ),
-    content: z.string().describe('JSON of the file; `$POD_CIDR` stands for the node’s pod CIDR.'),
-  }),
-  cniConfFindings,
-).describe('CNI configuration that each node gets.');
+export const cniConfFields = strict({
+  name: matching(/^[0-9A-Za-z_.-]{1,128}$/, { want: 'a file name', hint: 'letters, digits, _, . and -' }).describe(
+    'File name in /etc/cni/net.d.',
+  ),
+  content: z.string().describe('JSON of the file; `$POD_CIDR` stands for the node’s pod CIDR.'),
+});
+const cniConfFile = placed(cniConfFields, cniConfFindings).describe('CNI configuration that each node gets.');
 
 /** `options.kubelet`. */
 export const kubeletSchema = strict({
@@ -30,7 +28,9 @@ export const kubeletSchema = strict({
   boot_taints: bootTaints.default([]),
   cni_conf_file: cniConfFile.exactOptional(),
   config: kubeletConfig.exactOptional().describe('Partial KubeletConfiguration, merged over our defaults.'),
+  /** A path or a `unix://` URL, as declared. */
   cri_endpoint: criEndpoint.default('/run/containerd/containerd.sock'),
+  /** CKE's default was false. */
   in_place_update: inPlaceUpdate.default(true),
 });
 

@@ -74,6 +74,7 @@ const renewsForEver: Finding = {
 };
 
 export const caRotationSchema = strict({
+  /** Counted from the time when the new key begins to sign tokens. */
   token_overlap_hours: whole({ least: 0, most: 87_600 })
     .default(25)
     .describe(
@@ -112,6 +113,7 @@ export const secretsEncryptionSchema = placed(
       address: checked(z.string(), encryptedFinding).describe(
         '`https://host:port` of Vault, as control planes reach it.',
       ),
+      /** Absent: the system CAs of the plugin's image. */
       ca: checked(z.string(), certificatesFinding)
         .exactOptional()
         .describe('PEM of the CA of Vault’s own certificate; public CAs when absent.'),
@@ -150,6 +152,7 @@ export const etcdBackupSchema = placed(
       }).describe('Bucket.'),
       region: z.string().min(1).max(64).default('us-east-1').describe('Region.'),
       prefix: z.string().max(200).default('').describe('Put before each object’s name.'),
+      /** The entry holds access_key_id and secret_access_key. */
       credentials_secret: vaultEntry().describe('Entry in the cluster’s Vault KV with the credentials.'),
     })
       .exactOptional()
@@ -161,6 +164,7 @@ export const etcdBackupSchema = placed(
 const oneTarget: Finding = { code: 'one-of', want: 'either directory or s3', hint: 'say where the snapshots go, once' };
 
 export const constraintsSchema = strict({
+  /** Absent: the number of control planes that the declaration has. */
   control_plane_count: whole({ least: 1, most: 7 })
     .exactOptional()
     .describe('Number of control planes that the declaration must have.'),

@@ -1,26 +1,10 @@
 import { overlay } from '../components/component-config.ts';
 import type { Declaration, NodeDeclaration } from './declaration.ts';
 import { flagOf } from './extra-args.ts';
-import type {
-  ConfigDocument,
-  KubeletOptions,
-  KubeProxyOptions,
-  Options,
-  ServiceParams,
-  Taint,
-} from './service-options.ts';
-
-/** Settings of a component in a pool; absent ones are taken from the cluster's options. */
-type PoolSettings<Settings extends ServiceParams> = ServiceParams & Partial<Omit<Settings, keyof ServiceParams>>;
+import type { ConfigDocument, Options, ServiceParams, Taint } from './service-options.ts';
 
 /** Nodes with some settings of their own, merged over those of the cluster. */
-export interface Pool {
-  name: string;
-  labels: Record<string, string>;
-  taints: Taint[];
-  kubelet: PoolSettings<KubeletOptions>;
-  'kube-proxy': PoolSettings<Omit<KubeProxyOptions, 'disable'>>;
-}
+export type Pool = Declaration['pools'][number];
 
 /** The components whose options a pool can change. */
 export type NodeOptions = Pick<Options, 'kubelet' | 'kube-proxy'>;

@@ -2,12 +2,7 @@ import type { Declaration } from './declaration.ts';
 import { parseImageReference } from './image-reference.ts';
 
 /** A registry that needs a login, which is kept in Vault. */
-export interface PrivateRegistry {
-  /** `host[:port]`, as in the names of its images; `docker.io` for Docker Hub. */
-  host: string;
-  /** Entry of the secret `registries` in the cluster's Vault KV: `USERNAME:PASSWORD`. */
-  credentials_secret: string;
-}
+export type PrivateRegistry = Declaration['private_registries'][number];
 
 /** Docker Hub's name, which short names of images leave out. */
 const dockerHub = 'docker.io';

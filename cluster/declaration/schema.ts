@@ -33,6 +33,7 @@ const taintKey = checked(z.string(), qualifiedNameFinding);
 export const declarationSchema = strict({
   apiVersion: z.enum(schemaVersions).exactOptional().describe('Version of this form of the file.'),
   name: checked(z.string(), nameFinding).describe('Name of the cluster.'),
+  /** Without a leading v: `1.34.4`. */
   kubernetes_version: checked(z.string(), versionFinding)
     .default(defaultKubernetesVersion)
     .describe(
@@ -45,6 +46,7 @@ export const declarationSchema = strict({
     .describe(
       `Whether \`kubernetes_version\` may be of a minor that came out after this release. It is built by the rules of ${newestMinor}.`,
     ),
+  /** See `defaultsOf`. */
   defaults: whole({ least: 1, most: newestDefaults })
     .default(newestDefaults)
     .describe(
@@ -60,6 +62,7 @@ export const declarationSchema = strict({
     .array(taintKey)
     .default([])
     .describe('Taint keys that keep no machine of an inventory from becoming a control plane.'),
+  /** CIDR. The API's address is base + 1: see `apiServiceAddress`. */
   service_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
     'Subnet of cluster IPs; its first address is the API’s. Cannot be changed later.',
   ),
@@ -96,6 +99,7 @@ export const declarationSchema = strict({
     .prefault({})
     .describe('Lifetimes of certificates, and further names of the API servers.'),
   ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the key that signs tokens are rotated.'),
+  /** Absent: unchanged for an existing cluster, secretbox for a new one. */
   secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are kept in etcd.'),
   constraints: constraintsSchema.prefault({}).describe('Numbers that must hold.'),
   approvals: approvalsSchema.prefault({}).describe('What needs a person.'),

@@ -1,9 +1,8 @@
-import type { Options } from './service-options.ts';
-
-export type ServiceName = keyof Options;
+/** A key of `options` in cluster.yaml. Not `keyof Options`: the schema that `Options` is inferred from uses this type. */
+export type ServiceName = keyof typeof managed;
 
 /** Flags that this program sets itself, by component. A user's value would contradict ours (D-11). */
-const managed: Record<ServiceName, string[]> = {
+const managed = {
   etcd: [
     'name',
     'data-dir',

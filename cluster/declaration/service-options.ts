@@ -1,91 +1,29 @@
+import type { z } from 'zod';
+import type { configDocument } from './component-config.ts';
+import type { cniConfFields } from './node-component-schema.ts';
+import type { taintSchema } from './node-schema.ts';
+import type { optionsSchema } from './options-schema.ts';
+import type { mountSchema, serviceParams } from './service-schema.ts';
+
 /** Values of JSON, as component configuration documents hold them. */
-export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
+export type Json = z.output<z.ZodJSONSchema>;
 
 /** A partial configuration document of a component (KubeletConfiguration and the like), merged over our defaults. */
-export interface ConfigDocument {
-  apiVersion: string;
-  kind: string;
-  [field: string]: Json;
-}
-
-export type MountPropagation = 'shared' | 'slave' | 'private' | 'rshared' | 'rslave' | 'rprivate';
+export type ConfigDocument = z.output<ReturnType<typeof configDocument>>;
 
 /** A bind mount that a user adds to a component. Both paths are absolute and clean. */
-export interface Mount {
-  source: string;
-  destination: string;
-  read_only: boolean;
-  propagation?: MountPropagation;
-  selinux_label?: 'z' | 'Z';
-}
+export type Mount = z.output<ReturnType<typeof mountSchema>>;
 
 /** What a user may add to any component. `extra_args` holds one `--name=value` per entry, in the order given. */
-export interface ServiceParams {
-  extra_args: string[];
-  extra_binds: Mount[];
-  extra_env: Record<string, string>;
-}
+export type ServiceParams = z.output<z.ZodObject<ReturnType<typeof serviceParams>>>;
 
-export interface EtcdOptions extends ServiceParams {
-  /** Prefix of the host directories (or the Docker volume, in CKE) that hold etcd's data. */
-  volume_name: string;
-}
+export type Taint = z.output<typeof taintSchema>;
 
-export interface KubeApiOptions extends ServiceParams {
-  audit_log_enabled: boolean;
-  /** YAML text of an audit.k8s.io/v1 Policy; empty when auditing is off. */
-  audit_log_policy: string;
-  /** A path, or `-` for standard output. */
-  audit_log_path: string;
-}
-
-export interface KubeSchedulerOptions extends ServiceParams {
-  config?: ConfigDocument;
-}
-
-export interface KubeProxyOptions extends ServiceParams {
-  disable: boolean;
-  config?: ConfigDocument;
-}
-
-export type TaintEffect = 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute';
-
-export interface Taint {
-  key: string;
-  value: string;
-  effect: TaintEffect;
-}
-
-/** A file for /etc/cni/net.d. `$POD_CIDR` in the content is replaced by the node's pod CIDR. */
-export interface CniConfFile {
-  name: string;
-  content: string;
-}
-
-export interface KubeletOptions extends ServiceParams {
-  boot_taints: Taint[];
-  cni_conf_file?: CniConfFile;
-  config?: ConfigDocument;
-  /** Path of the CRI socket, or a `unix://` URL, as declared. */
-  cri_endpoint: string;
-  /** Whether a running but outdated kubelet is restarted. Default true (CKE's default was false). */
-  in_place_update: boolean;
-}
+/** A file for /etc/cni/net.d. */
+export type CniConfFile = z.output<typeof cniConfFields>;
 
 /** Options by component, under the keys of cluster.yaml. */
-export interface Options {
-  etcd: EtcdOptions;
-  rivers: ServiceParams;
-  'etcd-rivers': EtcdRiversOptions;
-  'kube-api': KubeApiOptions;
-  'vault-kms': ServiceParams;
-  'kube-controller-manager': ServiceParams;
-  'kube-scheduler': KubeSchedulerOptions;
-  'kube-proxy': KubeProxyOptions;
-  kubelet: KubeletOptions;
-}
-
-export interface EtcdRiversOptions extends ServiceParams {
-  /** Whether workers run etcd-rivers, too (CKE: control planes only). */
-  on_workers: boolean;
-}
+export type Options = z.output<typeof optionsSchema>;
+export type KubeApiOptions = Options['kube-api'];
+export type KubeProxyOptions = Options['kube-proxy'];
+export type KubeletOptions = Options['kubelet'];

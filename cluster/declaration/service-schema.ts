@@ -28,7 +28,7 @@ export function serviceParams(component: ServiceName) {
   };
 }
 
-function mountSchema(component: ServiceName) {
+export function mountSchema(component: ServiceName) {
   return strict({
     source: checked(z.string(), mountSourceFinding).describe('Path on the host.'),
     destination: checked(z.string(), (path) => mountDestinationFinding(component, path)).describe(
