@@ -11,7 +11,7 @@ import {
 import { openRotations } from '../cluster/certificates/trust.ts';
 import { partsAskedAbout } from '../cluster/decide/asked-parts.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import type { Approvals } from '../cluster/declaration/maintenance.ts';
+import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { Plan } from '../cluster/plan.ts';
 import type { ApprovalActivities } from './contracts/operations.ts';
@@ -24,7 +24,7 @@ import type { Store } from './store/store.ts';
 const fingerprintLength = 20;
 
 /** A short hash of a text, for people. */
-export function fingerprintOf(text: string): string {
+export function shortHashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, fingerprintLength);
 }
 
@@ -33,7 +33,7 @@ export function approvalFacts(
   records: ApprovalRecord[],
   revision: number,
   now: Date,
-  policy?: Approvals,
+  policy?: ApprovalPolicy,
 ): ApprovalFacts {
   const open = new Map(records.filter((one) => isOpen(one, now)).map((one) => [one.fingerprint, one]));
   const ofCampaigns = [...open.values()].filter(({ kind, answer }) => kind === rotationKind && answer === undefined);
@@ -41,7 +41,7 @@ export function approvalFacts(
     revision,
     ...(policy && { policy }),
     ...(ofCampaigns.length > 0 && { ofCampaigns: ofCampaigns.map(pendingOf) }),
-    fingerprintOf: (subject) => fingerprintOf(subjectText(subject)),
+    fingerprintOf: (subject) => shortHashOf(subjectText(subject)),
     stateOf: (fingerprint) => {
       const answer = open.get(fingerprint)?.answer;
       if (answer === undefined) return { state: 'open' };
@@ -62,7 +62,7 @@ export function pendingOf(record: ApprovalRecord): PendingApproval {
 const kindsOfCampaigns = [rotationKind, exclusionKind];
 
 /** Approvals that are not needed any more once the cluster has converged. */
-export function leftOver(records: ApprovalRecord[], { phase, pending = [] }: Plan, now: Date): string[] {
+export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = [] }: Plan, now: Date): string[] {
   if (phase !== 'converged' || pending.length > 0) return [];
   return records
     .filter((one) => isOpen(one, now) && one.answer?.answer === 'approved' && !kindsOfCampaigns.includes(one.kind))
@@ -86,7 +86,7 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
       if (!policy.by_another_person || !policy.required_for.includes('certificate-authority-rotation'))
         return undefined;
       const subject = { kind: rotationKind, target: of, from: 'the one in use', to, revision: 0 };
-      const fingerprint = fingerprintOf(subjectText(subject));
+      const fingerprint = shortHashOf(subjectText(subject));
       const because = `${by} wants to rotate it`;
       const risk = 'certificate-authority-rotation';
       const question: PendingApproval = { ...subject, fingerprint, risk, because, nodes: [], askedBy: by };

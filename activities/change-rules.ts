@@ -17,7 +17,7 @@ import type { ClusterView } from '../cluster/view.ts';
 import type { StoredDeclaration } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 
-export interface Change {
+export interface DeclarationChange {
   /** Absent for the first declaration of a cluster. */
   accepted: Declaration | undefined;
   wished: Declaration;
@@ -34,7 +34,10 @@ export interface ChangePorts {
 }
 
 /** Why a change is refused; empty: it may be accepted. Looks at both declarations, at other clusters, and at the running cluster. */
-export async function changeProblems(ports: ChangePorts, { accepted, wished, lost }: Change): Promise<Problem[]> {
+export async function findChangeProblems(
+  ports: ChangePorts,
+  { accepted, wished, lost }: DeclarationChange,
+): Promise<Problem[]> {
   const elsewhere = judgeEnrolment(wished, await otherClusters(ports.store, wished.name));
   if (accepted === undefined) return elsewhere;
   const written = [...judgeChange(accepted, lost ? allExchanged(wished) : wished), ...elsewhere];
@@ -43,7 +46,10 @@ export async function changeProblems(ports: ChangePorts, { accepted, wished, los
 }
 
 /** New control planes without a declared SSH host key. Pure. */
-export function withoutHostKey({ accepted, wished }: Pick<Change, 'accepted' | 'wished'>): NodeDeclaration[] {
+export function withoutHostKey({
+  accepted,
+  wished,
+}: Pick<DeclarationChange, 'accepted' | 'wished'>): NodeDeclaration[] {
   const standing = new Set(accepted && controlPlanes(accepted).map(({ address }) => address));
   return controlPlanes(wished).filter(({ ssh, address }) => ssh.host_key === undefined && !standing.has(address));
 }
@@ -73,7 +79,7 @@ const stopFirst =
 /** Problems that only the running cluster shows: control planes that leave, minor upgrades, fields that a running kubelet can't change. */
 async function observedProblems(
   ports: ChangePorts,
-  { accepted, wished, lost }: Change & { accepted: Declaration },
+  { accepted, wished, lost }: DeclarationChange & { accepted: Declaration },
 ): Promise<Problem[]> {
   const after = new Set(controlPlaneNames(wished));
   const takesAway = controlPlanes(accepted).some(({ name }) => !after.has(name));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { followNode, pauseAfter } from './follow-node.ts';
+import { followNode, reconnectPause } from './follow-node.ts';
 import type { FollowEvents } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
@@ -81,7 +81,7 @@ test.each([
   ['who is gone for an hour is tried once a minute', silent, 60 * minute, minute],
   ['who refuses the key is asked more often: another key may be in Vault', refused, 60 * minute, 10_000],
 ])('%s', (_what, error, silentMilliseconds, pause) => {
-  expect(pauseAfter(error, silentMilliseconds, 0)).toBe(pause);
-  expect(pauseAfter(error, silentMilliseconds, 1)).toBeLessThan(pause);
-  expect(pauseAfter(error, silentMilliseconds + 1, 0.1), 'what a timer takes').toSatisfy(Number.isInteger);
+  expect(reconnectPause(error, silentMilliseconds, 0)).toBe(pause);
+  expect(reconnectPause(error, silentMilliseconds, 1)).toBeLessThan(pause);
+  expect(reconnectPause(error, silentMilliseconds + 1, 0.1), 'what a timer takes').toSatisfy(Number.isInteger);
 });

@@ -52,7 +52,7 @@ export async function followNode(input: FollowNode): Promise<void> {
         silentSince = Date.now();
       }
       last = 'silent';
-      const pause = AbortSignal.timeout(pauseAfter(error, Date.now() - silentSince));
+      const pause = AbortSignal.timeout(reconnectPause(error, Date.now() - silentSince));
       await nextLogin(AbortSignal.any([signal, pause]));
     }
   }
@@ -68,7 +68,7 @@ const longestPauseWhenRefused = 10_000;
  * Milliseconds until a silent node is tried again: an eighth of the time it has been silent, a minute at most, so that a reboot of two
  * minutes is noticed within 15 s. Up to a third less at random, so that nodes which failed together are not contacted together.
  */
-export function pauseAfter(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
+export function reconnectPause(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
   const longest = isRefusal(error) ? longestPauseWhenRefused : longestPause;
   const pause = Math.min(longest, Math.max(shortestPause, silentMilliseconds / 8));
   return Math.round(pause * (1 - chance / 3));

@@ -4,7 +4,7 @@ import { policyInForce } from '../cluster/decide/approvals.ts';
 import { decide } from '../cluster/decide/decide.ts';
 import { forecast } from '../cluster/decide/forecast.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import type { Approvals } from '../cluster/declaration/maintenance.ts';
+import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
 import { withStandingMembers } from '../cluster/etcd/standing-members.ts';
 import { losingSupport } from '../cluster/node-needs/old-runtimes.ts';
 import type { Observation } from '../cluster/observation.ts';
@@ -12,7 +12,7 @@ import { subscriptionsOf } from '../cluster/notification.ts';
 import type { Plan } from '../cluster/plan.ts';
 import { nodesOf } from '../cluster/steps/step.ts';
 import { viewCluster } from '../cluster/view.ts';
-import { approvalFacts, leftOver, pendingOf } from './approvals.ts';
+import { approvalFacts, obsoleteApprovals, pendingOf } from './approvals.ts';
 import type { Decision, OperationActivities, Round, ViewActivities } from './contracts/operations.ts';
 import { missing, type AcceptedDeclarations } from './declarations.ts';
 import { identityOf } from './plan-identity.ts';
@@ -69,7 +69,7 @@ export function operationActivities({
       const inForce = policyInForce({ declaration, approvals });
       if (isNews(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
       seen?.({ declaration, observation });
-      await store.approvals.spend(cluster, leftOver(records, plan, now), { epoch });
+      await store.approvals.spend(cluster, obsoleteApprovals(records, plan, now), { epoch });
       return {
         plan: await asked({ store, declaration, round: { ...round, epoch }, plan }),
         epoch,
@@ -92,7 +92,7 @@ export function operationActivities({
 }
 
 /** The policy in force is stored only if another person has to approve, or to replace such a policy. */
-function isNews(inForce: Approvals, kept: Approvals | undefined): boolean {
+function isNews(inForce: ApprovalPolicy, kept: ApprovalPolicy | undefined): boolean {
   if (kept === undefined) return inForce.by_another_person === true;
   return canonicalJson(inForce) !== canonicalJson(kept);
 }

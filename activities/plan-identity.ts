@@ -4,7 +4,7 @@ import type { NodeObservation, Observation } from '../cluster/observation.ts';
 import { describeStep, type Step } from '../cluster/steps/step.ts';
 import type { Plan } from '../cluster/plan.ts';
 import type { PlanIdentity } from '../cluster/saved-plan.ts';
-import { fingerprintOf } from './approvals.ts';
+import { shortHashOf } from './approvals.ts';
 
 interface Identified {
   plan: Plan;
@@ -19,7 +19,7 @@ interface Identified {
  */
 export function identityOf({ plan, observation, revision, text }: Identified): PlanIdentity {
   return {
-    text: fingerprintOf(text),
+    text: shortHashOf(text),
     steps: [
       ...plan.steps.map((step) => ({ title: describeStep(step), fingerprint: stepFingerprint(step, revision) })),
       ...(plan.pending ?? []).map((one) => ({
@@ -33,7 +33,7 @@ export function identityOf({ plan, observation, revision, text }: Identified): P
 
 /** Includes the whole step: its kind, its targets with their containers, and the reasons with the old and new values. */
 function stepFingerprint({ approvals: _approvals, ...step }: Step, revision: number): string {
-  return fingerprintOf(canonicalJson({ step, revision }));
+  return shortHashOf(canonicalJson({ step, revision }));
 }
 
 function observedDigests({ nodes, departing = {}, etcd, kubernetes, records }: Observation): Record<string, string> {
@@ -51,7 +51,7 @@ function observedDigests({ nodes, departing = {}, etcd, kubernetes, records }: O
     records: records.etcd,
   };
   return Object.fromEntries(
-    Object.entries(parts).map(([part, seen]) => [part, fingerprintOf(canonicalJson(seen)).slice(0, 10)]),
+    Object.entries(parts).map(([part, seen]) => [part, shortHashOf(canonicalJson(seen)).slice(0, 10)]),
   );
 }
 

@@ -1,6 +1,6 @@
 import { pluginAuthority } from '../cluster/certificates/certificate.ts';
 import { demandRotatable } from '../cluster/certificates/rotatable.ts';
-import { afterStage, openRotations, signature, turnedBack } from '../cluster/certificates/trust.ts';
+import { trustAfterStage, openRotations, signature, turnedBack } from '../cluster/certificates/trust.ts';
 import type { ClusterTrust, Rotatable, Rotation } from '../cluster/certificates/trust.ts';
 import { missingForStage } from '../cluster/decide/rotation.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -90,7 +90,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const seen = await look(ports, { cluster, of });
       if (seen.state !== 'complete') throw notComplete(of, seen);
       if (stage === 'drop-old') await vault.retireIssuer({ cluster, of, name: known.from, successor: known.to });
-      await put(ports, cluster, { stored, of, next: afterStage(of, known, now()), by: known.by });
+      await put(ports, cluster, { stored, of, next: trustAfterStage(of, known, now()), by: known.by });
     },
 
     async settleHolders({ cluster, of }) {

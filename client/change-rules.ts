@@ -1,11 +1,11 @@
-import { changeProblems as judge, type Change } from '../activities/change-rules.ts';
+import { findChangeProblems, type DeclarationChange } from '../activities/change-rules.ts';
 import type { Problem } from '../cluster/declaration/problem.ts';
 import { askView } from './look.ts';
 import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 
 /** Why a change is refused; empty: it may be accepted. A worker observes the cluster if a rule needs that. */
-export function changeProblems(session: Session, change: Change): Promise<Problem[]> {
+export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
   const cluster = change.wished.name;
   const ports = {
     store: session.store(),
@@ -15,5 +15,5 @@ export function changeProblems(session: Session, change: Change): Promise<Proble
       return entity?.state === 'reconciling' ? ('running' as const) : ('none' as const);
     },
   };
-  return judge(ports, change);
+  return findChangeProblems(ports, change);
 }

@@ -28,7 +28,7 @@ export interface PhaseTrack {
 }
 
 /** An event to print: a phase ended, a blocker appeared, or nothing answers. */
-export type Event =
+export type ProgressEvent =
   | { kind: 'phase-began'; phase: PhaseTrack['phase']; at: number; steps: string[] }
   | { kind: 'phase-ended'; phase: PhaseTrack['phase']; took: number; steps: number }
   | { kind: 'blocked'; blocker: Blocker }
@@ -50,7 +50,7 @@ export const atTheStart: PhaseTrack = {
 };
 
 /** The next state, and the events to print. `at` is in milliseconds since the start. Pure. */
-export function advance(track: PhaseTrack, sample: Sample, at: number): { track: PhaseTrack; events: Event[] } {
+export function advance(track: PhaseTrack, sample: Sample, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
   if (sample.seen === 'silence') return fallSilent(track, sample.because, at);
   const { track: heard, events } = hearAgain(track, at);
   if (sample.seen === 'queued') return { track: heard, events };
@@ -60,7 +60,7 @@ export function advance(track: PhaseTrack, sample: Sample, at: number): { track:
 }
 
 /** Each reason is printed once, however often it appears. */
-function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: Event[] } {
+function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: ProgressEvent[] } {
   const fresh = retries.filter(({ because }) => !track.retriesSaid.includes(because));
   const retriesSaid = [...track.retriesSaid, ...fresh.map(({ because }) => because)];
   return { track: { ...track, retriesSaid }, events: fresh.map((retry) => ({ kind: 'retrying', retry })) };
@@ -71,13 +71,17 @@ function fallSilent(track: PhaseTrack, because: string, at: number) {
   return { track: { ...track, silentSince: at }, events: [{ kind: 'silent' as const, because }] };
 }
 
-function hearAgain(track: PhaseTrack, at: number): { track: PhaseTrack; events: Event[] } {
+function hearAgain(track: PhaseTrack, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
   const { silentSince, ...rest } = track;
   if (silentSince === undefined) return { track, events: [] };
   return { track: rest, events: [{ kind: 'back', after: at - silentSince }] };
 }
 
-function follow(before: PhaseTrack, progress: OperationProgress, at: number): { track: PhaseTrack; events: Event[] } {
+function follow(
+  before: PhaseTrack,
+  progress: OperationProgress,
+  at: number,
+): { track: PhaseTrack; events: ProgressEvent[] } {
   const { track, events } = turn(before, progress, at);
   const fresh = progress.blockers.filter((blocker) => !track.blockersSaid.includes(identity(blocker)));
   const stepSince = Object.fromEntries(progress.running.map(({ step }) => [step, track.stepSince[step] ?? at]));
@@ -106,7 +110,7 @@ function turn(
   track: PhaseTrack,
   { phase, done }: OperationProgress,
   at: number,
-): { track: PhaseTrack; events: Event[] } {
+): { track: PhaseTrack; events: ProgressEvent[] } {
   const begunAnew = done.length < track.stepsDone;
   if (!begunAnew && phase === track.phase) return { track, events: [] };
   const stepsDoneBefore = begunAnew ? 0 : done.length;
@@ -117,7 +121,7 @@ function turn(
 }
 
 /** The event for the phase that ends, if it had steps. */
-export function endOf(track: PhaseTrack, stepsDone: number, at: number): Event[] {
+export function endOf(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
   const steps = stepsDone - track.stepsDoneBefore;
   if (track.phase === 'queued' || (steps === 0 && track.atWork === 'not yet')) return [];
   return [{ kind: 'phase-ended', phase: track.phase, took: at - track.since, steps }];

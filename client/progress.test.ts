@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { OperationProgress } from '../workflows/contracts.ts';
 import { advance, atTheStart, type Sample, timeLeft } from './phases.ts';
-import { headline, ProgressView } from './progress.ts';
+import { progressLine, ProgressView } from './progress.ts';
 import { outputTo } from './terminal.ts';
 
 const prepare: OperationProgress = {
@@ -154,21 +154,21 @@ test('on a terminal the phase under way is one line that is rewritten, never wid
 test('of many steps the first two are shown, in short', () => {
   const running = ['run rivers on cp-1', 'x'.repeat(200), 'c', 'd'].map((step) => ({ step, done: 0, of: 1 }));
   const track = advance(atTheStart, progress({ ...prepare, running }), 0).track;
-  expect(headline(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
+  expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
 });
 
 test('between steps it says what it looks at or waits for', () => {
   const looking = advance(atTheStart, progress({ ...prepare, running: [] }), 1000).track;
-  expect(headline(looking, 3000)).toBe('looking at the cluster  2.0 s');
+  expect(progressLine(looking, 3000)).toBe('looking at the cluster  2.0 s');
   const waits = [{ on: 'w-1', because: 'its pods are being evicted' }];
   const waiting = advance(looking, progress({ ...prepare, running: [], waits }), 3000).track;
-  expect(headline(waiting, 3000)).toBe('waiting for w-1  2.0 s  its pods are being evicted');
+  expect(progressLine(waiting, 3000)).toBe('waiting for w-1  2.0 s  its pods are being evicted');
 });
 
 test('the time left is shown when it can be estimated from the finished nodes', () => {
   const first = advance(atTheStart, progress(prepare), 1000).track;
   const later = advance(first, progress(prepare), 5000).track;
   expect(timeLeft(later, 5000)).toBe(8000);
-  expect(headline(later, 5000)).toBe('prepare  4.0 s  about 8.0 s left  1 of 3: prepare cp-1, cp-2, cp-3');
+  expect(progressLine(later, 5000)).toBe('prepare  4.0 s  about 8.0 s left  1 of 3: prepare cp-1, cp-2, cp-3');
   expect(timeLeft(advance(later, progress(proxies), 6000).track, 6500)).toBeUndefined();
 });

@@ -1,7 +1,7 @@
 import { count, duration } from './output.ts';
 import { type Paint, paintFor } from './paint.ts';
 import { retryText } from './retries.ts';
-import { advance, atTheStart, endOf, type Event, type PhaseTrack, type Sample, timeLeft } from './phases.ts';
+import { advance, atTheStart, endOf, type ProgressEvent, type PhaseTrack, type Sample, timeLeft } from './phases.ts';
 import { type Output, stderr } from './terminal.ts';
 
 const FRAMES = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
@@ -35,7 +35,7 @@ export class ProgressView {
     this.#track = track;
     for (const event of events) this.#say(event);
     if (this.#screen.isTTY) this.#draw(at);
-    else if (at - this.#saidAt >= STILL_MS) this.#line(this.#stamp(at) + headline(track, at));
+    else if (at - this.#saidAt >= STILL_MS) this.#line(this.#stamp(at) + progressLine(track, at));
   }
 
   /** Ends the current phase, and clears the changing line. */
@@ -50,7 +50,7 @@ export class ProgressView {
     this.#line(text);
   }
 
-  #say(event: Event): void {
+  #say(event: ProgressEvent): void {
     if (event.kind === 'phase-began' && this.#screen.isTTY) return;
     this.#clear();
     this.#line((this.#screen.isTTY ? '' : this.#stamp(this.elapsed())) + eventLine(event, this.#paint));
@@ -63,7 +63,7 @@ export class ProgressView {
 
   #draw(at: number): void {
     const frame = FRAMES[this.#frame++ % FRAMES.length] ?? '';
-    this.#screen.replaceLine(`${frame} ${headline(this.#track, at)}`);
+    this.#screen.replaceLine(`${frame} ${progressLine(this.#track, at)}`);
   }
 
   #clear(): void {
@@ -76,7 +76,7 @@ export class ProgressView {
 }
 
 /** The changing line: phase, elapsed time, steps with counts, remaining time. */
-export function headline(track: PhaseTrack, at: number): string {
+export function progressLine(track: PhaseTrack, at: number): string {
   const elapsed = duration(at - track.since);
   if (track.silentSince !== undefined) return `no answer for ${duration(at - track.silentSince)}; trying again`;
   if (track.phase === 'queued') return `waiting for the operation to begin  ${elapsed}`;
@@ -104,7 +104,7 @@ function fewOf(steps: string[]): string {
   return more === 0 ? shown.join(' | ') : `${shown.join(' | ')} and ${count(more, 'more step')}`;
 }
 
-export function eventLine(event: Event, paint: Paint): string {
+export function eventLine(event: ProgressEvent, paint: Paint): string {
   switch (event.kind) {
     case 'phase-began':
       return `${event.phase}: ${fewOf(event.steps)}`;

@@ -3,7 +3,7 @@ import { fenced } from '../activities/store/epoch.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import type { DrainRecord, NodeLease } from '../cluster/observation.ts';
-import { servingNodes, underNewestEpoch, whyNeeded } from './serving-nodes.ts';
+import { servingNodes, underNewestEpoch, whyNotStop } from './serving-nodes.ts';
 import type { Session } from './session.ts';
 
 const server = (name: string, health = 'healthy'): NodeView => ({
@@ -42,7 +42,7 @@ test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
     'the API server on cp-2 does not serve',
   ],
 ])('may cp-1 be stopped when %s?', (_question, view, why) => {
-  expect(whyNeeded(view, 'cp-1')).toBe(why);
+  expect(whyNotStop(view, 'cp-1')).toBe(why);
 });
 
 test('an operation that begins during a drain does not end it', async () => {

@@ -44,7 +44,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
       if (!declaredNode(declaration, node).control_plane) return undefined;
       // Checked after our own lease is taken: of two who ask at the same time, at least one sees the other.
       const other = heldBeside(node, declaration, await records.all(cluster));
-      return other ?? whyNeeded(await askView(await session.temporal(), cluster), node);
+      return other ?? whyNotStop(await askView(await session.temporal(), cluster), node);
     },
     async evict(node) {
       const drain = await onRecord(node);
@@ -105,7 +105,7 @@ function heldBeside(node: string, declaration: Declaration, { leases = {} }: Clu
 }
 
 /** Why a control plane must not be stopped: another one does not serve, and without both, writes may stop. Pure. */
-export function whyNeeded({ nodes, etcd }: Pick<ClusterView, 'nodes' | 'etcd'>, name: string): string | undefined {
+export function whyNotStop({ nodes, etcd }: Pick<ClusterView, 'nodes' | 'etcd'>, name: string): string | undefined {
   if (etcd.state === 'unobservable') return `etcd can't be observed: ${etcd.because}`;
   const behind = etcd.members.filter(({ node, sync }) => node !== name && sync !== 'synced').map(({ node }) => node);
   if (behind.length > 0) return `the etcd member on ${behind.join(', ')} is not in sync`;

@@ -12,7 +12,7 @@ import type { ConnectionOptions } from './options.ts';
 import { personalStore } from './personal-store.ts';
 import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
-import { compareVersions } from './worker-version.ts';
+import { warnOfWorkerVersion } from './worker-version.ts';
 
 /** The manager's servers for one command. Each is connected when first used. */
 export interface Session {
@@ -45,7 +45,7 @@ function openSession(settings: Settings, person: Person | undefined): { session:
   let store: Store | undefined;
   const connect = async () => {
     const connected = await connectTemporal(settings, session.vault(), operatorName({ person }));
-    comparison ??= compareVersions(connected);
+    comparison ??= warnOfWorkerVersion(connected);
     return connected;
   };
   const session: Session = {

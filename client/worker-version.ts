@@ -7,7 +7,7 @@ import { stderr } from './terminal.ts';
 const patience = 1_000;
 
 /** Prints a warning to standard error when all known workers have another version. Never fails. */
-export async function compareVersions(client: Client): Promise<void> {
+export async function warnOfWorkerVersion(client: Client): Promise<void> {
   const workers = await client.connection.withDeadline(Date.now() + patience, () => workersOf(client)).catch(() => []);
   const warning = versionWarning(version, workers);
   if (warning !== undefined) stderr.write(`${warning}\n`);

@@ -1,5 +1,5 @@
 import { canonicalJson } from './canonical.ts';
-import type { ApprovalReason, Approvals } from './declaration/maintenance.ts';
+import type { ApprovalReason, ApprovalPolicy } from './declaration/maintenance.ts';
 import type { Step } from './steps/step.ts';
 
 /** What an approval covers: one change of one target under one revision of the declaration (D-17). */
@@ -37,7 +37,7 @@ export type ApprovalState =
 export interface ApprovalFacts {
   revision: number;
   /** The approval policy in force if it demands the approval of another person; absent otherwise. */
-  policy?: Approvals;
+  policy?: ApprovalPolicy;
   /** Unanswered questions of campaigns, which ask before they begin. */
   ofCampaigns?: PendingApproval[];
   fingerprintOf: (subject: ApprovalSubject) => string;

@@ -67,7 +67,7 @@ export type Phase =
   | 'waiting'
   | 'converged';
 
-export function listResources(keys: ResourceKey[]): string {
+export function resourceListText(keys: ResourceKey[]): string {
   const [first = ''] = keys;
   return keys.length === 1 ? describeResource(first) : `${keys.length} resources from ${describeResource(first)} on`;
 }

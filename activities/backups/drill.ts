@@ -10,7 +10,7 @@ import { trustedIssuers } from '../../cluster/certificates/trust.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { differences, megabytes, withDrill, type Backup, type Drill } from '../../cluster/etcd/backup.ts';
+import { keyCountDifferences, megabytes, withDrill, type Backup, type Drill } from '../../cluster/etcd/backup.ts';
 import { subscriptionsOf } from '../../cluster/notification.ts';
 import type { DrillActivities } from '../contracts/operations.ts';
 import type { OwnCredentials } from '../credentials.ts';
@@ -82,7 +82,7 @@ async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promi
   const passed = { outcome: 'passed', at, place: backup.place, keys } as const;
   if (counted?.place !== backup.place)
     return { ...passed, uncompared: 'the cluster did not tell its own when the snapshot was taken' };
-  const wrong = differences(counted.keys, found);
+  const wrong = keyCountDifferences(counted.keys, found);
   if (wrong.length > 0) throw otherKeys(backup, wrong);
   return passed;
 }

@@ -45,7 +45,10 @@ function asDeclared(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): 
 }
 
 /** The cluster's record. A cluster without one writes with the keys that Vault had when it was created. */
-export async function recordOf({ store, vault }: RecordPorts, cluster: string): Promise<Stored<EncryptionRecord>> {
+export async function encryptionRecordOf(
+  { store, vault }: RecordPorts,
+  cluster: string,
+): Promise<Stored<EncryptionRecord>> {
   const found = await store.encryption.get(cluster);
   if (found !== undefined) return found;
   const first = await vault.firstCiphers({ cluster });

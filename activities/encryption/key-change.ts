@@ -1,7 +1,7 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { excludedNodes } from '../../cluster/encryption/exclusion.ts';
 import {
-  afterStage,
+  encryptionAfterStage,
   ciphersOf,
   describeChange,
   stageText,
@@ -22,7 +22,7 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { Look } from '../observe/ports.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import { recordOf } from './first-record.ts';
+import { encryptionRecordOf } from './first-record.ts';
 import { nextCipher } from './next-cipher.ts';
 import { whyNotNoticed } from './noticed-version.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
@@ -51,7 +51,7 @@ export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities
 async function beginKeyChange(ports: KeyChangePorts, { cluster, by }: { cluster: string; by: string }) {
   const { store, vault, declarations } = ports;
   const { declaration } = await declarations.get(cluster, 'latest');
-  const { value: record, version } = await recordOf(ports, cluster);
+  const { value: record, version } = await encryptionRecordOf(ports, cluster);
   if (record.change !== undefined) return { change: describeChange(record, record.change) };
   const { to, generation } = await nextCipher({ declaration, record, vault });
   if (to === writingCipher(record)) throw nothingToRotate(cluster);
@@ -98,7 +98,9 @@ async function advanceKeyChange(
   if (because !== undefined) return { state: 'waiting', stage, servers, because };
   const oldest = versionToKeep(stored.value);
   if (oldest !== undefined) await vault.dropTransitVersionsBefore({ cluster, version: oldest });
-  const { value } = await store.encryption.put(cluster, afterStage(stored.value), { version: stored.version });
+  const { value } = await store.encryption.put(cluster, encryptionAfterStage(stored.value), {
+    version: stored.version,
+  });
   if (value.change === undefined) return { state: 'done', servers, because: `Secrets are written ${writing(value)}` };
   // The next stage needs other keys, or was not checked yet.
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };

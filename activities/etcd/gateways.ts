@@ -60,7 +60,3 @@ function sameCredentials(a: EtcdCredentials, b: EtcdCredentials): boolean {
 export function clientUrl(address: string): string {
   return `https://${endpoint(address, ports.etcdClient)}`;
 }
-
-export function peerUrl(address: string): string {
-  return `https://${endpoint(address, ports.etcdPeer)}`;
-}

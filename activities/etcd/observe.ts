@@ -1,7 +1,8 @@
+import { peerUrl } from '../../cluster/components/etcd.ts';
 import { agree } from '../../cluster/etcd/agreement.ts';
 import { quorum } from '../../cluster/etcd/quorum.ts';
 import type { EtcdMember, EtcdObservation, EtcdRecord } from '../../cluster/observation.ts';
-import { clientUrl, peerUrl } from './gateways.ts';
+import { clientUrl } from './gateways.ts';
 import type { EtcdGateways, EtcdReach } from './gateways.ts';
 import type { ListedMember, MemberList } from './gateway.ts';
 import { assessMember, leaderAmong } from './assess.ts';

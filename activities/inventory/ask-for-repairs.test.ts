@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { machine } from '../../cluster/inventory/testing/fleet-facts.ts';
 import type { RepairWish } from '../../cluster/observation.ts';
-import { askForRepairs } from './ask-for-repairs.ts';
+import { queueRepairs } from './ask-for-repairs.ts';
 
 const operation = '{operation: unreachable, repair_steps: [{repair_command: [reset]}], health_check_command: [check]}';
 const repair = `repair: {repair_procedures: [{machine_types: [r640], repair_operations: [${operation}]}]}`;
@@ -25,7 +25,7 @@ async function asked(most: number) {
   const constraints = `constraints: {wait_seconds_to_repair_rebooting: 600, maximum_repair_queue_entries: ${most}}`;
   const declaration = accepted(document({ constraints, repair }));
   const store = { records: { all: async () => records }, repairs: { askForInventory } } as never;
-  const { orders } = (await askForRepairs(store, 'prod', { machines, declaration })) ?? {};
+  const { orders } = (await queueRepairs(store, 'prod', { machines, declaration })) ?? {};
   return { wishes, second, orders };
 }
 

@@ -8,7 +8,7 @@ import type { Store } from '../store/store.ts';
  * Adds broken machines to the repair queue, as far as it has room. Returns the added ones as `orders`, by node name; undefined when there
  * is nothing to repair.
  */
-export async function askForRepairs(
+export async function queueRepairs(
   store: Pick<Store, 'records' | 'repairs'>,
   cluster: string,
   { machines, declaration }: { machines: Machine[]; declaration: Declaration },

@@ -1,6 +1,6 @@
 import { generatedText } from '../../cluster/declaration/inventory-template.ts';
 import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
-import { fingerprintOf } from '../approvals.ts';
+import { shortHashOf } from '../approvals.ts';
 
 const heading = /^# Generated from an inventory \(([0-9a-f]+)\).*\n/;
 
@@ -10,11 +10,11 @@ const heading = /^# Generated from an inventory \(([0-9a-f]+)\).*\n/;
  */
 export function generatedDeclaration(template: string, nodes: readonly NodeEntry[]): string {
   const text = generatedText(template, nodes);
-  return `# Generated from an inventory (${fingerprintOf(text)}). Change its template instead: cke-client inventory set template.yaml\n${text}`;
+  return `# Generated from an inventory (${shortHashOf(text)}). Change its template instead: cke-client inventory set template.yaml\n${text}`;
 }
 
 /** Whether a declaration was generated, and not edited since. */
 export function isGenerated(text: string): boolean {
   const [first = '', digest] = heading.exec(text) ?? [];
-  return digest !== undefined && fingerprintOf(text.slice(first.length)) === digest;
+  return digest !== undefined && shortHashOf(text.slice(first.length)) === digest;
 }

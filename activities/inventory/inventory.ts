@@ -2,7 +2,7 @@ import { openTemplate } from '../../cluster/declaration/inventory-template.ts';
 import { inventoryStories, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { subscriptionsOf } from '../../cluster/notification.ts';
 import type { InventoryActivities, InventoryNews, TemplateOrder } from '../contracts/inventory.ts';
-import { askForRepairs } from './ask-for-repairs.ts';
+import { queueRepairs } from './ask-for-repairs.ts';
 import { propose, type InventoryPorts } from './propose.ts';
 
 /** Activities that turn the machines of an inventory into the next declaration. Only reconcile acts on the cluster. */
@@ -31,7 +31,7 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
     async applyInventory(order) {
       const { cluster, by: person = 'nobody', approved } = order;
       const { run, accept, fleet } = await propose(ports, order);
-      const repairs = fleet && (await askForRepairs(ports.store, cluster, fleet));
+      const repairs = fleet && (await queueRepairs(ports.store, cluster, fleet));
       const by = approved === undefined ? 'inventory' : `inventory, approved by ${person}`;
       const revision = accept && (await declarations.put(cluster, accept.text, { by, ...accept.judged }));
       const done = { ...(revision !== undefined && { revision }), ...(repairs && { repairs: repairs.asked }) };

@@ -14,8 +14,8 @@ import {
 import { updatesBetween } from '../../cluster/inventory/updates.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { viewCluster } from '../../cluster/view.ts';
-import { fingerprintOf } from '../approvals.ts';
-import { changeProblems } from '../change-rules.ts';
+import { shortHashOf } from '../approvals.ts';
+import { findChangeProblems } from '../change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
 import { declarationOf, declaredBy, judgeEdit, type NextDeclaration } from '../declarations.ts';
 import type { Look } from '../observe/ports.ts';
@@ -71,7 +71,7 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   const found = {
     at,
     machines: machines.length,
-    ...(withheld && { withheld: { ...withheld, fingerprint: fingerprintOf(withheld.nodes.join()) } }),
+    ...(withheld && { withheld: { ...withheld, fingerprint: shortHashOf(withheld.nodes.join()) } }),
   };
   const text = generatedDeclaration(stored.text, withHostKeys(nodes, { machines, nodes: facts.nodes }));
   if (text === latest?.text && carriedOut)
@@ -206,7 +206,7 @@ async function approvedBefore(
     .filter(({ address, control_plane }) => control_plane !== true && !left.has(address))
     .map(({ address }) => address)
     .toSorted();
-  if (!fingerprintOf(removed.join()).startsWith(approved.toLowerCase())) return undefined;
+  if (!shortHashOf(removed.join()).startsWith(approved.toLowerCase())) return undefined;
   return removed.map((address) => `remove worker ${address}: ${by} has approved it`);
 }
 
@@ -214,7 +214,7 @@ async function approvedBefore(
 function withApproval(facts: FleetFacts, approved: string | undefined): NextNodes {
   const next = nextNodes(facts);
   if (approved === undefined || next.outcome === 'refused') return next;
-  const waiting = next.withheld && fingerprintOf(next.withheld.nodes.join());
+  const waiting = next.withheld && shortHashOf(next.withheld.nodes.join());
   if (next.withheld && waiting?.startsWith(approved.toLowerCase())) return nextNodes(facts, next.withheld.nodes);
   throw new CkeError({
     code: 'ApprovalRefused',
@@ -248,7 +248,7 @@ async function judge(
     // An operation may start at any moment, so no downgrade is allowed here.
     operation: async () => 'running' as const,
   };
-  const [problem] = await changeProblems(ports, { accepted, wished: declaration });
+  const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });
   if (problem === undefined) return { declaration, updates: accepted ? updatesBetween(accepted, declaration) : [] };
   const { got, want, hint: fix } = problem;
   return { refusal: { message: 'a safety rule refuses the change', got, want, fix } };

@@ -35,7 +35,7 @@ import {
   answerRequestAt,
   approvedRequestsAt,
   openRequestAt,
-  type Answer,
+  type SigningAnswer,
   type OpenRequest,
 } from './signing-requests.ts';
 import { createServerPool, type ApiServer, type ApiServers } from './servers.ts';
@@ -80,7 +80,7 @@ export interface Kubernetes {
   /** An approved CertificateSigningRequest without a certificate; undefined when it has got one, or is gone. */
   openRequest(input: ApiServers & { name: string }): Promise<OpenRequest | undefined>;
   /** Completes a request with its certificate, or with the condition Failed and a reason. */
-  answerRequest(input: ApiServers & { open: OpenRequest; answer: Answer }): Promise<void>;
+  answerRequest(input: ApiServers & { open: OpenRequest; answer: SigningAnswer }): Promise<void>;
   /** Sets the addresses behind the Service default/kubernetes. */
   setApiEndpoints(input: ApiServers & Endpoints): Promise<void>;
   /** Sets the addresses behind the Service kube-system/cke-etcd. */

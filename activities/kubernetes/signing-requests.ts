@@ -107,13 +107,13 @@ function askedIn({ spec: { request, signerName, usages, expirationSeconds } }: R
 }
 
 /** The answer to a request: a certificate, or the condition Failed. Both are final. */
-export type Answer = { certificate: string } | { failed: string };
+export type SigningAnswer = { certificate: string } | { failed: string };
 
 /** Throws what the API server says no to: a conflict when the request was answered meanwhile. */
 export async function answerRequestAt(
   { send }: ApiServer,
   { name, resourceVersion, conditions }: OpenRequest,
-  answer: Answer,
+  answer: SigningAnswer,
 ): Promise<void> {
   const status =
     'certificate' in answer

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { extract, pack } from 'tar-stream';
 import { z } from 'zod';
-import { refused, type Engine } from './engine.ts';
+import { dockerRefused, type Engine } from './engine.ts';
 import { destroyable } from './json-lines.ts';
 import { fileContainerName } from './our-names.ts';
 import { packTar, type TarEntry } from './tar.ts';
@@ -124,7 +124,7 @@ async function withArchive<T>(
   });
   if (answer.state === 'answered') return answer.value;
   if (answer.refusal.status === 404) return undefined;
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 /** Returns the stat of a path on the node. Throws when the file container is gone, since nothing is known then. */
@@ -143,7 +143,7 @@ export async function statArchive(engine: Engine, path: string): Promise<PathSta
   if (answer.state === 'answered') return readStat(answer.value);
   // The answer to a HEAD request does not say whether the container or the path is missing.
   if (answer.refusal.status === 404 && (await containerStands(engine))) return { state: 'absent' };
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 const statSchema = z.object({ mode: z.number(), size: z.number(), mtime: z.string(), linkTarget: z.string() });

@@ -6,14 +6,14 @@ import { askNothing, execute, openChannel } from './channels.ts';
 import type { Ask, Opened } from './channels.ts';
 import { diagnose, diagnosticCommand, dockerSocketPath } from './diagnosis.ts';
 import { asError, openTcp } from './dial.ts';
-import { checkKey, login } from './login.ts';
-import type { Login, LoginOptions } from './login.ts';
+import { checkKey, sshLogin } from './login.ts';
+import type { Login, SshLoginOptions } from './login.ts';
 import type { LoginTicket } from './login-turns.ts';
 import { nodeError, unreachable } from './node-errors.ts';
 import { isRefusal } from './refused-logins.ts';
 import type { NodeTarget } from './target.ts';
 
-export interface ConnectionOptions extends LoginOptions {
+export interface NodeConnectionOptions extends SshLoginOptions {
   /** The connection to the bastion. */
   bastion?: NodeConnection;
 }
@@ -49,7 +49,7 @@ export interface NodeConnection {
 }
 
 /** Creates a connection without opening it. */
-export function createConnection(options: ConnectionOptions): NodeConnection {
+export function createConnection(options: NodeConnectionOptions): NodeConnection {
   const { target, deadlines, bastion } = options;
   const ticket: LoginTicket = { wantedBy: 'a stream', state: 'not queued' };
   const stream = () => (bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines));
@@ -67,10 +67,10 @@ export function createConnection(options: ConnectionOptions): NodeConnection {
 
   /** Reads the private key for a server that answers, and not at each attempt to reach one that is down. */
   const logIn = async (): Promise<Login> => {
-    if (!isSilence(failure)) return login({ ...options, ticket }, stream);
+    if (!isSilence(failure)) return sshLogin({ ...options, ticket }, stream);
     const first = await stream();
     const streams = [first];
-    return login({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
+    return sshLogin({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
       first.destroy();
       throw error;
     });

@@ -2,9 +2,9 @@ import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { readContainerList } from './container-list.ts';
 import { rotatedLog } from './container-request.ts';
-import { endedSeconds, exitCodeOf, stateOf, upSeconds } from './container-status.ts';
+import { endedSeconds, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
 import type { InspectedContainer, ListedContainer } from './docker.ts';
-import { refused } from './engine.ts';
+import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
 import { imageMissing } from './node-errors.ts';
@@ -20,14 +20,14 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
     use: (docker, signal) => readContainerList(docker, filters, signal),
   });
   return found.map(({ Id, Names, Image, Labels, State, Status }) => {
-    const exitCode = exitCodeOf(Status);
+    const exitCode = containerExitCode(Status);
     const ended = endedSeconds(Status);
     return {
       id: Id,
       name: (Names[0] ?? '').replace(/^\//, ''),
       image: Image,
       labels: Labels,
-      state: stateOf(State),
+      state: containerStateOf(State),
       upSeconds: upSeconds(Status),
       ...(exitCode === undefined ? {} : { exitCode }),
       ...(ended === undefined ? {} : { endedSeconds: ended }),
@@ -44,7 +44,7 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
   });
   if (answer.state === 'refused') {
     if (answer.refusal.status === 404) return undefined;
-    throw refused(engine.target, doing, answer.refusal);
+    throw dockerRefused(engine.target, doing, answer.refusal);
   }
   const { Id, Name, Config, State, RestartCount } = answer.value;
   return {
@@ -52,7 +52,7 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
     name: Name.replace(/^\//, ''),
     image: Config.Image,
     labels: Config.Labels,
-    state: stateOf(State.Status),
+    state: containerStateOf(State.Status),
     ...(State.StartedAt.startsWith('0001') ? {} : { startedAt: State.StartedAt }),
     exitCode: State.ExitCode,
     restarts: RestartCount,
@@ -87,7 +87,7 @@ export async function createContainer(
   const { status, because } = answer.refusal;
   if (status === 404) throw imageMissing(engine.target, { image: request.Image ?? '', got: because });
   const existing = status === 409 ? await inspectContainer(engine, name) : undefined;
-  if (existing === undefined) throw refused(engine.target, doing, answer.refusal);
+  if (existing === undefined) throw dockerRefused(engine.target, doing, answer.refusal);
   return { outcome: 'exists', id: existing.id };
 }
 
@@ -101,7 +101,7 @@ export async function startContainer(engine: Engine, id: string): Promise<'start
   if (answer.refusal.status === 304) return 'already-running';
   // A missing program or mount source also has status 404 or 400; the message tells it from a late call.
   if (answer.refusal.status === 404 && /no such container/i.test(answer.refusal.because)) return 'gone';
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 export async function stopContainer(
@@ -118,7 +118,7 @@ export async function stopContainer(
   if (answer.state === 'answered') return 'stopped';
   if (answer.refusal.status === 304) return 'already-stopped';
   if (answer.refusal.status === 404) return 'gone';
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 export async function removeContainer(
@@ -136,7 +136,7 @@ export async function removeContainer(
   const { status, because } = answer.refusal;
   if (status === 404) return 'gone';
   if (status === 409 && /already in progress/i.test(because)) return 'being-removed';
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 /** Waits for the end of a container and returns its exit code. */
@@ -159,7 +159,7 @@ export async function lastLines(engine: Engine, id: string, lines: number): Prom
   });
   if (answer.state === 'answered') return logLines(asBuffer(answer.value)).slice(-lines);
   if (answer.refusal.status === 404) return [];
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 /** docker-modem gives an empty log as an empty string. */

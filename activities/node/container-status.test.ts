@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endedSeconds, exitCodeOf, upSeconds } from './container-status.ts';
+import { endedSeconds, containerExitCode, upSeconds } from './container-status.ts';
 
 test.each([
   ['Up Less than a second', 0, undefined],
@@ -22,7 +22,7 @@ test.each([
   ['Dead', 0, undefined],
 ])('"%s" is %i seconds up, exit code %s', (status, seconds, exitCode) => {
   expect(upSeconds(status)).toBe(seconds);
-  expect(exitCodeOf(status)).toBe(exitCode);
+  expect(containerExitCode(status)).toBe(exitCode);
 });
 
 test.each([

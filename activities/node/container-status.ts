@@ -5,7 +5,7 @@ type ContainerState = ContainerObservation['state'];
 const states: readonly ContainerState[] = ['created', 'running', 'restarting', 'exited', 'paused', 'dead', 'removing'];
 
 /** Docker's state of a container; an unknown state counts as not running. */
-export function stateOf(word: string): ContainerState {
+export function containerStateOf(word: string): ContainerState {
   return states.find((state) => state === word) ?? 'dead';
 }
 
@@ -43,7 +43,7 @@ export function endedSeconds(status: string): number | undefined {
 }
 
 /** The exit code in `Exited (1) 3 seconds ago` or `Restarting (2) …`, undefined for others. */
-export function exitCodeOf(status: string): number | undefined {
+export function containerExitCode(status: string): number | undefined {
   const code = /^(?:Exited|Restarting) \((-?\d+)\)/.exec(status)?.[1];
   return code === undefined ? undefined : Number(code);
 }

@@ -24,19 +24,19 @@ export interface Call<T> {
 }
 
 /** An error answer of Docker, with its status and message. Never leaves this folder. */
-export interface Refusal {
+export interface DockerRefusal {
   status: number;
   because: string;
 }
 
-export type Answer<T> = { state: 'answered'; value: T } | { state: 'refused'; refusal: Refusal };
+export type DockerAnswer<T> = { state: 'answered'; value: T } | { state: 'refused'; refusal: DockerRefusal };
 
 /** The only place that calls dockerode, so that deadlines, cancellation and errors are the same for all calls. */
 export interface Engine {
   readonly target: NodeTarget;
   readonly deadlines: Deadlines;
   /** Returns error answers of Docker instead of throwing them, since the caller knows which are harmless. Throws CkeError otherwise. */
-  attempt: <T>(call: Call<T>) => Promise<Answer<T>>;
+  attempt: <T>(call: Call<T>) => Promise<DockerAnswer<T>>;
   /** As `attempt`, but any refusal is a CkeError DockerFailed. */
   call: <T>(call: Call<T>) => Promise<T>;
   close: () => void;
@@ -51,7 +51,7 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
   };
   const clients = { call: client(agents.call), stream: client(agents.stream) };
 
-  const attempt = async <T>(call: Call<T>): Promise<Answer<T>> => {
+  const attempt = async <T>(call: Call<T>): Promise<DockerAnswer<T>> => {
     const way = { docker: clients[call.channel ?? 'call'], connection, deadlines };
     try {
       return { state: 'answered', value: await once(call, way) };
@@ -74,7 +74,7 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
     call: async (call) => {
       const answer = await attempt(call);
       if (answer.state === 'answered') return answer.value;
-      throw refused(target, call.doing, answer.refusal);
+      throw dockerRefused(target, call.doing, answer.refusal);
     },
     close: () => {
       agents.call.destroy();
@@ -84,7 +84,7 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
 }
 
 /** Turns an error answer of Docker into an error for people. */
-export function refused(target: NodeTarget, doing: string, { status, because }: Refusal): CkeError {
+export function dockerRefused(target: NodeTarget, doing: string, { status, because }: DockerRefusal): CkeError {
   return dockerFailed(target, doing, `${because} (HTTP ${status})`);
 }
 
@@ -128,7 +128,7 @@ async function refusalOrThrow<T>(
   connection: NodeConnection,
   { doing, signal }: Call<T>,
   error: unknown,
-): Promise<Answer<T>> {
+): Promise<DockerAnswer<T>> {
   const { target } = connection;
   if (error instanceof CkeError) throw error;
   const status = statusOf(error);

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
 import type { CkeError } from '../../cluster/errors.ts';
-import { refused } from './engine.ts';
+import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
 import { destroyable, readJsonLines } from './json-lines.ts';
 import { imageMissing, registryRefused } from './node-errors.ts';
@@ -42,7 +42,7 @@ export async function hasImage(engine: Engine, image: string): Promise<boolean> 
   });
   if (answer.state === 'answered') return true;
   if (answer.refusal.status === 404) return false;
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 export async function listImages(engine: Engine): Promise<NodeImage[]> {
@@ -65,7 +65,7 @@ export async function removeImage(engine: Engine, image: string): Promise<'remov
   if (answer.state === 'answered') return 'removed';
   if (answer.refusal.status === 404) return 'gone';
   if (answer.refusal.status === 409) return 'in-use';
-  throw refused(engine.target, doing, answer.refusal);
+  throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 const progressSchema = z.object({ status: z.string().optional(), error: z.string().optional() });

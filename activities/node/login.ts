@@ -29,7 +29,7 @@ export interface ConnectionPorts {
   };
 }
 
-export interface LoginOptions extends ConnectionPorts {
+export interface SshLoginOptions extends ConnectionPorts {
   target: NodeTarget;
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
@@ -50,7 +50,7 @@ export interface Login {
  * Logs in over a stream. Expects the declared host key, or else the pinned one; an unknown one is pinned. A login that the server has just
  * refused fails without being tried. Throws CkeError as `dial`, and the errors of the ports.
  */
-export async function login(
+export async function sshLogin(
   {
     target,
     deadlines,
@@ -58,7 +58,7 @@ export async function login(
     hostKeys,
     refused,
     ticket = { wantedBy: 'a call', state: 'not queued' },
-  }: LoginOptions,
+  }: SshLoginOptions,
   stream: () => Promise<Duplex>,
 ): Promise<Login> {
   const known = target.hostKey ?? (await hostKeys.get(target.cluster, target.address));
@@ -99,7 +99,7 @@ export async function login(
 }
 
 /** Checks in the background, now and then, whether the private key was replaced. A key that can't be read changes nothing. */
-export function checkKey(live: Login, { target, deadlines, privateKey }: LoginOptions, replaced: () => void): void {
+export function checkKey(live: Login, { target, deadlines, privateKey }: SshLoginOptions, replaced: () => void): void {
   if (Date.now() - live.checkedAt < deadlines.keyCheck) return;
   live.checkedAt = Date.now();
   privateKey(target.cluster, target.address)

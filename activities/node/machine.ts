@@ -13,7 +13,7 @@ import type { Engine } from './engine.ts';
 import { dockerFailed } from './node-errors.ts';
 
 /** The machine of a node, outside of its containers. Throws CkeError as a login and as Docker does. */
-export interface Machine {
+export interface NodeHost {
   /** The kernel's boot id; each boot has a new one. */
   bootId(): Promise<string>;
   /** Reboots the machine through its own system. Returns when that has accepted the order. */
@@ -26,7 +26,7 @@ const containerName = 'cke-reboot';
 const agreeMilliseconds = 20_000;
 
 /** Runs a command in a privileged container, since our user may not be root. `image` needs a shell and chroot: that of rivers. */
-export function createMachine(connection: NodeConnection, engine: Engine, image: string): Machine {
+export function createMachine(connection: NodeConnection, engine: Engine, image: string): NodeHost {
   return {
     bootId: async () => (await connection.run('cat /proc/sys/kernel/random/boot_id')).trim(),
     async reboot() {

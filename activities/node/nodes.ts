@@ -7,7 +7,7 @@ import { createNodeDocker, type NodeDocker } from './docker.ts';
 import { createEngine, type Engine } from './engine.ts';
 import { createNodeFiles, type NodeFiles } from './files.ts';
 import type { ConnectionPorts } from './login.ts';
-import { createMachine, type Machine } from './machine.ts';
+import { createMachine, type NodeHost } from './machine.ts';
 import { preflightNode } from './preflight.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { createRefusedLogins } from './refused-logins.ts';
@@ -20,7 +20,7 @@ export interface Nodes {
   files(declaration: Declaration, node: NodeDeclaration): NodeFiles;
   /** Opens a port that only programs of the node reach; see `NodeConnection`. */
   openLocalPort(target: NodeTarget, port: number): Promise<LocalPort>;
-  machine(declaration: Declaration, node: NodeDeclaration): Machine;
+  machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages who can log in to a node, or to the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
   /** What a node lacks, as sentences; nothing of the user's is touched. */

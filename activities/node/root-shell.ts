@@ -2,7 +2,7 @@ import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { createConnection } from './connection.ts';
 import { within } from './deadlines.ts';
 import { asError, openTcp } from './dial.ts';
-import { login, type LoginOptions } from './login.ts';
+import { sshLogin, type SshLoginOptions } from './login.ts';
 import { nodeError, unreachable } from './node-errors.ts';
 import { bastionTarget } from './target.ts';
 
@@ -28,10 +28,10 @@ exec 2>&1 </dev/null
 `;
 
 /** Logs in as root, or as a user who becomes root by sudo without a password. Throws CkeError as a login does, and PreflightFailed. */
-export async function openRootShell(options: LoginOptions): Promise<RootShell> {
+export async function openRootShell(options: SshLoginOptions): Promise<RootShell> {
   const { target, deadlines } = options;
   const bastion = target.bastion && createConnection({ ...options, target: bastionTarget(target, target.bastion) });
-  const { client } = await login(options, () =>
+  const { client } = await sshLogin(options, () =>
     bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines),
   );
   const broken = new Promise<never>((_resolve, reject) => {

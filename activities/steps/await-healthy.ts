@@ -9,7 +9,7 @@ import type { InspectedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
 import { pauseAfter } from './look-again.ts';
 import type { NodePlace, Places } from './places.ts';
-import { crashLoop, notRunning, startupOf } from './startup.ts';
+import { crashLoopError, notRunning, startupOf } from './startup.ts';
 
 /** A component without a health endpoint has proven itself after being seen running so often without a restart. */
 const provenLooks = 4;
@@ -39,7 +39,7 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
         if (health.state === 'healthy') return;
         const startup = startupOf(container);
         const failed = { docker: place.docker, node: mandate.node, component: mandate.component, container };
-        if (startup === 'keeps crashing') throw await crashLoop(failed);
+        if (startup === 'keeps crashing') throw await crashLoopError(failed);
         const waited = Date.now() - began;
         if (waited > patienceMilliseconds) {
           if (startup === 'starting') return;

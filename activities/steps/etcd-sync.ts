@@ -5,7 +5,7 @@ import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
 import { access, type EtcdPorts } from './etcd-access.ts';
 import { pauseAfter } from './look-again.ts';
-import { crashLoop, startupOf } from './startup.ts';
+import { crashLoopError, startupOf } from './startup.ts';
 
 const patienceMilliseconds = 45_000;
 
@@ -50,7 +50,7 @@ async function demandAlive({ places }: EtcdPorts, mandate: NodeMandate): Promise
   const { docker } = await places.ofMember(mandate);
   const container = await docker.inspect('etcd');
   if (startupOf(container) === 'keeps crashing')
-    throw await crashLoop({ docker, node: mandate.node, component: 'etcd', container });
+    throw await crashLoopError({ docker, node: mandate.node, component: 'etcd', container });
 }
 
 function syncedMembers(seen: EtcdObservation): EtcdMember[] {

@@ -12,7 +12,7 @@ import type { AcceptedDeclarations } from '../declarations.ts';
 import type { LocalPort } from '../node/connection.ts';
 import type { NodeDocker } from '../node/docker.ts';
 import type { NodeFiles } from '../node/files.ts';
-import type { Machine } from '../node/machine.ts';
+import type { NodeHost } from '../node/machine.ts';
 import type { Nodes } from '../node/nodes.ts';
 import { nodeTarget } from '../node/target.ts';
 import type { Vault } from '../vault/vault.ts';
@@ -29,7 +29,7 @@ export interface NodePlace {
   pull: (image: string) => Promise<void>;
   /** Opens a port that only programs of the node can reach. */
   openLocalPort: (port: number) => Promise<LocalPort>;
-  machine: Machine;
+  machine: NodeHost;
   /** Unmet requirements of the node, as sentences. */
   preflight: () => Promise<string[]>;
   /** The wanted spec of a component here, with the recorded etcd membership or the recorded keys for Secrets. */

@@ -1,6 +1,6 @@
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { oneMore, type AppliedResource, type Refusal } from '../../cluster/resources/user/applied.ts';
-import { isKept, isPassing } from '../../cluster/resources/user/definition.ts';
+import { oneMore, type AppliedResource, type ResourceRefusal } from '../../cluster/resources/user/applied.ts';
+import { isKept, isSelfDeleting } from '../../cluster/resources/user/definition.ts';
 import type { ResourceOutcome } from '../kubernetes/resources.ts';
 import type { Filled } from './filled-resource.ts';
 
@@ -18,7 +18,10 @@ export function claimOf(object: KubernetesObject): AppliedResource {
 }
 
 /** The record after an attempt. */
-export function recordOf({ outcome, filled, revision }: Tried, before: AppliedResource | undefined): AppliedResource {
+export function recordAfterAttempt(
+  { outcome, filled, revision }: Tried,
+  before: AppliedResource | undefined,
+): AppliedResource {
   const { object, trusts, certificate } = filled;
   const claim = claimOf(object);
   if (outcome.outcome === 'refused')
@@ -30,7 +33,7 @@ export function recordOf({ outcome, filled, revision }: Tried, before: AppliedRe
     revision,
     fields,
     ...(namespace !== undefined && { namespace }),
-    ...(isPassing(object) && { passing: true }),
+    ...(isSelfDeleting(object) && { passing: true }),
     ...(wasPutBack && { contested: oneMore(before.contested, new Date().toISOString()) }),
     ...(trusts !== undefined && { trusts }),
     ...(certificate && { certificate }),
@@ -40,7 +43,7 @@ export function recordOf({ outcome, filled, revision }: Tried, before: AppliedRe
 /** The record with one more refusal; of a deletion when there is no revision. */
 export function refusedRecord(record: AppliedResource, because: string, revision?: string): AppliedResource {
   const before = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
-  const refused: Refusal = {
+  const refused: ResourceRefusal = {
     because,
     at: new Date().toISOString(),
     attempts: before + 1,

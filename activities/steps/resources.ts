@@ -16,7 +16,7 @@ import type { StoredResource } from '../store/resources.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { filledIn, type Filled } from './filled-resource.ts';
-import { claimOf, recordOf, refusedRecord, type Tried } from './resource-record.ts';
+import { claimOf, recordAfterAttempt, refusedRecord, type Tried } from './resource-record.ts';
 
 interface ResourcePorts {
   declarations: AcceptedDeclarations;
@@ -55,7 +55,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
           return [key, { revision, ...(await tryOne(ports, resource, { servers, declaration, mandate })) }];
         });
         await demandAnAnswer(ports, servers, tried);
-        const records = tried.map(([key, one]) => [key, recordOf(one, applied.get(key))] as const);
+        const records = tried.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
         await store.resources.putApplied(cluster, new Map(records), mandate);
       }
     },

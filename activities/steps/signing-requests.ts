@@ -7,7 +7,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { Answer, OpenRequest } from '../kubernetes/signing-requests.ts';
+import type { SigningAnswer, OpenRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { mapLanes } from '../lanes.ts';
 import type { Vault } from '../vault/vault.ts';
@@ -61,7 +61,7 @@ export function signingActivities({
 async function answerTo(
   { asked }: OpenRequest,
   { vault, declaration }: { vault: Pick<Vault, 'sign'>; declaration: Declaration },
-): Promise<Answer> {
+): Promise<SigningAnswer> {
   if (asked.state === 'unreadable') return { failed: `the request can't be read: ${asked.because}` };
   const { request, csr, publicKey } = asked;
   const because = whyNotSigned(request);

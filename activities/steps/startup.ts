@@ -19,7 +19,7 @@ interface Failed {
 }
 
 /** The error for a component that keeps crashing, with its last log lines. */
-export function crashLoop(failed: Failed): Promise<CkeError> {
+export function crashLoopError(failed: Failed): Promise<CkeError> {
   return complaint(failed, {
     code: 'CrashLoop',
     what: `keeps crashing (exit code ${failed.container?.exitCode})`,

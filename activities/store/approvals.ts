@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { PendingApproval } from '../../cluster/approval.ts';
-import type { ApprovalReason, Approvals as Policy } from '../../cluster/declaration/maintenance.ts';
+import type { ApprovalReason, ApprovalPolicy } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 import { fenced, type Epochs } from './epoch.ts';
@@ -36,7 +36,7 @@ export interface AnswerInput {
 }
 
 /** Questions for approval and their answers (D-17). */
-export interface Approvals {
+export interface ApprovalRecords {
   /** All records, the oldest question first. */
   list(cluster: string): Promise<ApprovalRecord[]>;
   /**
@@ -47,9 +47,9 @@ export interface Approvals {
   /** @throws CkeError ApprovalRefused with the reason */
   answer(cluster: string, input: AnswerInput): Promise<ApprovalRecord>;
   /** The recorded approval policy; undefined if no policy ever demanded another person. */
-  policy(cluster: string): Promise<Policy | undefined>;
+  policy(cluster: string): Promise<ApprovalPolicy | undefined>;
   /** Replaces the recorded policy. @throws CkeError Fenced when the epoch is not the current one */
-  putPolicy(cluster: string, policy: Policy, guard: { epoch: number }): Promise<void>;
+  putPolicy(cluster: string, policy: ApprovalPolicy, guard: { epoch: number }): Promise<void>;
   /** Marks answers as used. @throws CkeError Fenced when the epoch is not the current one */
   spend(cluster: string, fingerprints: string[], guard: { epoch: number }): Promise<void>;
 }
@@ -94,7 +94,7 @@ const recordSchema: z.ZodType<ApprovalRecord> = z.object({
   spentAt: z.iso.datetime().exactOptional(),
 });
 
-const policySchema: z.ZodType<Policy> = z.object({
+const policySchema: z.ZodType<ApprovalPolicy> = z.object({
   required_for: z.array(z.custom<ApprovalReason>((value) => typeof value === 'string')),
   expire_after_hours: z.number(),
   by_another_person: z.boolean().exactOptional(),
@@ -104,11 +104,11 @@ interface FencedWrite {
   cluster: string;
   epoch: number | undefined;
   key: string;
-  record: ApprovalRecord | Policy;
+  record: ApprovalRecord | ApprovalPolicy;
   version: string;
 }
 
-export function storeApprovals(connection: StoreConnection, epochs: Epochs, now: () => Date): Approvals {
+export function storeApprovals(connection: StoreConnection, epochs: Epochs, now: () => Date): ApprovalRecords {
   const readPolicy = (cluster: string) => readValue(connection, clusterKeys(cluster).approvalPolicy, policySchema);
   const read = (cluster: string, fingerprint: string) =>
     readValue(connection, clusterKeys(cluster).approval(fingerprint), recordSchema);
@@ -139,7 +139,7 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
       const records: ApprovalRecord[] = [];
       for (const question of questions) {
         const found = await read(cluster, question.fingerprint);
-        const record = recordOf(question, found?.value, { by, expireAfterHours, now: now() });
+        const record = approvalRecordOf(question, found?.value, { by, expireAfterHours, now: now() });
         if (record !== found?.value) await writeRecord(cluster, epoch, record, found?.version ?? '0');
         records.push(record);
       }
@@ -178,7 +178,7 @@ export function isOpen({ expiresAt, spentAt }: ApprovalRecord, now: Date): boole
 }
 
 /** The record of a question: the valid one, or else a new one. Pure. */
-export function recordOf(
+export function approvalRecordOf(
   question: PendingApproval,
   found: ApprovalRecord | undefined,
   { by, expireAfterHours, now }: Omit<AskedBy, 'epoch'> & { now: Date },

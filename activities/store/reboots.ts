@@ -30,7 +30,7 @@ export interface Reboots {
 
 const toldSchema = z.object({ at: z.iso.datetime(), bootId: z.string() });
 
-export const rebootSchema = z.object({
+export const storedRebootSchema = z.object({
   by: z.string(),
   at: z.iso.datetime(),
   begun: toldSchema.extend({ askedAt: z.iso.datetime().exactOptional() }).exactOptional(),
@@ -39,7 +39,7 @@ export const rebootSchema = z.object({
 
 export function storeReboots(connection: StoreConnection, epochs: Epochs, now: () => Date): Reboots {
   const get = async (cluster: string, node: string) =>
-    (await readValue(connection, clusterKeys(cluster).reboot(node), rebootSchema))?.value;
+    (await readValue(connection, clusterKeys(cluster).reboot(node), storedRebootSchema))?.value;
   /** Does nothing if the reboot was cancelled. */
   const write = async (
     cluster: string,
@@ -65,7 +65,7 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
     async ask(cluster, node, by) {
       const key = clusterKeys(cluster).reboot(node);
       for (;;) {
-        const found = await readValue(connection, key, rebootSchema);
+        const found = await readValue(connection, key, storedRebootSchema);
         const wanted = found === undefined ? { by, at: now().toISOString() } : withoutDelay(found.value, now());
         if (wanted === found?.value) return wanted;
         const done = await connection.commit((client) =>

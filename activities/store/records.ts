@@ -18,8 +18,8 @@ import { encryptionSchema } from './encryption.ts';
 import { clusterKeys } from './keys.ts';
 import { leaseSchema } from './leases.ts';
 import { pauseSchema } from './pause.ts';
-import { rebootSchema } from './reboots.ts';
-import { repairSchema } from './repairs.ts';
+import { storedRebootSchema } from './reboots.ts';
+import { storedRepairSchema } from './repairs.ts';
 import { parseValue, readValue } from './value.ts';
 
 /** A record, and the version that the next write has to name. */
@@ -184,9 +184,9 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
     nodes: byNode(keys.enrolledNode, enrolledSchema),
     drains: byNode(keys.drain, drainSchema),
     leases: byNode(keys.lease, leaseSchema),
-    reboots: byNode(keys.reboot, rebootSchema),
+    reboots: byNode(keys.reboot, storedRebootSchema),
     ...(rebootPause && { rebootPause: parseValue(rebootPause.key, rebootPause.text, pauseSchema) }),
-    repairs: byNode(keys.repair, repairSchema),
+    repairs: byNode(keys.repair, storedRepairSchema),
     ...(repairPause && { repairPause: parseValue(repairPause.key, repairPause.text, pauseSchema) }),
     rotations: rotations === undefined ? [] : parseValue(rotations.key, rotations.text, z.array(rotationSchema)),
     takenUp: Object.fromEntries(takenUp.filter(([, byName]) => Object.keys(byName).length > 0)),

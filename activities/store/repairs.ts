@@ -45,7 +45,7 @@ export interface Repairs {
 
 const time = z.iso.datetime();
 
-export const repairSchema = z.object({
+export const storedRepairSchema = z.object({
   address: z.string().min(1),
   machineType: z.string(),
   operation: z.string(),
@@ -65,7 +65,7 @@ export const repairSchema = z.object({
 
 export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: () => Date): Repairs {
   const read = (cluster: string, address: string) =>
-    readValue(connection, clusterKeys(cluster).repair(address), repairSchema);
+    readValue(connection, clusterKeys(cluster).repair(address), storedRepairSchema);
   const get = async (cluster: string, address: string) => (await read(cluster, address))?.value;
 
   /** Compare and swap, retried on conflicts. Without an epoch for writes of people and inventories. */
@@ -104,7 +104,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       return written ?? (await get(cluster, wish.address)) ?? fresh(wish);
     },
     async askForInventory(cluster, wishes, { most }) {
-      const standing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), repairSchema);
+      const standing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), storedRepairSchema);
       const missing = wishes.filter(({ address }) => !standing.has(address));
       const tooMany = Math.max(0, standing.size + missing.length - most);
       if (missing.length === 0 || tooMany > 0) return { added: [], tooMany: missing.length === 0 ? 0 : tooMany };

@@ -1,6 +1,6 @@
 import { type Access, storeAccess } from './access.ts';
 import { storeApprovals } from './approvals.ts';
-import type { Approvals } from './approvals.ts';
+import type { ApprovalRecords } from './approvals.ts';
 import { storeBackups, type BackupRecords } from './backups.ts';
 import { connectStore } from './connection.ts';
 import type { StoreOptions } from './connection.ts';
@@ -60,7 +60,7 @@ export interface Store {
   history: History;
   issued: Issued;
   loginKeys: LoginKeys;
-  approvals: Approvals;
+  approvals: ApprovalRecords;
   hostKeys: HostKeys;
   /** Resolves when the signal is aborted. Never throws. */
   watch(watch: WatchIntent): Promise<void>;

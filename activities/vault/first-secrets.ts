@@ -1,7 +1,7 @@
 import { generateKeyPair, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { z } from 'zod';
-import { type Change, demandVersions, updateValue } from './kv.ts';
+import { type ValueChange, demandVersions, updateValue } from './kv.ts';
 import { secretPath } from './paths.ts';
 import type { SecretName } from './paths.ts';
 import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
@@ -9,7 +9,7 @@ import type { SecretCall } from './secrets.ts';
 
 type Secret = Record<string, unknown>;
 
-interface Update<T extends Secret> extends Change<T> {
+interface Update<T extends Secret> extends ValueChange<T> {
   name: SecretName;
   shape: z.ZodType<T>;
 }

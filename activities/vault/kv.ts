@@ -16,12 +16,12 @@ export interface ValueCall<T> {
 const attempts = 20;
 
 /** A value's latest version and its number; undefined when it was never written or is deleted. */
-export async function readValue<T>(call: ValueCall<T>): Promise<{ value: T; version: number } | undefined> {
+export async function readVaultValue<T>(call: ValueCall<T>): Promise<{ value: T; version: number } | undefined> {
   const { value, version } = await readLatest(call);
   return value === null ? undefined : { value, version };
 }
 
-/** Like `readValue`, but a deleted value is null with its version, and a value that never existed is null with version 0. */
+/** Like `readVaultValue`, but a deleted value is null with its version, and a value that never existed is null with version 0. */
 async function readLatest<T>({
   client,
   token,
@@ -33,7 +33,7 @@ async function readLatest<T>({
   return { value: answer?.data.data ?? null, version: answer?.data.metadata.version ?? 0 };
 }
 
-export interface Change<T> {
+export interface ValueChange<T> {
   /** Computes the new value from the present one. */
   next: (present: T | undefined) => Promise<T>;
   /** Set where nothing depends on the old value: a deleted value is then written again instead of having to be restored. */
@@ -46,7 +46,7 @@ export interface Change<T> {
  * @throws CkeError NotInitialised for a value that was deleted and can't be replaced
  */
 export async function updateValue<T extends Record<string, unknown>>(
-  call: ValueCall<T> & Change<T>,
+  call: ValueCall<T> & ValueChange<T>,
 ): Promise<{ value: T; done: 'kept' | 'written' }> {
   const { client, token, path, next, whenDeleted } = call;
   for (let attempt = 1; ; attempt++) {

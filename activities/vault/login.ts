@@ -39,7 +39,7 @@ export interface Person {
   role?: string;
 }
 
-export interface LoginOptions {
+export interface VaultLoginOptions {
   client: VaultClient;
   /** Absent for the worker. */
   person?: Person | undefined;
@@ -55,7 +55,7 @@ export type WithToken = <T>(cluster: string, call: (token: string) => Promise<T>
  * AppRole logins, cached in memory and shared by concurrent callers. A token is renewed by the first call after half of its lifetime,
  * replaced after its end, and replaced once when Vault denies a call, since it may have been revoked.
  */
-export function createLogin({ client, credentials, person, now = Date.now }: LoginOptions): WithToken {
+export function createLogin({ client, credentials, person, now = Date.now }: VaultLoginOptions): WithToken {
   const sessions = new Map<string, Promise<Session>>();
   const refused = new Map<string, Refused>();
 

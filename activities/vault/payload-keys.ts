@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { payloadKeys, type PayloadKeys } from '../payloads/key-file.ts';
 import type { VaultClient } from './client.ts';
-import { demandVersions, readValue, updateValue } from './kv.ts';
+import { demandVersions, readVaultValue, updateValue } from './kv.ts';
 import { payloadKeysPath } from './paths.ts';
 
 /** `namespace` is Temporal's namespace, not Vault's. */
@@ -13,7 +13,7 @@ export interface NamespaceCall {
 
 /** Undefined before the first init. */
 export async function readPayloadKeys({ namespace, ...call }: NamespaceCall): Promise<PayloadKeys | undefined> {
-  return (await readValue({ ...call, path: payloadKeysPath(namespace), shape: payloadKeys }))?.value;
+  return (await readVaultValue({ ...call, path: payloadKeysPath(namespace), shape: payloadKeys }))?.value;
 }
 
 interface Ensured {

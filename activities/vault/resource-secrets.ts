@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { readValue, updateValue } from './kv.ts';
+import { readVaultValue, updateValue } from './kv.ts';
 import { resourceSecretPath } from './paths.ts';
 import type { SecretCall } from './secrets.ts';
 
@@ -18,7 +18,7 @@ export async function readResourceSecret(
   place: SecretPlace,
 ): Promise<{ data: Record<string, string>; version: number } | undefined> {
   const path = resourceSecretPath(cluster, place);
-  const found = await readValue({ client, token, path, shape: contentSchema });
+  const found = await readVaultValue({ client, token, path, shape: contentSchema });
   return found && { data: found.value.data, version: found.version };
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import { notInitialised } from './authority.ts';
 import type { VaultClient } from './client.ts';
-import { readValue } from './kv.ts';
+import { readVaultValue } from './kv.ts';
 import { bucketSecretPath, secretPath, secretsMount } from './paths.ts';
 import type { SecretName } from './paths.ts';
 
@@ -45,7 +45,7 @@ export async function readSecret<T>(
   { client, token, cluster }: SecretCall,
   { name, shape }: { name: SecretName; shape: z.ZodType<T> },
 ): Promise<{ value: T; version: number } | undefined> {
-  return readValue({ client, token, path: secretPath(cluster, name), shape });
+  return readVaultValue({ client, token, path: secretPath(cluster, name), shape });
 }
 
 /** @throws CkeError NotInitialised when it was never written */
@@ -119,7 +119,7 @@ export async function readBucketSecret(
   { client, token, cluster }: SecretCall,
   entry: string,
 ): Promise<BucketCredentials> {
-  const found = await readValue({ client, token, path: bucketSecretPath(cluster, entry), shape: bucketSecret });
+  const found = await readVaultValue({ client, token, path: bucketSecretPath(cluster, entry), shape: bucketSecret });
   if (found !== undefined)
     return { accessKeyId: found.value.access_key_id, secretAccessKey: found.value.secret_access_key };
   throw new CkeError({

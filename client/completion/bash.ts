@@ -1,4 +1,12 @@
-import { type CommandWords, type CompletionTree, type FlagValue, paths, place, quoted, type Word } from './tree.ts';
+import {
+  type CommandWords,
+  type CompletionTree,
+  type FlagValue,
+  paths,
+  place,
+  shellQuoted,
+  type Word,
+} from './tree.ts';
 
 export const bashScript = ({
   commands,
@@ -9,7 +17,7 @@ _cke_client() {
   # bash takes --output=json for three words.
   if [ "$current" = = ]; then current=''; elif [ "$before" = = ]; then before=\${COMP_WORDS[COMP_CWORD-2]}; fi
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    case "$at $word" in ${paths(commands).map(quoted).join('|')}) at="$at $word" ;; esac
+    case "$at $word" in ${paths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
   done
   case "$before" in
 ${values.map(valueCase).join('\n')}
@@ -26,13 +34,13 @@ complete -o default -F _cke_client cke-client
 `;
 
 function valueCase({ flag, value }: FlagValue): string {
-  const found = typeof value === 'string' ? `argument=${value}` : `words=${quoted(value.join(' '))}`;
+  const found = typeof value === 'string' ? `argument=${value}` : `words=${shellQuoted(value.join(' '))}`;
   return `    ${flag}) ${found} ;;`;
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  const found = `words=${quoted(listed(words))} flags=${quoted(listed(flags))} argument=${argument}`;
-  return `      ${quoted(place(path))}) ${found} ;;`;
+  const found = `words=${shellQuoted(listed(words))} flags=${shellQuoted(listed(flags))} argument=${argument}`;
+  return `      ${shellQuoted(place(path))}) ${found} ;;`;
 }
 
 const listed = (words: Word[]): string => words.map(({ word }) => word).join(' ');

@@ -72,4 +72,4 @@ export const paths = (commands: CommandWords[]): string[] =>
   commands.filter(({ path }) => path !== '').map(({ path }) => place(path));
 
 /** Quotes a text for bash and zsh. */
-export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+export const shellQuoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,4 +1,12 @@
-import { type CommandWords, type CompletionTree, type FlagValue, paths, place, quoted, type Word } from './tree.ts';
+import {
+  type CommandWords,
+  type CompletionTree,
+  type FlagValue,
+  paths,
+  place,
+  shellQuoted,
+  type Word,
+} from './tree.ts';
 
 export const zshScript = ({ commands, values }: CompletionTree): string => `#compdef cke-client
 # cke-client, for zsh, after compinit: source <(cke-client completion zsh)
@@ -7,7 +15,7 @@ _cke_client() {
   local -a found flags
   if [[ $current == --*=* ]]; then before=\${current%%=*}; compset -P '*='; current=''; fi
   for word in $words[2,CURRENT-1]; do
-    case "$at $word" in (${paths(commands).map(quoted).join('|')}) at="$at $word" ;; esac
+    case "$at $word" in (${paths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
   done
   case "$before" in
 ${values.map(valueCase).join('\n')}
@@ -23,14 +31,14 @@ if [[ $funcstack[1] == _cke-client ]]; then _cke_client "$@"; else compdef _cke_
 `;
 
 function valueCase({ flag, value }: FlagValue): string {
-  const found = typeof value === 'string' ? `argument=${value}` : `found=(${value.map(quoted).join(' ')})`;
+  const found = typeof value === 'string' ? `argument=${value}` : `found=(${value.map(shellQuoted).join(' ')})`;
   return `    (${flag}) ${found} ;;`;
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  return `      (${quoted(place(path))}) found=(${described(words)}) flags=(${described(flags)}) argument=${argument} ;;`;
+  return `      (${shellQuoted(place(path))}) found=(${described(words)}) flags=(${described(flags)}) argument=${argument} ;;`;
 }
 
 /** `word:description` for _describe. */
 const described = (words: Word[]): string =>
-  words.map(({ word, description }) => quoted(`${word}:${description.replaceAll(':', '\\:')}`)).join(' ');
+  words.map(({ word, description }) => shellQuoted(`${word}:${description.replaceAll(':', '\\:')}`)).join(' ');

@@ -1,7 +1,7 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import { leftOver, readAddons } from './addons.ts';
+import { undeclaredAddonKeys, readAddons } from './addons.ts';
 import { storeDefinitions } from './store-definitions.ts';
 import { splitAddons } from './stored-addons.ts';
 import { compare } from './wish.ts';
@@ -30,7 +30,7 @@ export async function prepareAddons(session: Session, { name: cluster, addons }:
   const stored = await session.store().resources.definitions(cluster);
   const { kept, toFetch } = splitAddons(addons, stored);
   const wishes = await readAddons(toFetch);
-  const remove = leftOver(wishes, stored, kept);
+  const remove = undeclaredAddonKeys(wishes, stored, kept);
   const changes = await compare(session, { cluster, wishes, stored });
   const ownerOf = (key: ResourceKey) => {
     const object = wishes.get(key) ?? stored.get(key)?.resource.object;

@@ -12,7 +12,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import { demandNoAddon, leftOver, readAddons } from './addons.ts';
+import { demandNoAddon, undeclaredAddonKeys, readAddons } from './addons.ts';
 import { splitAddons } from './stored-addons.ts';
 import type { Definitions } from './wish.ts';
 
@@ -113,7 +113,7 @@ describe('beside what people have set', () => {
 
   test('an object that a person has set is left alone, and the add-on refused', async () => {
     const wishes = await readAddons([addon()]);
-    expect(() => leftOver(wishes, stored([namespace, plain]))).toThrow(
+    expect(() => undeclaredAddonKeys(wishes, stored([namespace, plain]))).toThrow(
       /add-on server has an object that was set by a person/,
     );
   });
@@ -122,8 +122,8 @@ describe('beside what people have set', () => {
     const wishes = await readAddons([addon()]);
     const mine = ['-/ConfigMap/default/mine' as ResourceKey, { ...plain, kind: 'ConfigMap' }] as const;
     const before = stored(...wishes, [...mine]);
-    expect(leftOver(wishes, before)).toEqual([]);
-    expect(leftOver(new Map(), before)).toEqual([...wishes.keys()]);
+    expect(undeclaredAddonKeys(wishes, before)).toEqual([]);
+    expect(undeclaredAddonKeys(new Map(), before)).toEqual([...wishes.keys()]);
   });
 
   test('an add-on that is stored in its pinned version is not fetched again', async () => {
@@ -132,7 +132,7 @@ describe('beside what people have set', () => {
       kept: new Set(['server']),
       toFetch: [],
     });
-    expect(leftOver(new Map(), before, new Set(['server']))).toEqual([]);
+    expect(undeclaredAddonKeys(new Map(), before, new Set(['server']))).toEqual([]);
   });
 
   test.each<[string, Partial<Addon>, number]>([
@@ -148,7 +148,7 @@ describe('beside what people have set', () => {
   test('two add-ons with the same object: the one that is stored keeps it', async () => {
     const before = stored(...(await readAddons([addon()])));
     const wishes = await readAddons([addon({ name: 'again' })]);
-    expect(() => leftOver(wishes, before, new Set(['server']))).toThrow(/belongs to the add-on server/);
+    expect(() => undeclaredAddonKeys(wishes, before, new Set(['server']))).toThrow(/belongs to the add-on server/);
   });
 
   test('a person’s copy of an add-on’s object belongs to the person', () => {

@@ -73,7 +73,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
  * Stored definitions of add-ons that are not declared any more, without those of `kept` add-ons.
  * @throws CkeError InvalidRequest when an object of `wishes` was set by a person, or belongs to a kept add-on
  */
-export function leftOver(
+export function undeclaredAddonKeys(
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>,
   stored: Definitions,
   kept: ReadonlySet<string> = new Set(),

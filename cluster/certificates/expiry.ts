@@ -82,7 +82,7 @@ export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, rene
  * State of a certificate. `due`: it should be renewed now; `overdue`: half of the time left for the renewal has passed, and people are
  * warned.
  */
-export function stateOf(
+export function expiryStateOf(
   { notAfter }: Pick<IssuedCertificate, 'notAfter'>,
   at: string,
   renewBeforeHours: number,
@@ -100,7 +100,7 @@ export function overdue(
   renewBeforeHours: number,
 ): string | undefined {
   if (certificates.length === 0) return undefined;
-  const late = certificates.filter((one) => ['overdue', 'expired'].includes(stateOf(one, at, renewBeforeHours)));
+  const late = certificates.filter((one) => ['overdue', 'expired'].includes(expiryStateOf(one, at, renewBeforeHours)));
   const [first] = late.toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
   return first && `its ${first.kind} certificate expires at ${first.notAfter}, and was not renewed`;
 }

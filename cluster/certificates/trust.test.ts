@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  afterStage,
+  trustAfterStage,
   openRotations,
   signature,
   signingIssuer,
@@ -49,7 +49,8 @@ test.each([
   [tokenSigner, ['reissue', 'overlap', 'drop-old', 'settled']],
 ] as const)('in which order does the rotation of %s go?', (of, stages) => {
   const seen: string[] = [];
-  for (let one: AuthorityTrust = begun; one.stage !== 'settled'; seen.push(one.stage)) one = afterStage(of, one, at);
+  for (let one: AuthorityTrust = begun; one.stage !== 'settled'; seen.push(one.stage))
+    one = trustAfterStage(of, one, at);
   expect(seen).toEqual(stages);
 });
 
@@ -79,12 +80,12 @@ describe('can a rotation be turned around?', () => {
     if (back === undefined) throw new Error('it can be turned around');
     const mark = { issuer: 'root-1', insteadOf: 'root-2' };
     expect(signature({ kubernetes: back }, 'kubernetes')).toEqual(mark);
-    const settled = afterStage('kubernetes', { ...back, stage: 'drop-old' }, at);
+    const settled = trustAfterStage('kubernetes', { ...back, stage: 'drop-old' }, at);
     expect(signature({ kubernetes: settled }, 'kubernetes')).toEqual(mark);
     const next = { ...begun, to: 'root-3', insteadOf: 'root-2' };
     expect(signature({ kubernetes: next }, 'kubernetes')).toEqual(mark);
     expect(signature({ kubernetes: { ...next, stage: 'reissue' } }, 'kubernetes')).toEqual({ issuer: 'root-3' });
-    const done = afterStage('kubernetes', { ...next, stage: 'drop-old' }, at);
+    const done = trustAfterStage('kubernetes', { ...next, stage: 'drop-old' }, at);
     expect(done).toEqual({ stage: 'settled', issuer: 'root-3' });
   });
 
@@ -131,7 +132,7 @@ describe('whatever the order in which nodes change, do any two of them trust eac
       if (one.kind === 'bring') peers[one.node] = wanted;
       else if (trust.stage === 'settled') continue;
       else if (one.kind === 'turn back') trust = turnedBack(trust, at) ?? trust;
-      else if (mayAdvance(peers, wanted)) trust = afterStage('kubernetes', trust, at);
+      else if (mayAdvance(peers, wanted)) trust = trustAfterStage('kubernetes', trust, at);
       const odd = peers.find(({ shows }) => peers.some(({ trusts }) => !trusts.includes(shows)));
       if (odd) return odd;
     }

@@ -84,7 +84,7 @@ export function openRotations(trust: ClusterTrust | undefined): { of: Rotatable;
 }
 
 /** The trust after a completed stage. `at` is RFC 3339. */
-export function afterStage(of: Rotatable, rotation: Rotation, at: string): AuthorityTrust {
+export function trustAfterStage(of: Rotatable, rotation: Rotation, at: string): AuthorityTrust {
   switch (rotation.stage) {
     case 'trust-both':
       return { ...rotation, stage: 'reissue', since: at };

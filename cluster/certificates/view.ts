@@ -4,7 +4,7 @@ import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { whyUnseen, type Observation } from '../observation.ts';
 import type { CertificateKind, CertificateRequest } from './certificate.ts';
-import { lifetimesOf, renewsAt, stateOf } from './expiry.ts';
+import { lifetimesOf, renewsAt, expiryStateOf } from './expiry.ts';
 import { heldCertificates } from './held.ts';
 
 /** A certificate that a node holds, for people and for gauges. Times are RFC 3339. */
@@ -22,7 +22,7 @@ export interface CertificateView {
   generation: number;
   /** When it is renewed by itself. */
   renewsAt: string;
-  state: ReturnType<typeof stateOf>;
+  state: ReturnType<typeof expiryStateOf>;
 }
 
 export interface CertificatesView {
@@ -82,7 +82,7 @@ function viewComponent(
       sans: [...(request?.dnsNames ?? []), ...(request?.ipAddresses ?? [])],
       generation,
       renewsAt: new Date(renewsAt(one, renewBeforeHours)).toISOString(),
-      state: stateOf(one, observation.at, renewBeforeHours),
+      state: expiryStateOf(one, observation.at, renewBeforeHours),
     };
   });
 }

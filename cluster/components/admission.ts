@@ -3,7 +3,7 @@ import { defaultsOf, type PodSecurity } from '../declaration/defaults.ts';
 import { flagValue } from '../declaration/extra-args.ts';
 import { textFile } from './files.ts';
 import type { FileSpec } from './spec.ts';
-import { yamlText } from './yaml-text.ts';
+import { blockYaml } from './yaml-text.ts';
 
 const path = '/etc/kubernetes/apiserver/admission.yml';
 const flag = 'admission-control-config-file';
@@ -24,7 +24,7 @@ export function admissionFiles(declaration: Declaration): FileSpec[] {
     // Pods that serve the nodes run there, and need the network and files of their node.
     exemptions: { namespaces: ['kube-system'] },
   };
-  const text = yamlText({
+  const text = blockYaml({
     apiVersion: 'apiserver.config.k8s.io/v1',
     kind: 'AdmissionConfiguration',
     plugins: [{ name: 'PodSecurity', configuration }],

@@ -4,7 +4,7 @@ import type { KubeApiOptions } from '../declaration/service-options.ts';
 import { rulesOf } from '../declaration/minors.ts';
 import { textFile } from './files.ts';
 import type { FileSpec } from './spec.ts';
-import { yamlText } from './yaml-text.ts';
+import { blockYaml } from './yaml-text.ts';
 
 const path = '/etc/kubernetes/apiserver/authentication.yml';
 
@@ -20,7 +20,7 @@ export function authenticationArgs(options: KubeApiOptions): string[] {
 /** The file that `authenticationArgs` names. */
 export function authenticationFiles({ options, kubernetes_version }: Declaration): FileSpec[] {
   if (userDecides(options['kube-api'])) return [];
-  const text = yamlText({
+  const text = blockYaml({
     apiVersion: `apiserver.config.k8s.io/${rulesOf(kubernetes_version).authentication}`,
     kind: 'AuthenticationConfiguration',
     anonymous: { enabled: true, conditions: ['/livez', '/readyz', '/healthz'].map((at) => ({ path: at })) },

@@ -1,5 +1,5 @@
 import type { ConfigDocument, Json } from '../declaration/service-options.ts';
-import { yamlText } from './yaml-text.ts';
+import { blockYaml } from './yaml-text.ts';
 
 type JsonObject = { [field: string]: Json };
 
@@ -20,7 +20,7 @@ interface ConfigLayers {
  */
 export function configText({ apiVersion, kind, defaults, declared, forced }: ConfigLayers): string {
   const merged = overlay(overlay(defaults, declared ?? {}), forced);
-  return yamlText({ apiVersion, kind, ...merged });
+  return blockYaml({ apiVersion, kind, ...merged });
 }
 
 /** `above` over `below`: objects merge, arrays and scalars replace. */

@@ -21,7 +21,7 @@ export const kubeletPaths = {
  * Text of the KubeletConfiguration, made as `configText` says. The cgroup driver is the user's or, where the runtime
  * tells it, the runtime's.
  */
-export function kubeletConfig(options: KubeletOptions, node: NodeDeclaration): string {
+export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration): string {
   const { config, boot_taints, cri_endpoint } = options;
   const taints = registeredTaints(config, boot_taints);
   return configText({

@@ -4,7 +4,7 @@ import { bind, fileRoot } from './container.ts';
 import { reachOf, type ComponentDefinition } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { authorityFile, certificatePair, kubeconfigFile, textFile } from './files.ts';
-import { kubeletConfig, kubeletPaths as paths } from './kubelet-config.ts';
+import { kubeletConfigText, kubeletPaths as paths } from './kubelet-config.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import type { PrivateRegistry } from '../declaration/private-registries.ts';
 import type { BindMount, FileSpec } from './spec.ts';
@@ -47,7 +47,7 @@ export const kubelet: ComponentDefinition = {
         authorityFile(paths.authority, 'kubernetes', declaration),
         ...certificatePair(paths.pair, certificate),
         kubeconfigFile(paths.kubeconfig, declaration, certificate),
-        textFile(paths.configuration, kubeletConfig(options, node)),
+        textFile(paths.configuration, kubeletConfigText(options, node)),
         ...loginFiles(registries),
       ],
     };

@@ -2,7 +2,7 @@ import { assert, jsonValue, property } from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { Json } from '../declaration/service-options.ts';
-import { yamlText } from './yaml-text.ts';
+import { blockYaml } from './yaml-text.ts';
 
 /** The value without what JSON can't carry, such as -0. */
 function plain(value: unknown): Json {
@@ -14,7 +14,7 @@ test('whatever is written is read back as it was', () => {
   assert(
     property(jsonValue({ maxDepth: 4 }), (value) => {
       const json = plain(value);
-      expect(parse(yamlText(json))).toEqual(json);
+      expect(parse(blockYaml(json))).toEqual(json);
     }),
     { numRuns: 500 },
   );
@@ -37,11 +37,11 @@ test.each([
   '.inf',
   'a #b',
 ])('the string %j stays a string, for YAML 1.1, too', (text) => {
-  expect(parse(yamlText({ a: text }), { version: '1.1' })).toEqual({ a: text });
+  expect(parse(blockYaml({ a: text }), { version: '1.1' })).toEqual({ a: text });
 });
 
 test('objects and lists in block style', () => {
-  expect(yamlText({ kind: 'X', list: [{ a: 1, b: [2, 3] }, 'c'], empty: {}, none: [] })).toBe(
+  expect(blockYaml({ kind: 'X', list: [{ a: 1, b: [2, 3] }, 'c'], empty: {}, none: [] })).toBe(
     'kind: X\nlist:\n  - a: 1\n    b:\n      - 2\n      - 3\n  - c\nempty: {}\nnone: []\n',
   );
 });

@@ -1,7 +1,7 @@
 import type { Json } from '../declaration/service-options.ts';
 
 /** A JSON value as block-style YAML, keys in the order given. No library, so that workflow code may import it. */
-export function yamlText(value: Json): string {
+export function blockYaml(value: Json): string {
   return isInline(value) ? `${scalar(value)}\n` : `${lines(value).join('\n')}\n`;
 }
 

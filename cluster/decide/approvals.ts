@@ -1,5 +1,5 @@
 import { describeSubject, unasked, type PendingApproval } from '../approval.ts';
-import type { ApprovalReason, Approvals } from '../declaration/maintenance.ts';
+import type { ApprovalReason, ApprovalPolicy } from '../declaration/maintenance.ts';
 import type { Blocker } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
@@ -75,7 +75,7 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
  * The approval policy in force. Where another person has to approve, nobody lowers the policy alone: until another person has approved the
  * lower policy, the old policy stays in force, together with what the new policy adds.
  */
-export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): Approvals {
+export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;
   const standing = facts.approvals?.policy;
   const change = policyChange(facts);
@@ -115,7 +115,7 @@ function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declara
 }
 
 /** What a policy asks for, in the words of the question about a lower one. */
-export const demands = ({ required_for: reasons, by_another_person: byAnother }: Approvals): string[] => [
+export const demands = ({ required_for: reasons, by_another_person: byAnother }: ApprovalPolicy): string[] => [
   ...reasons,
   ...(byAnother === true ? ['another person'] : []),
 ];

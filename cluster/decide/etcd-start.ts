@@ -15,7 +15,7 @@ import {
   startTarget,
   type Standing,
 } from './placement.ts';
-import { crashLoop, whyUnproven } from './rollout.ts';
+import { crashLoopBlocker, whyUnproven } from './rollout.ts';
 
 /**
  * Starts members that have stopped, from their settled spec and only on an intact data directory (W-05, W-06). A member without its
@@ -35,7 +35,7 @@ export function startStopped(facts: Facts, members: Placement[]): Contribution {
     steps: back.map((one) =>
       unproven !== undefined && mayStartUnchanged(one) ? startUnchanged(one) : startAgain(one),
     ),
-    blockers: [...dead, ...alive.filter((one) => !mayStartAgain(one) && isCrashLoop(one)).map(crashLoop)],
+    blockers: [...dead, ...alive.filter((one) => !mayStartAgain(one) && isCrashLoop(one)).map(crashLoopBlocker)],
   };
 }
 

@@ -59,12 +59,12 @@ export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[
   const [first] = queued;
   if (first === undefined)
     return { names: [], because: drained === undefined ? '' : `${drained} is drained for other work` };
-  const because = whyNeeded(facts, first);
+  const because = whyNotReboot(facts, first);
   return because === undefined ? { names: [first], because: `${first} first` } : { names: [], because };
 }
 
 /** Why a control plane must not be rebooted now: another one is out already, and without both etcd or the API might stop (A-07). */
-export function whyNeeded(facts: Facts, name: string): string | undefined {
+export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
   if (etcd.state !== 'observed') return `etcd can't be observed`;
   const behind = etcd.members.find(({ sync, role }) => sync !== 'synced' || role === 'learner');

@@ -1,6 +1,6 @@
 import type { Declaration } from '../declaration/declaration.ts';
 import type { KubernetesNode, Observation } from '../observation.ts';
-import { definitionOf, type Step } from '../steps/step.ts';
+import { stepDefinitionOf, type Step } from '../steps/step.ts';
 import * as etcd from './predicted-etcd.ts';
 import * as kubernetes from './predicted-kubernetes.ts';
 import * as nodes from './predicted-nodes.ts';
@@ -27,7 +27,7 @@ export type Effects = typeof effects;
 /** The observation after a step that succeeds. What could not be observed stays unknown. Pure. */
 export function predict(step: Step, seen: Seen): Observation {
   const draft = draftOf(seen);
-  definitionOf(step).after(step, draft, effects);
+  stepDefinitionOf(step).after(step, draft, effects);
   const { observation, nodeObjects } = draft;
   if (observation.kubernetes.state === 'observed') observation.kubernetes.nodes = [...nodeObjects.values()];
   return observation;

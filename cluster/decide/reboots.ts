@@ -8,7 +8,7 @@ import { askForApproval } from './approvals.ts';
 import { nextOfDrain } from './emptying.ts';
 import { nothing, usableNode, type Contribution, type Facts } from './facts.ts';
 import { withoutLeased } from './leases.ts';
-import { nextReboots, unseen, whyNeeded, whyNoneBegins } from './next-reboots.ts';
+import { nextReboots, unseen, whyNotReboot, whyNoneBegins } from './next-reboots.ts';
 import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
@@ -84,7 +84,7 @@ function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: st
   const { declaration, observation } = facts;
   if (observation.kubernetes.state !== 'observed') return { waits: [{ on: `the reboot of ${name}`, because: unseen }] };
   const runsEtcd = isControlPlane(declaration, name);
-  const whyNot = whyNone ?? (runsEtcd ? whyNeeded(facts, name) : undefined);
+  const whyNot = whyNone ?? (runsEtcd ? whyNotReboot(facts, name) : undefined);
   const drain = nextOfDrain(facts, name, { limits: declaration.reboot, whyNot });
   if (drain.next === 'machine') {
     const target = {

@@ -4,7 +4,7 @@ import type { Blocker, Wait } from '../plan.ts';
 import type { DeleteResources } from '../steps/object-steps.ts';
 import type { Step } from '../steps/step.ts';
 import type { ResourceFindings } from '../resources/user/findings.ts';
-import { inOrder, isWorkload, takesMoreAlong } from '../resources/user/rank.ts';
+import { inRankOrder, isWorkload, takesMoreAlong } from '../resources/user/rank.ts';
 import { describeResource, type ResourceKey } from '../resources/user/resource-key.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
@@ -57,7 +57,7 @@ function applying(due: ResourceFindings['outdated']): Step {
     .slice(0, 3)
     .map(([reason, some]) => `${some.length === 1 ? describeSome(some) : some.length}: ${reason}`)
     .join('; ');
-  const keys = inOrder(due.map(({ key }) => key)).slice(0, largestStep);
+  const keys = inRankOrder(due.map(({ key }) => key)).slice(0, largestStep);
   return { kind: 'apply-resources', keys, because, disruption: 'none' };
 }
 
@@ -69,7 +69,7 @@ function deleting(facts: Facts, findings: ResourceFindings): Step[] {
     return question === undefined || stateOf(question.fingerprint).state === 'approved';
   });
   if (allowed.length === 0) return [];
-  const keys = inOrder(allowed.map(({ key }) => key))
+  const keys = inRankOrder(allowed.map(({ key }) => key))
     .toReversed()
     .slice(0, largestStep);
   const approvals = keys.flatMap((key) => asked.get(key)?.fingerprint ?? []);

@@ -62,7 +62,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
       }),
       ...replaced(turns.now.filter(isHealthy), 'restart'),
     ],
-    blockers: unready.filter(isCrashLoop).map(crashLoop),
+    blockers: unready.filter(isCrashLoop).map(crashLoopBlocker),
     waits: unready.filter((one) => !isCrashLoop(one)).map(startingUp),
     held: [
       ...turns.held,
@@ -101,7 +101,7 @@ export function whyUnproven(placements: Placement[]): string | undefined {
   if (tried?.aside) return tried.aside.because;
   const made = placements.filter(hasWantedSpec);
   const dying = made.find((one) => isCrashLoop(one) && isUnready(one));
-  if (dying) return crashLoop(dying).because;
+  if (dying) return crashLoopBlocker(dying).because;
   const [starting] = made;
   return starting && waitFor(starting);
 }
@@ -156,7 +156,7 @@ function startingUp(one: Placement): Wait {
 }
 
 /** The blocker for a component in a crash loop, with its last log line. */
-export function crashLoop(one: Placement): Blocker {
+export function crashLoopBlocker(one: Placement): Blocker {
   const { container, node, component } = one;
   const said = container?.lastLog?.at(-1);
   const restarts = container?.restarts ?? 0;

@@ -1,7 +1,7 @@
 import type { ClusterTrust } from '../certificates/trust.ts';
 import type { Addon } from './addons.ts';
 import type { Images } from './images.ts';
-import type { Approvals } from './maintenance.ts';
+import type { ApprovalPolicy } from './maintenance.ts';
 import type { DeclarationInput } from './schema.ts';
 
 /**
@@ -17,7 +17,7 @@ export interface Declaration extends Omit<DeclarationInput, 'images' | 'approval
   images: Images;
   certificates: DeclarationInput['certificates'] & { renew_before_hours: number };
   constraints: DeclarationInput['constraints'] & { control_plane_count: number };
-  approvals: Approvals;
+  approvals: ApprovalPolicy;
   addons: Addon[];
   /** Which CAs are trusted. Stored beside the text of the revision, not in the file; absent until a CA was rotated. */
   trust?: ClusterTrust;

@@ -8,7 +8,7 @@ import { inventorySchema, nodeTemplateSchema, type InventorySettings } from './i
 import { isMapping, type Mapping } from './mapping.ts';
 import { fromOlderForm } from './older-form.ts';
 import { openDeclaration, parseDeclaration, type AcceptedText, type InForce, withoutRules } from './parse.ts';
-import { inOrder } from './problem-list.ts';
+import { inFileOrder } from './problem-list.ts';
 import { problemAt, type Problem } from './problem.ts';
 import { schemaProblems, valueAt } from './schema-problems.ts';
 import { needsInventory } from './warnings.ts';
@@ -42,7 +42,7 @@ export function parseTemplate(text: string, inForce?: InForce): TemplateParsing 
   const own = parsed.success ? roleProblems(parsed.data, root) : schemaProblems(parsed.error.issues, root);
   const rest = parseDeclaration(generatedText(text, placeholders(root)), inForce);
   const placed = (problems: Problem[]) =>
-    inOrder(
+    inFileOrder(
       problems.map(({ line: _line, ...problem }) => problem),
       reading.lineOf,
     );

@@ -22,7 +22,7 @@ type ApprovalsInput = z.output<typeof approvalsSchema>;
 /** Risks of steps that wait for approval. `approval-policy` always does, so that no declaration names it. */
 export type ApprovalReason = ApprovalsInput['required_for'][number] | 'approval-policy';
 
-export interface Approvals extends Omit<ApprovalsInput, 'required_for'> {
+export interface ApprovalPolicy extends Omit<ApprovalsInput, 'required_for'> {
   required_for: ApprovalReason[];
 }
 

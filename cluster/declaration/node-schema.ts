@@ -8,13 +8,13 @@ export const MAX_NODES = 5000;
 const MAX_ATTRIBUTES = 256;
 const MAX_ANNOTATION_BYTES = 256 * 1024;
 
-export const machineAddress = checked(z.string(), nodeAddressFinding);
+export const addressSchema = checked(z.string(), nodeAddressFinding);
 export const sshPort = whole({ least: 1, most: 65_535 });
 export const sshUser = matching(/^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/, {
   want: 'a user name: letters, digits, _, . and -, not beginning with a dash',
   hint: 'invalid user: the login name on the node, at most 32 characters',
 });
-export const hostKey = checked(z.string(), hostKeyFinding);
+export const hostKeySchema = checked(z.string(), hostKeyFinding);
 
 export const taintSchema = strict({
   key: checked(z.string(), qualifiedNameFinding).describe('Taint key, `[prefix/]name`.'),
@@ -26,7 +26,7 @@ export const labelsSchema = attributes(checked(z.string(), labelValueFinding)).d
 export const taintsSchema = z.array(taintSchema).max(100).default([]);
 
 export const nodeSchema = strict({
-  address: machineAddress.describe('IP address of the node, canonical, unique in the cluster.'),
+  address: addressSchema.describe('IP address of the node, canonical, unique in the cluster.'),
   hostname: checked(z.string(), hostNameFinding)
     .exactOptional()
     .describe('Kubernetes node name; the address when absent.'),
@@ -40,7 +40,7 @@ export const nodeSchema = strict({
   pool: z.string().exactOptional().describe('Name of the pool whose settings hold here; see `pools`.'),
   ssh: strict({
     port: sshPort.exactOptional().describe('SSH port; `ssh.port` of the cluster when absent.'),
-    host_key: hostKey
+    host_key: hostKeySchema
       .exactOptional()
       .describe('Host key: `SHA256:…` or a public key line; pinned on first contact when absent.'),
   })

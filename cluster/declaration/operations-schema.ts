@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { encryptionProviders } from '../encryption/cipher.ts';
 import { between, checked, matching, placed, strict, whole, vaultEntry } from './field.ts';
-import { machineAddress, hostKey, sshPort, sshUser } from './node-schema.ts';
+import { addressSchema, hostKeySchema, sshPort, sshUser } from './node-schema.ts';
 import { pathFinding } from './mounts.ts';
 import type { Finding } from './problem.ts';
 import { scheduleFinding } from './schedule.ts';
@@ -13,10 +13,10 @@ const DAY_SECONDS = 86_400;
 export const sshSchema = strict({
   port: sshPort.default(22).describe('SSH port of the nodes that name none.'),
   bastion: strict({
-    address: machineAddress.describe('IP address of the jump host.'),
+    address: addressSchema.describe('IP address of the jump host.'),
     port: sshPort.default(22).describe('Its SSH port.'),
     user: sshUser.describe('SSH user on it.'),
-    host_key: hostKey.exactOptional().describe('Its host key; pinned on first contact when absent.'),
+    host_key: hostKeySchema.exactOptional().describe('Its host key; pinned on first contact when absent.'),
   })
     .exactOptional()
     .describe('Jump host that all nodes are reached through.'),

@@ -10,7 +10,7 @@ import { defaultKubernetesVersion, versionBeforeStored } from './minors.ts';
 import { fromOlderForm } from './older-form.ts';
 import { otherMapping, otherText } from './other-document.ts';
 import { problemAt } from './problem.ts';
-import { inOrder, limited, sorted, withoutRepetition } from './problem-list.ts';
+import { inFileOrder, limited, sorted, withoutRepetition } from './problem-list.ts';
 import type { Problem } from './problem.ts';
 import { rkeProblem } from './rke.ts';
 import { schemaProblems } from './schema-problems.ts';
@@ -78,7 +78,7 @@ export function parseDeclaration(
   const { root: written, warnings: older } = fromOlderForm(value);
   const root = withDefaults(withVersions(written, inForce), inForce.defaults);
   const parsed = declarationSchema.safeParse(root);
-  const secrets = inOrder(secretsInValues(value), lineOf);
+  const secrets = inFileOrder(secretsInValues(value), lineOf);
   const secretLines = secrets.map(({ line }) => line);
   const others = [
     ...schemaProblems(parsed.error?.issues ?? [], root),
@@ -88,16 +88,16 @@ export function parseDeclaration(
   const problems = [
     ...secrets,
     ...secretsInComments(text, secretLines),
-    ...inOrder(withoutRepetition(others, secrets), lineOf),
+    ...inFileOrder(withoutRepetition(others, secrets), lineOf),
   ];
   const warnings = [...older, ...reading.warnings()];
   if (problems.length > 0 || !parsed.success)
     return {
       outcome: 'refused',
       problems: limited(sorted([...suspectCharacters(text, problems), ...problems])),
-      warnings: inOrder(warnings, lineOf),
+      warnings: inFileOrder(warnings, lineOf),
     };
-  return accepted(normalise(parsed.data), (more) => inOrder([...warnings, ...more], lineOf));
+  return accepted(normalise(parsed.data), (more) => inFileOrder([...warnings, ...more], lineOf));
 }
 
 /** Name of the cluster that a text is for, and whether it names a version, even if the text is invalid otherwise. */

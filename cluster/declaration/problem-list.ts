@@ -6,7 +6,7 @@ const MOST_PROBLEMS = 100;
 const MOST_PLACED = 1000;
 
 /** Problems with their lines, in the order of the file. */
-export function inOrder(problems: Problem[], lineOf: (steps: PathStep[]) => number | undefined): Problem[] {
+export function inFileOrder(problems: Problem[], lineOf: (steps: PathStep[]) => number | undefined): Problem[] {
   const placed = problems.slice(0, MOST_PLACED).map((problem) => {
     const line = problem.line ?? lineOf(stepsOf(problem.path));
     return line === undefined ? problem : { ...problem, line };

@@ -2,7 +2,7 @@ import { isScalar, visit } from 'yaml';
 import type { Document, LineCounter, Scalar } from 'yaml';
 import { pointer } from './problem.ts';
 import type { Problem } from './problem.ts';
-import { lineOf, pathOf } from './yaml-structure.ts';
+import { lineOf, yamlPathOf } from './yaml-structure.ts';
 
 const yes = /^(y|yes|on)$/i;
 const no = /^(n|no|off)$/i;
@@ -14,7 +14,7 @@ export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter):
     Scalar(_key, node, ancestors) {
       const read = readByCke(node);
       if (read === undefined) return;
-      const path = pathOf([...ancestors, node]);
+      const path = yamlPathOf([...ancestors, node]);
       const word = String(node.value);
       // Reported once: a fleet may have the same label on hundreds of nodes.
       const place = `${String(path.at(-1))} ${word}`;

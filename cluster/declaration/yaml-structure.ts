@@ -25,7 +25,7 @@ export function structureProblems(document: Document.Parsed, lines: LineCounter)
   if (deep) return problems;
   visit(document, {
     Node(key, node, ancestors) {
-      const where = (): Position => ({ path: pathOf([...ancestors, node]), line: lineOf(lines, node) });
+      const where = (): Position => ({ path: yamlPathOf([...ancestors, node]), line: lineOf(lines, node) });
       if ('tag' in node && typeof node.tag === 'string') problems.push(tagged(where()));
       if (isAlias(node) && node.resolve(document) === undefined) problems.push(unknownAlias(where()));
       if (isMap(node)) problems.push(...keyProblems(node, { path: () => where().path, lines }));
@@ -85,7 +85,7 @@ function expansionProblems(document: Document.Parsed): Problem[] {
 }
 
 /** Steps from the root to the last of these nodes, each of which contains the next. */
-export function pathOf(nodes: readonly unknown[]): PathStep[] {
+export function yamlPathOf(nodes: readonly unknown[]): PathStep[] {
   const steps: PathStep[] = [];
   nodes.forEach((node, index) => {
     const child = nodes[index + 1];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isWrittenWith, providerOf, type Cipher } from './cipher.ts';
 import {
-  afterStage,
+  encryptionAfterStage,
   ciphersOf,
   versionToKeep,
   versionToNotice,
@@ -20,7 +20,7 @@ function walk(from: Cipher[], to: Cipher): EncryptionRecord[] {
   const first = begun(from, to);
   const { change: _none, ...before } = first;
   const stages = [before, first];
-  for (let last = first; last.change !== undefined; stages.push(last)) last = afterStage(last);
+  for (let last = first; last.change !== undefined; stages.push(last)) last = encryptionAfterStage(last);
   return stages;
 }
 
@@ -157,7 +157,7 @@ test('the count of one stage is not shown in the next', () => {
     ...record,
     change: { ...record.change!, stage: 'rewriting' as const, progress: { done: 1, of: 2 } },
   };
-  expect(afterStage(counted).change).not.toHaveProperty('progress');
+  expect(encryptionAfterStage(counted).change).not.toHaveProperty('progress');
 });
 
 test.each<[Cipher, string, boolean]>([

@@ -80,7 +80,7 @@ export function versionToKeep({ settled, change }: EncryptionRecord): number | u
 }
 
 /** The record after a completed stage; unchanged when no change is under way. */
-export function afterStage({ change, ...record }: EncryptionRecord): EncryptionRecord {
+export function encryptionAfterStage({ change, ...record }: EncryptionRecord): EncryptionRecord {
   if (change === undefined) return record;
   const { progress: _counted, ...rest } = change;
   switch (change.stage) {

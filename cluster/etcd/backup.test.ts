@@ -3,7 +3,7 @@ import {
   type Backup,
   type BackupRecord,
   describeBackup,
-  differences,
+  keyCountDifferences,
   type Drill,
   withBackup,
   withDrill,
@@ -51,8 +51,8 @@ test('the time of the last passed drill is kept, however many are skipped or fai
 
 test('a snapshot with other keys than the cluster: each prefix is listed with both numbers', () => {
   const wanted = { '/registry/pods/': 5, '/registry/secrets/': 2 };
-  expect(differences(wanted, { ...wanted })).toEqual([]);
-  expect(differences(wanted, { '/registry/pods/': 3, '/registry/secrets/': 2, '/x/': 1 })).toEqual([
+  expect(keyCountDifferences(wanted, { ...wanted })).toEqual([]);
+  expect(keyCountDifferences(wanted, { '/registry/pods/': 3, '/registry/secrets/': 2, '/x/': 1 })).toEqual([
     '/registry/pods/: 3 keys instead of 5',
     '/x/: 1 keys instead of 0',
   ]);

@@ -72,7 +72,7 @@ export function withDrill(before: BackupRecord, drill: Drill): BackupRecord {
 }
 
 /** How the keys of a restored snapshot differ from the cluster's, e.g. `/registry/pods/: 3 keys instead of 5`. */
-export function differences(wanted: CountedKeys['keys'], found: CountedKeys['keys']): string[] {
+export function keyCountDifferences(wanted: CountedKeys['keys'], found: CountedKeys['keys']): string[] {
   const prefixes = [...new Set([...Object.keys(wanted), ...Object.keys(found)])].toSorted();
   return prefixes.flatMap((prefix) => {
     const [want = 0, got = 0] = [wanted[prefix], found[prefix]];

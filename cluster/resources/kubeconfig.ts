@@ -1,4 +1,4 @@
-import { yamlText } from '../components/yaml-text.ts';
+import { blockYaml } from '../components/yaml-text.ts';
 
 interface KubeconfigInput {
   /** Name of the cluster. */
@@ -22,7 +22,7 @@ export function renderKubeconfig({
   certificate,
   privateKey,
 }: KubeconfigInput): string {
-  return yamlText({
+  return blockYaml({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: cluster, cluster: { server, 'certificate-authority-data': base64(authority) } }],

@@ -1,5 +1,5 @@
 import type { ApprovedRequest } from '../certificates/signing-request.ts';
-import { listResources } from '../plan.ts';
+import { resourceListText } from '../plan.ts';
 import { endpointsIn, type Endpoints } from '../resources/endpoint-slice.ts';
 import type { ResourceKey } from '../resources/user/resource-key.ts';
 import type { StepBase } from './base.ts';
@@ -59,7 +59,7 @@ export const objectSteps = {
 
   'apply-resources': asAWhole<ApplyResources>({
     phase,
-    title: ({ keys, because }) => `apply ${listResources(keys)}: ${because}`,
+    title: ({ keys, because }) => `apply ${resourceListText(keys)}: ${because}`,
     // One part after the other, since later objects may need earlier ones.
     async run({ keys }, mandate, activities) {
       for (let at = 0; at < keys.length; at += largestPart)
@@ -70,7 +70,7 @@ export const objectSteps = {
 
   'delete-resources': asAWhole<DeleteResources>({
     phase,
-    title: ({ keys, because }) => `delete ${listResources(keys)}: ${because}`,
+    title: ({ keys, because }) => `delete ${resourceListText(keys)}: ${because}`,
     run: ({ keys }, mandate, activities) => activities.deleteResources({ ...mandate, keys }),
     after: (_step, seen, { withResources }) => withResources(seen),
   }),

@@ -29,10 +29,10 @@ type StepOf<D> = D extends StepDefinition<infer S> ? S : never;
 export type Step = { [K in keyof Definitions]: StepOf<Definitions[K]> }[keyof Definitions];
 
 /** The definition of a step's kind. A definition takes the steps of its own kind only, which the table's keys guarantee. */
-export const definitionOf = (step: Step): StepDefinition<Step> => definitions[step.kind];
+export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definitions[step.kind];
 
 /** One line per step for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
-export const describeStep = (step: Step): string => definitionOf(step).title(step);
+export const describeStep = (step: Step): string => stepDefinitionOf(step).title(step);
 
 /** Kinds of steps that repeat the same request on purpose, and have limits of their own. */
 export const asksAgain: ReadonlySet<Step['kind']> = new Set([
@@ -43,9 +43,9 @@ export const asksAgain: ReadonlySet<Step['kind']> = new Set([
 ] as const);
 
 /** Divides a step into units that run at the same time. The simulator calls this function, too, with activities of its own. */
-export const unitsOf = (step: Step, mandate: Mandate): Unit[] => definitionOf(step).units(step, mandate);
+export const unitsOf = (step: Step, mandate: Mandate): Unit[] => stepDefinitionOf(step).units(step, mandate);
 
-export const phaseOf = (step: Step): Phase => definitionOf(step).phase(step);
+export const phaseOf = (step: Step): Phase => stepDefinitionOf(step).phase(step);
 
 /** Nodes that a step touches. */
 export function nodesOf(step: Step): string[] {

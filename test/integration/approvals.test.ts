@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { approvalActivities, approvalFacts, leftOver } from '../../activities/approvals.ts';
+import { approvalActivities, approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
 import type { PendingApproval } from '../../cluster/approval.ts';
 import type { Rotation } from '../../cluster/certificates/trust.ts';
 import { document, fleet } from '../../cluster/declaration/testing/minimal.ts';
@@ -123,7 +123,7 @@ describe('an answer', () => {
     await store.approvals.request(cluster, [lost], { by: 'timer', expireAfterHours: 24, epoch });
     await answer('q-7');
     const plan = { phase: 'converged' as const, steps: [], blockers: [], waits: [] };
-    expect(leftOver(await store.approvals.list(cluster), plan, now)).toEqual([]);
+    expect(obsoleteApprovals(await store.approvals.list(cluster), plan, now)).toEqual([]);
   });
 
   test('is left over when the cluster is as declared, and not before', async () => {
@@ -131,8 +131,8 @@ describe('an answer', () => {
     await answer('q-6');
     const records = await store.approvals.list(cluster);
     const plan = { phase: 'components' as const, steps: [], blockers: [], waits: [] };
-    expect(leftOver(records, plan, now)).toEqual([]);
-    expect(leftOver(records, { ...plan, phase: 'converged' }, now)).toEqual(['q-6']);
+    expect(obsoleteApprovals(records, plan, now)).toEqual([]);
+    expect(obsoleteApprovals(records, { ...plan, phase: 'converged' }, now)).toEqual(['q-6']);
   });
 });
 
@@ -260,7 +260,9 @@ describe('a policy that wants another person', () => {
     expect(await approve('alice', fingerprint)).toBe('no error');
     expect(await missingForRotation(rotation)).toBeUndefined();
     const plan = { phase: 'converged' as const, steps: [], blockers: [], waits: [] };
-    expect(leftOver(await store.approvals.list(cluster), plan, now), 'taken away before it begins').toEqual([]);
+    expect(obsoleteApprovals(await store.approvals.list(cluster), plan, now), 'taken away before it begins').toEqual(
+      [],
+    );
   });
 
   test('a rotation that was rejected does not begin, and one that goes on asks nobody', async () => {

@@ -6,7 +6,7 @@ import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
 import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
 import {
-  afterStage,
+  trustAfterStage,
   signingIssuer,
   turnedBack,
   type AuthorityTrust,
@@ -58,7 +58,7 @@ function campaign(cluster: string) {
     rotation,
     missing: () => missingInLogin({ vault }, place()),
     settle: () => settleLogin({ vault }, place()),
-    advance: () => void (state.trust = afterStage(of, rotation(), at)),
+    advance: () => void (state.trust = trustAfterStage(of, rotation(), at)),
     turnBack: () => void (state.trust = turnedBack(rotation(), at) ?? rotation()),
     begin: async (to: string): Promise<void> => {
       const from = await vault.currentIssuer({ cluster, of });

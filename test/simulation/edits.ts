@@ -1,6 +1,6 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { Acceptance } from './acceptance.ts';
-import type { Change } from './change.ts';
+import type { DeclarationEdit } from './change.ts';
 import { badFlag, editable, withExtraArgs, withLabel, type Editable, type Shape } from './model/fleet.ts';
 import { latest, say } from './model/world.ts';
 import { nodesChange, roleChange } from './node-edits.ts';
@@ -45,7 +45,11 @@ export function edit(editing: Editing, choice: number): void {
   say(world, `the declaration changes: ${change.name}, now revision ${world.declarations.length}`);
 }
 
-function changeOf({ shape, edited, edits }: Editing, declaration: Declaration, choice: number): Change | undefined {
+function changeOf(
+  { shape, edited, edits }: Editing,
+  declaration: Declaration,
+  choice: number,
+): DeclarationEdit | undefined {
   const kind = pick(edits, choice);
   const rest = Math.floor(choice / edits.length);
   const option = pick(edited, rest);
@@ -73,7 +77,7 @@ function changeOf({ shape, edited, edits }: Editing, declaration: Declaration, c
   }
 }
 
-export const goodAgain: Change = { name: 'no bad flags', make: withoutBadFlags };
+export const goodAgain: DeclarationEdit = { name: 'no bad flags', make: withoutBadFlags };
 
 function withoutBadFlags(declaration: Declaration): Declaration {
   return editable

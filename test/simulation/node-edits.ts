@@ -1,6 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes, nodeNamed, workers } from '../../cluster/declaration/nodes.ts';
-import type { Change } from './change.ts';
+import type { DeclarationEdit } from './change.ts';
 import { spareMaster, spareWorker, type Shape } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
@@ -12,7 +12,7 @@ interface NodesChange {
 }
 
 /** Nodes come and go: machines that are free may be declared, those that are declared may leave. */
-export function nodesChange({ kind, shape, declaration, rest }: NodesChange): Change | undefined {
+export function nodesChange({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
   const masters = controlPlanes(declaration);
   const below = workers(declaration);
   const free = freeMachines(shape, declaration);
@@ -55,7 +55,7 @@ function original(shape: Shape, like: Declaration): NodeDeclaration[] {
   ];
 }
 
-function replaced(leave: NodeDeclaration[], come: NodeDeclaration[]): Change | undefined {
+function replaced(leave: NodeDeclaration[], come: NodeDeclaration[]): DeclarationEdit | undefined {
   if (leave.length + come.length === 0) return undefined;
   const names = (nodes: NodeDeclaration[]) => nodes.map(({ name }) => name).join(', ');
   const stays = ({ name }: NodeDeclaration) => !leave.some((one) => one.name === name);
@@ -69,7 +69,7 @@ function replaced(leave: NodeDeclaration[], come: NodeDeclaration[]): Change | u
 }
 
 /** Machines change what they are: a worker and a control plane change places, or two of a kind become the other one. */
-export function roleChange(declaration: Declaration, rest: number): Change | undefined {
+export function roleChange(declaration: Declaration, rest: number): DeclarationEdit | undefined {
   const [masters, below] = [controlPlanes(declaration), workers(declaration)];
   const [master, worker] = [masters[rest % masters.length], below[rest % Math.max(1, below.length)]];
   const pairs = [master && worker ? [master, worker] : [], below.slice(0, 2), masters.slice(-2)];
@@ -77,7 +77,7 @@ export function roleChange(declaration: Declaration, rest: number): Change | und
   return turned.length < 2 || turned.length === masters.length ? undefined : turn(turned);
 }
 
-function turn(turned: NodeDeclaration[]): Change {
+function turn(turned: NodeDeclaration[]): DeclarationEdit {
   const names = turned.map(({ name }) => name);
   const turnedOver = (node: NodeDeclaration) =>
     names.includes(node.name) ? { ...node, control_plane: !node.control_plane } : node;

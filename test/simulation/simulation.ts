@@ -1,5 +1,5 @@
 import { createSteadiness, type Steadiness } from '../../activities/etcd/steadiness.ts';
-import { approvalFacts, leftOver } from '../../activities/approvals.ts';
+import { approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import type { StepActivities } from '../../activities/contracts/steps.ts';
 import type { ApprovalFacts } from '../../cluster/approval.ts';
@@ -85,7 +85,7 @@ export function createSimulation({ world, memory }: Setting): Simulation {
       const { declaration, revision } = decision;
       const approvals = simulation.more.approvals?.() ?? approvalFacts(world.approvals, revision, timeIn(world));
       const plan = decide({ declaration, observation, setAside, approvals, compare, readImage });
-      spend(world, leftOver(world.approvals, plan, timeIn(world)));
+      spend(world, obsoleteApprovals(world.approvals, plan, timeIn(world)));
       ask(world, plan.pending ?? []);
       checkPlan({ world, memory, plan, observation });
       simulation.more.planned?.(plan);

@@ -5,7 +5,7 @@ import { defaultImages } from '../../cluster/declaration/images.ts';
 import { compareVersions, parseVersion, type Version } from '../../cluster/declaration/versions.ts';
 import { withoutTakenBack } from '../../cluster/decide/upgrade-rules.ts';
 import { viewCluster } from '../../cluster/view.ts';
-import type { Change } from './change.ts';
+import type { DeclarationEdit } from './change.ts';
 import { observe } from './model/observe.ts';
 import { latest, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
@@ -15,11 +15,11 @@ const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', 
 const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
 /** Another version: mostly a later one, and one in four that may be a way back or skip a minor, which `apply` has to refuse. */
-export function kubernetesUpgrade({ kubernetes_version }: Declaration, rest: number): Change {
+export function kubernetesUpgrade({ kubernetes_version }: Declaration, rest: number): DeclarationEdit {
   return kubernetesAt(wishedAfter(parseVersion(kubernetes_version), kubernetesVersions, rest));
 }
 
-function kubernetesAt(version: string): Change {
+function kubernetesAt(version: string): DeclarationEdit {
   return {
     name: `Kubernetes ${version}`,
     make: (before) =>
@@ -43,7 +43,7 @@ export function asAdvised(world: World, advice: string): Declaration | undefined
   return withoutTakenBack(judgeChange(accepted, wished), { wished, view }).length === 0 ? wished : undefined;
 }
 
-export function etcdUpgrade({ images }: Declaration, rest: number): Change {
+export function etcdUpgrade({ images }: Declaration, rest: number): DeclarationEdit {
   const image = `quay.io/coreos/etcd:v${wishedAfter(versionOfImage(images.etcd), etcdVersions, rest)}`;
   return {
     name: `etcd ${image}`,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { WorkflowUpdateFailedError } from '@temporalio/client';
 import {
-  afterStage,
+  trustAfterStage,
   turnedBack,
   type AuthorityTrust,
   type Rotatable,
@@ -53,7 +53,7 @@ function campaign(missing: (stage: string, look: number) => string[]) {
     advanceRotation: async ({ stage }) => {
       const rotation = open();
       if (rotation?.stage !== stage) return;
-      trust = afterStage(peers, rotation, at);
+      trust = trustAfterStage(peers, rotation, at);
       stages.push(trust.stage);
     },
     settleHolders: async () => void told.push(open()?.stage ?? ''),

@@ -13,7 +13,7 @@ export interface AppliedResource {
   /** Digest of the fields that are ours in the live object. */
   fields?: string;
   /** The last refusal of an API server; removed when the object is applied. */
-  refused?: Refusal;
+  refused?: ResourceRefusal;
   /** The object stays when its definition is deleted. */
   kept?: true;
   /** The cluster removes the object when it has done its work. */
@@ -35,7 +35,7 @@ export interface Attempts {
   attempts: number;
 }
 
-export interface Refusal extends Attempts {
+export interface ResourceRefusal extends Attempts {
   /** Revision of the definition that was tried; absent when the deletion was tried. */
   revision?: string;
   because: string;

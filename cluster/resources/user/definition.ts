@@ -66,7 +66,7 @@ export const isKept = ({ metadata }: KubernetesObject): boolean =>
   metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
 /** Whether the cluster itself removes the object when it has done its work: a Job with a time to live. It is not recreated. */
-export function isPassing({ apiVersion, kind, spec }: KubernetesObject): boolean {
+export function isSelfDeleting({ apiVersion, kind, spec }: KubernetesObject): boolean {
   return apiVersion.startsWith('batch/') && kind === 'Job' && isObject(spec) && 'ttlSecondsAfterFinished' in spec;
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { definitionOf, isKept, labelled, serviceToCertify } from './definition.ts';
-import { inOrder, takesMoreAlong } from './rank.ts';
+import { inRankOrder, takesMoreAlong } from './rank.ts';
 import { describeResource, nameOf, resourceKey } from './resource-key.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
@@ -25,7 +25,7 @@ test('in which order are objects applied?', () => {
     ['apiextensions.k8s.io/v1', 'CustomResourceDefinition'],
     ['v1', 'Namespace'],
   ];
-  const ordered = inOrder(kinds.map(([apiVersion, kind]) => key(apiVersion, kind)));
+  const ordered = inRankOrder(kinds.map(([apiVersion, kind]) => key(apiVersion, kind)));
   expect(ordered.map((one) => nameOf(one).kind)).toEqual(kinds.map(([, kind]) => kind).toReversed());
 });
 

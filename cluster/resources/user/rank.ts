@@ -40,7 +40,7 @@ export function rankOf(key: ResourceKey): number {
 }
 
 /** By rank, then by key: the same order each time. */
-export function inOrder(keys: readonly ResourceKey[]): ResourceKey[] {
+export function inRankOrder(keys: readonly ResourceKey[]): ResourceKey[] {
   return keys.toSorted((a, b) => rankOf(a) - rankOf(b) || (a < b ? -1 : 1));
 }
 

@@ -1,4 +1,10 @@
-import { recordOf, asSpent, whyNoAnswer, withAnswer, type AnswerInput } from '../../../activities/store/approvals.ts';
+import {
+  approvalRecordOf,
+  asSpent,
+  whyNoAnswer,
+  withAnswer,
+  type AnswerInput,
+} from '../../../activities/store/approvals.ts';
 import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
 import { describeSubject, type PendingApproval } from '../../../cluster/approval.ts';
 import { latest, say, type World } from './world.ts';
@@ -11,7 +17,7 @@ export function ask(world: World, questions: PendingApproval[]): void {
   const { expire_after_hours: expireAfterHours } = latest(world).approvals;
   for (const question of questions) {
     const found = world.approvals.find(({ fingerprint }) => fingerprint === question.fingerprint);
-    const record = recordOf(question, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
+    const record = approvalRecordOf(question, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
     if (record === found) continue;
     put(world, record);
     say(world, `asked: ${describeSubject(question)}`);
