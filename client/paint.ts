@@ -31,7 +31,8 @@ const paintWith = (paint: (text: string, look: keyof typeof looks) => string): P
 /** Leaves text as it is. */
 export const plain: Paint = paintWith((text) => text);
 
-const coloured: Paint = paintWith((text, look) => `${mark(looks[look][0])}${text}${mark(looks[look][1])}`);
+/** Marks colours, whatever the terminal is. */
+export const coloured: Paint = paintWith((text, look) => `${mark(looks[look][0])}${text}${mark(looks[look][1])}`);
 
 /** Colours for terminals only, and not with NO_COLOR. */
 export function paintFor(stream: { isTTY?: boolean | undefined } = stdout): Paint {

@@ -12,7 +12,7 @@ import { planText } from '../../client/commands/plan.ts';
 import { storyText } from '../../client/commands/why.ts';
 import { explainFailure } from '../../client/failure.ts';
 import { rendered } from '../../client/output.ts';
-import { paintFor } from '../../client/paint.ts';
+import { coloured as paint } from '../../client/paint.ts';
 import { ProgressView } from '../../client/progress.ts';
 import { reportText } from '../../client/report.ts';
 import { statusText } from '../../client/status-text.ts';
@@ -103,7 +103,6 @@ const complaint = {
   remedy: 'retry' as const,
 };
 
-const paint = paintFor({ isTTY: true });
 const now = Date.parse('2026-01-01T00:10:00Z');
 const [node] = view.nodes;
 
