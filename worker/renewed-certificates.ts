@@ -10,7 +10,7 @@ export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
 }
 
 /**
- * Calls `end` once when a file has another certificate than now. Connections keep the one that they began with, and would fail when it ends: the
+ * Calls `end` once when the certificate in a file has changed. Connections keep the one that they began with, and would fail when it ends: the
  * process has to be started again. Does not keep the process running.
  */
 export function onRenewal(files: readonly string[], end: (file: string) => void): void {

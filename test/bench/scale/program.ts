@@ -184,7 +184,7 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
       '< 60 s',
     ]);
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
-    add(['all certificates anew', spentText(await timed(site, renew)), '< 5 min']);
+    add(['renew all certificates', spentText(await timed(site, renew)), '< 5 min']);
     add(...(await memory(bench)));
     add(...(await sickFleet(bench)));
     add(['largest payload in Temporal’s histories', whole((await largestPayload(client)) / 1000, 'kB'), '< 512 kB']);
