@@ -295,3 +295,17 @@ test('paused reboots and repairs are shown while nothing is in their queues, and
   expect(text).toContain('repairs    paused by bob 5 min ago: backups run; cke-client repair resume --cluster prod\n');
   expect(statusExitCode(situation)).toBe(0);
 });
+
+test.each([
+  [0, true],
+  [1, false],
+])('after %i looks of the next operation, is a blocker of the last report still shown? %s', (round, isShown) => {
+  const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
+  const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
+  const running: ClusterSituation = {
+    ...situation,
+    status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
+    progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
+  };
+  expect(statusText(running, look).includes('w-9 is off')).toBe(isShown);
+});

@@ -25,6 +25,8 @@ interface Look {
 /** What `cke-client status` prints for people. */
 export function statusText(situation: ClusterSituation, look: Look): string {
   const { status, progress, retries, view, support, rotations, unknown } = situation;
+  // An operation knows nothing before its first look has ended.
+  const latest = progress !== undefined && progress.round > 0 ? progress : status?.lastReport;
   return [
     ...stateLines(situation, look),
     view === undefined ? '' : `\n${nodeTable(view, look.paint)}`,
@@ -51,12 +53,9 @@ export function statusText(situation: ClusterSituation, look: Look): string {
       (progress?.running ?? []).map(({ step, done, of }) => (of > 1 ? `${step} (${done} of ${of})` : step)),
     ),
     section('\nTrying again', retries.map(retryText)),
-    section('\nIn the way', (progress ?? status?.lastReport)?.blockers.map(blockerText) ?? []),
-    section(
-      '\nNeeds approval',
-      (progress ?? status?.lastReport)?.pending?.map((one) => pendingText(one, situation.cluster)) ?? [],
-    ),
-    section('\nWaiting for', (progress ?? status?.lastReport)?.waits.map(waitText) ?? []),
+    section('\nIn the way', latest?.blockers.map(blockerText) ?? []),
+    section('\nNeeds approval', latest?.pending?.map((one) => pendingText(one, situation.cluster)) ?? []),
+    section('\nWaiting for', latest?.waits.map(waitText) ?? []),
     section(`\n${losingSupportTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
     section('\nFailed', status?.lastReport?.failed.map(failedText) ?? []),
     section(`\n${look.paint.yellow('Not known')}`, unknown),
