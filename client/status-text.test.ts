@@ -303,7 +303,7 @@ test.each([
   const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
   const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
   const running: ClusterSituation = {
-    ...situation,
+    ...calm,
     status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
     progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
   };
