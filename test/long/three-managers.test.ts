@@ -24,6 +24,7 @@ import {
   startManager,
   unseal,
   vaultKeys,
+  vaultStatus,
 } from './three-machines.ts';
 
 const page = 'three-managers.md';
@@ -118,8 +119,10 @@ interface Death {
 /** Vault decides by itself who is next: the others are moved to its active node. */
 async function withAllRoles(): Promise<Death> {
   const [first, second] = managers();
-  const status = await inDirectory(first, 'docker compose exec -T vault vault status -format=json');
-  const name = /manager-\d/.exec((JSON.parse(status) as { leader_address: string }).leader_address)?.[0] ?? '';
+  // A Vault that was just unsealed does not know the active one yet.
+  const active = async () =>
+    /Active Node Address +\S*(manager-\d)|HA Mode +active/.exec(await vaultStatus(first)) ?? undefined;
+  const [, name = first.name] = await until('an active Vault', active, { seconds: 120, everyMilliseconds: 1000 });
   await inDirectory(
     first,
     `all=https://manager-1:2379,https://manager-2:2379,https://manager-3:2379
