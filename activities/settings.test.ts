@@ -101,3 +101,7 @@ describe('what is refused, and in which words', () => {
     expect(complaintOfFile('/etc/cke/cke.yaml')).toMatch(/fix +cke-client login FILE/u);
   });
 });
+
+test('nobody is told to turn a cluster.yaml into settings', () => {
+  expect(complaintOf('name: prod\nnodes: []')).toContain('declares a cluster');
+});

@@ -40,7 +40,17 @@ function documentOf(path: string): unknown {
       : (message.split('\n')[0] ?? ''),
   );
   if (problems.length > 0) throw invalid(path, problems);
+  if (document.has('nodes')) throw declarationInstead(path);
   return document.toJS() ?? {};
+}
+
+function declarationInstead(path: string): CkeError {
+  return new CkeError({
+    code: 'SettingsInvalid',
+    message: `${path} declares a cluster, but --config and CKE_CONFIG name the settings of the manager`,
+    fix: 'leave it out, or name the settings file; --cluster NAME chooses a cluster',
+    remedy: 'never',
+  });
 }
 
 /** The fix when no settings file was named. */

@@ -1,5 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import { CkeError } from '../cluster/errors.ts';
+import { listNames } from '../cluster/steps/definition.ts';
 
 /** The declared node of this name. @throws CkeError InvalidRequest, which lists the declared names */
 export function declaredNode({ name: cluster, nodes }: Declaration, name: string): NodeDeclaration {
@@ -8,10 +9,8 @@ export function declaredNode({ name: cluster, nodes }: Declaration, name: string
   throw new CkeError({
     code: 'InvalidRequest',
     message: `${cluster} has no node ${name}`,
-    got: nodes
-      .slice(0, 20)
-      .map((node) => node.name)
-      .join(', '),
+    want: `one of ${listNames(nodes.map((node) => node.name))}`,
+    fix: `cke-client nodes --cluster ${cluster}`,
     remedy: 'never',
   });
 }

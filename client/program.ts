@@ -35,6 +35,7 @@ import { versionsCommand } from './usage/versions.ts';
 import { webUiCommand } from './usage/web-ui.ts';
 import { whyCommand } from './usage/why.ts';
 import { stderr, stdout } from './terminal.ts';
+import { withUsageHints } from './usage-hints.ts';
 import { withFlagsInFront } from './flags-in-front.ts';
 import { withReadableHelp } from './help.ts';
 import { withCommandsBelow, withHelpOfCommands } from './unknown-command.ts';
@@ -58,6 +59,7 @@ export function program(): Command {
 }
 
 function inheritSettings(command: Command): void {
+  withUsageHints(command);
   for (const sub of command.commands) {
     inheritSettings(sub.copyInheritedSettings(command));
     // One that takes names of its own, as `reboot` does, can't tell a mistyped command from a name.

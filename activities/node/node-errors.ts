@@ -55,7 +55,7 @@ export function authenticationRefused(target: NodeTarget, got: string): CkeError
     sentence: `sshd refused user ${target.user}`,
     got,
     want: `the public half of the cluster's SSH key in ${target.user}'s authorized_keys`,
-    fix: `install the key for ${target.user} on ${target.name} (or give Vault the right one: cke-client init ${target.cluster} --ssh-key FILE), then: cke-client reconcile`,
+    fix: `install the key for ${target.user} on ${target.name} (or give Vault the right one: cke-client init ${target.cluster} --ssh-key FILE), then: cke-client reconcile; or correct the node's user in the declaration`,
     remedy: 'never',
   });
 }

@@ -84,7 +84,7 @@ function noKey(got: string): CkeError {
     code: 'NotInitialised',
     message: 'what goes to Temporal is encrypted, and this machine lacks the key',
     got,
-    fix: 'cke-client init CLUSTER on this machine, for any cluster',
+    fix: 'cke-client init CLUSTER on this machine, then repeat the command',
     remedy: 'retry',
   });
 }

@@ -44,7 +44,7 @@ function clusterDirectory({ directory, cluster }: CredentialsOf): string {
   if (isDnsLabel(cluster)) return join(directory, cluster);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: 'a cluster has a name that no directory can be made from',
+    message: 'this is not a valid name for a cluster',
     got: JSON.stringify(cluster.slice(0, 80)),
     want: 'up to 63 lower-case letters, digits and hyphens',
     remedy: 'never',

@@ -44,3 +44,9 @@ test('an SSH key in PKCS#8: is the format named, and does the cure convert the f
 test('what is no key at all', async () => {
   expect(await complaintAbout('planted')).toMatchObject({ got: 'no private key' });
 });
+
+test('the public half of a key', async () => {
+  expect(await complaintAbout(ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 }).public)).toMatchObject({
+    got: 'a public key',
+  });
+});

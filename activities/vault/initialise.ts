@@ -157,8 +157,10 @@ const ofPkcs8 = {
   fix: `ssh-keygen -p -N '' -f FILE converts the file; if that says invalid format, make a new key: ${newKey}`,
 };
 
-function ofOtherKey(error: unknown): Pick<Complaint, 'got' | 'fix'> {
-  const isLocked = error instanceof Error && /passphrase/.test(error.message);
+function ofOtherKey(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
+  if (parsed !== undefined && !(parsed instanceof Error))
+    return { got: 'a public key', fix: 'name the private key: most often the same file name without .pub' };
+  const isLocked = parsed instanceof Error && /passphrase/.test(parsed.message);
   return { got: isLocked ? 'a key with a passphrase' : 'no private key', fix: newKey };
 }
 
@@ -167,7 +169,7 @@ function operatorsView(error: unknown): unknown {
   if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') return error;
   return new CkeError({
     ...error.complaint,
-    want: 'a token that may manage mounts, policies and AppRoles',
+    want: 'a token that may manage mounts, policies and AppRoles, and is neither mistyped nor expired',
     fix: 'repeat the command with such a token: in a terminal it asks for one, unless VAULT_TOKEN is set',
   });
 }

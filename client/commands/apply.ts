@@ -11,6 +11,7 @@ import { agreeOnName } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { confirmHostKeys } from '../first-contact.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
+import { checkInitialised } from '../initialised.ts';
 import { warnOfStandstill } from '../inventory-standstill.ts';
 import { type GivenDeclaration, judgeFile, readGiven, refusedFile } from '../judged-file.ts';
 import { askPlan } from '../look.ts';
@@ -63,6 +64,7 @@ async function applyWish(session: Session, wish: Wish, options: ApplyOptions): P
   if (saved) demandUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
   const { declaration, latest: before } = await judgeFile(session, wish);
   const cluster = agreeOnName(declaration, options);
+  if (before === undefined) await checkInitialised(session, cluster);
   const by = operatorName(session);
   const because = `${by} applied ${file === '-' ? 'a declaration' : basename(file)}`;
   const addons = await prepareAddons(session, declaration);

@@ -36,6 +36,11 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
   const server = options.server ?? defaultServer(declaration);
   const warning = unnamedServer(declaration, server);
   if (warning !== undefined) stderr.write(`warning: ${warning}\n`);
+  const { record } = await session.store().records.getEtcdRecord(cluster);
+  if (record.state === 'never')
+    stderr.write(
+      `warning: ${cluster} is not built yet, so kubectl gets no answer: cke-client status --cluster ${cluster}\n`,
+    );
   stdout.write(kubeconfigText({ cluster, server, user, authority, ...pair }));
   if (administrators === boundAdministrators && groups.includes(administrators)) {
     const lacking = await missingRights(server, { ca: authority, ...pair });

@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { problemAt } from '../../cluster/declaration/problem.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { changeProblems } from '../change-rules.ts';
 import { judgeFile, readGiven } from '../judged-file.ts';
@@ -31,4 +32,11 @@ test('plan judges a file as apply does when machines are given up', async () => 
   await program().parseAsync(['plan', '-f', 'cluster.yaml', '--lost', 'cp-2', 'cp-3'], { from: 'user' });
   expect(changeProblems).toHaveBeenCalledWith(session, expect.objectContaining({ lost: ['cp-2', 'cp-3'] }));
   expect(printed).toContain('Next: cke-client apply cluster.yaml --lost cp-2 cp-3');
+
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  vi.mocked(changeProblems).mockResolvedValue([
+    problemAt(['nodes'], 1, { code: 'immutable-field', want: '3', hint: '' }),
+  ]);
+  await program().parseAsync(['plan', '-f', 'cluster.yaml'], { from: 'user' });
+  expect(printed, 'what apply would refuse is not recommended').toContain('Next: correct the file');
 });

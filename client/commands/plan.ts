@@ -52,12 +52,13 @@ async function showPlan(
   const addons = prepared?.changes ?? [];
   if (options.out !== undefined) await save(session, { ...question, plan, file: options.out });
   const lost = options.lost === undefined ? '' : ` --lost ${options.lost.map(shellWord).join(' ')}`;
-  const next =
+  const carryOut =
     options.out !== undefined
       ? `cke-client apply --plan ${shellWord(options.out)}${lost}`
       : given === undefined
         ? 'cke-client reconcile --wait'
         : `cke-client apply ${shellWord(given.file)}${lost}`;
+  const next = wished?.isRefused ? 'correct the file: apply would refuse it, for the reasons above' : carryOut;
   const declaration = wished?.declaration ?? (await acceptedDeclaration(session, question.cluster));
   const version = parseVersion(declaration.kubernetes_version);
   const data = { ...plan, addons, ...(version && { support: supportOf(version, Date.now()) }) };
@@ -83,13 +84,14 @@ async function save(session: Session, { cluster, text, plan, file }: Saving): Pr
 interface Wished {
   question: { cluster: string; text: string };
   declaration: Declaration;
+  isRefused: boolean;
 }
 
 async function wishedBy(session: Session, given: GivenDeclaration, { lost }: LostOptions): Promise<Wished> {
   const judged = await judgeFile(session, given);
-  await warnOfRefusal(session, { ...judged, file: given.file, lost });
+  const isRefused = await warnOfRefusal(session, { ...judged, file: given.file, lost });
   const { declaration } = judged;
-  return { question: { cluster: declaration.name, text: given.text }, declaration };
+  return { question: { cluster: declaration.name, text: given.text }, declaration, isRefused };
 }
 
 interface Wish extends JudgedFile {
@@ -97,11 +99,12 @@ interface Wish extends JudgedFile {
   lost: LostOptions['lost'];
 }
 
-/** Problems for which `apply` would refuse the file. The plan is shown all the same. */
-async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: Wish): Promise<void> {
+/** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown all the same. */
+async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: Wish): Promise<boolean> {
   const is = latest && declaredBy(declaration.name, latest);
-  for (const problem of await changeProblems(session, { accepted: is, wished: declaration, lost }))
-    stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
+  const problems = await changeProblems(session, { accepted: is, wished: declaration, lost });
+  for (const problem of problems) stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
+  return problems.length > 0;
 }
 
 interface WithAddons {

@@ -18,7 +18,7 @@ export function judgeEnrolment({ nodes }: Pick<Declaration, 'nodes'>, others: Ot
     const finding = {
       code: 'enrolled-elsewhere',
       want: 'a machine that no other cluster of this manager has',
-      hint: `it is ${owner.name} of cluster ${owner.cluster}: take it out of that declaration first, and wait until cke-client status --cluster ${owner.cluster} does not list it any more`,
+      hint: `it is ${owner.name} of cluster ${owner.cluster}: take it out of that declaration first, and wait until cke-client status --cluster ${owner.cluster} does not list it any more. If this file is meant for ${owner.cluster} itself, correct its name instead`,
     };
     return [problemAt(['nodes', index, 'address'], address, finding)];
   });

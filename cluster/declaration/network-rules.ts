@@ -35,7 +35,7 @@ function overlapProblems({ fields }: Parts, { service, pod }: Networks): Problem
   const finding = {
     code: 'subnet-overlap',
     want: 'a subnet apart from service_subnet',
-    hint: `overlap with service_subnet ${fields.service_subnet}`,
+    hint: `choose another one, without overlap with service_subnet ${fields.service_subnet}`,
   };
   return [problemAt(['pod_subnet'], fields.pod_subnet, finding)];
 }
@@ -59,7 +59,7 @@ function nodeAddressProblems({ nodes, fields }: Parts, { service, pod }: Network
       problemAt(steps, address, {
         code: 'address-in-subnet',
         want: `an address outside ${subnet}`,
-        hint: `overlap with ${subnet}`,
+        hint: `correct the address, or choose another subnet: there is an overlap with ${subnet}`,
       }),
     );
     return service !== undefined && number.family !== service.family

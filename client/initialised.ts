@@ -1,0 +1,22 @@
+import { clustersWithCredentials } from '../activities/payloads/key-file.ts';
+import { openPayloadKeyring } from '../activities/payloads/open.ts';
+import type { Session } from './session.ts';
+import { stderr } from './terminal.ts';
+
+/**
+ * Warns before the first declaration of a cluster for which `init` has not run here. That alone is no error: the worker's machine may have
+ * the credentials.
+ * @throws CkeError NotInitialised when this machine could not even ask the worker to build it
+ */
+export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {
+  const { settings } = session;
+  // With a certificate for Vault there are no credentials by cluster.
+  if (settings.vault.cert_file !== undefined) return;
+  const known = await clustersWithCredentials(settings.credentials_directory);
+  if (known.includes(cluster)) return;
+  const typo = known.length === 0 ? '' : ` If you meant ${known.join(' or ')}, correct the name in the file.`;
+  stderr.write(
+    `warning: ${cluster} was not initialised on this machine.${typo} A new cluster needs: cke-client init ${cluster}\n`,
+  );
+  await openPayloadKeyring({ settings, vault: session.vault() }).current();
+}

@@ -1,0 +1,22 @@
+import type { Command } from 'commander';
+
+/** Adds a cure to commander's messages about wrong arguments, which only name the mistake. */
+export function withUsageHints(command: Command): Command {
+  return command.configureOutput({
+    outputError: (message, write) => {
+      const hint = hintFor(command, message);
+      write(hint === undefined ? message : `${message}(${hint})\n`);
+    },
+  });
+}
+
+function hintFor({ args, commands, options, registeredArguments }: Command, message: string): string | undefined {
+  const missing = registeredArguments.find((one) => message.includes(`missing required argument '${one.name()}'`));
+  if (missing !== undefined) return `${missing.name()}: ${missing.description}`;
+  if (message.includes('too many arguments') && options.some(({ long }) => long === '--cluster'))
+    return `To name a cluster: --cluster ${args.at(-1)}`;
+  // kubectl has the verb first: `get nodes`.
+  const [, noun] = args;
+  const isCommand = commands.some((one) => one.name() === noun);
+  return message.includes('unknown command') && isCommand ? `Did you mean ${noun}?` : undefined;
+}
