@@ -13,8 +13,8 @@ export function withUsageHints(command: Command): Command {
 function hintFor({ args, commands, options, registeredArguments }: Command, message: string): string | undefined {
   const missing = registeredArguments.find((one) => message.includes(`missing required argument '${one.name()}'`));
   if (missing !== undefined) return `${missing.name()}: ${missing.description}`;
-  if (message.includes('too many arguments') && options.some(({ long }) => long === '--cluster'))
-    return `To name a cluster: --cluster ${args.at(-1)}`;
+  const mayMeanCluster = registeredArguments.length === 0 && options.some(({ long }) => long === '--cluster');
+  if (message.includes('too many arguments') && mayMeanCluster) return `To name a cluster: --cluster ${args.at(-1)}`;
   // kubectl has the verb first: `get nodes`.
   const [, noun] = args;
   const isCommand = commands.some((one) => one.name() === noun);
