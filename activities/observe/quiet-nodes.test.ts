@@ -28,7 +28,7 @@ async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60)
   await quiet.askAll(about, async () => seen);
   const isAsked = async () => {
     const ask = vi.fn(async () => seen);
-    expect(await quiet.askChanged(about, ask)).toBe(seen);
+    expect(await quiet.askChanged(about, ask)).toEqual(seen);
     return ask.mock.calls.length > 0;
   };
   return { quiet, about, clock, watch, onChange, isAsked };
@@ -52,6 +52,7 @@ test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>
     'an event during a look',
     ({ quiet, about, onChange }) => quiet.askAll(about, async () => (onChange('open'), upFor(60))),
   ],
+  ['a request to reboot another node', ({ about }) => (about.records.reboots = { 'worker-2': {} as never })],
   ['a step on it', ({ quiet }) => quiet.forget('fleet', ['worker-1'])],
   ['the end of the watch', ({ watch }) => watch.abort()],
   ['the interval', ({ clock, about }) => (clock.now = about.declaration.reconcile.interval_seconds * 1000)],
@@ -65,4 +66,10 @@ test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>
   const node = await followedNode({});
   await happen(node);
   expect(await node.isAsked()).toBe(true);
+});
+
+test('containers of a quiet worker grow older', async () => {
+  const { quiet, about, clock } = await followedNode({});
+  clock.now = 30_000;
+  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
 });

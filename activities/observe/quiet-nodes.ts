@@ -1,4 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
+import { memoByIdentity } from '../../cluster/memo.ts';
 import type { ClusterRecords, NodeObservation } from '../../cluster/observation.ts';
 import type { NodeTarget } from '../node/target.ts';
 import { provenSeconds } from './observe-node.ts';
@@ -63,21 +64,28 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
       const entry = followed.get(keyOf(declaration.name, node.name));
       if (entry?.last?.declaration !== declaration || isAlwaysAsked(about)) return askAll(about, ask);
       const { at, seen } = entry.last;
-      const isRecent = now() - at < declaration.reconcile.interval_seconds * 1000;
-      return isRecent && holdsUntilEvent(seen, entry.stream) ? seen : askAll(about, ask);
+      const seconds = Math.floor((now() - at) / 1000);
+      const isRecent = seconds < declaration.reconcile.interval_seconds;
+      return isRecent && holdsUntilEvent(seen, entry.stream) ? olderBy(seconds, seen) : askAll(about, ask);
     },
   };
 }
 
+const hasReboots = memoByIdentity(({ reboots = {} }: ClusterRecords) => Object.keys(reboots).length > 0);
+
 const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
 
-/** Safety rules read the state of control planes, of former ones, and of nodes that are drained, rebooted or repaired. */
+/**
+ * Safety rules read the state of control planes, of former ones, and of nodes that are drained or repaired. A reboot begins only
+ * while few enough other nodes are unreachable.
+ */
 function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
   if (declaration.nodes.length <= smallCluster || node.control_plane) return true;
-  const { etcd, drains, reboots, repairs } = records;
+  const { etcd, drains, repairs } = records;
+  if (hasReboots(records)) return true;
   const members = etcd.state === 'never' ? undefined : etcd.memberships;
   const { name, address } = node;
-  return [members?.[name], drains?.[name], reboots?.[name], repairs?.[address]].some((record) => record !== undefined);
+  return [members?.[name], drains?.[name], repairs?.[address]].some((record) => record !== undefined);
 }
 
 /** Whether the watch would notice a change. Health ports, which young containers are judged by, send no event. */
@@ -87,4 +95,13 @@ function holdsUntilEvent(seen: NodeObservation, stream: EventStream): boolean {
     ({ health, upSeconds }) => health.state === 'healthy' && upSeconds >= provenSeconds,
   );
   return stream === 'open' && isProven;
+}
+
+/** Rules that give a kubelet time to register read for how long it has run. */
+function olderBy(seconds: number, seen: NodeObservation): NodeObservation {
+  if (seen.state === 'unreachable') return seen;
+  const containers = Object.entries(seen.containers).map(
+    ([name, one]) => [name, { ...one, upSeconds: one.upSeconds + seconds }] as const,
+  );
+  return { ...seen, containers: Object.fromEntries(containers) };
 }

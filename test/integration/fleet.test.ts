@@ -40,7 +40,7 @@ test('between full looks only control planes are asked, and nodes that have sent
   expect(await listsOf(worker.look)).toBe(60);
   hollow.reportDeath('worker-9');
   await expect.poll(() => listsOf(worker.lookAtChanged), patience).toBe(4);
-  expect((await worker.lookAtChanged()).nodes).toEqual((await worker.look()).nodes);
+  expect((await worker.lookAtChanged()).nodes['worker-9']?.state).toBe('observed');
   hollow.close();
   await expect.poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, patience).toBe('unreachable');
 });
