@@ -36,10 +36,14 @@ sed -i -e 's,bookworm-slim,trixie-slim,' -e 's,^RUN npm ci .*,COPY node_modules 
 echo '!node_modules' >>older/.dockerignore
 chown -R cke: older`;
 
+/** Where sshd of the lab's nodes looks for keys. */
+const authorizedKeys = '/etc/ssh/authorized_keys/cke';
+
 /** No version is named; unbound is the one that the lab has an image of. */
 const declareOlder = (manager: ManagerMachine) =>
   declare(manager, (document) => {
     document.delete('kubernetes_version');
+    document.setIn(['ssh', 'authorized_keys_file'], authorizedKeys);
     document.setIn(['images', 'unbound'], 'ghcr.io/cybozu/unbound:1.25.2.1');
   });
 
@@ -79,6 +83,7 @@ describe('a manager that an older docker-compose.yml runs', { timeout: 1_800_000
   beforeAll(async () => {
     stopDns = await bareControlPlanes(1, 'first release too');
     await lab.node('cp-1').exec(['docker', 'tag', 'haproxy:3.0.25', 'haproxy:3.0.10']);
+    await lab.node('cp-1').exec(['chown', 'cke', authorizedKeys]);
     const { node } = await addManagerMachine('manager');
     const sources = mkdtempSync(join(tmpdir(), 'cke-older-'));
     await run('sh', ['-c', `git archive ${first} | tar -x -C "$0"`, sources], { cwd: repository });
@@ -136,7 +141,7 @@ VAULT_TOKEN=${keys.rootToken} cke-client ssh rotate-key
 cke-client vault rotate-secret-id
 VAULT_TOKEN=${keys.rootToken} cke-client vault rotate-payload-key
 cke-client secrets rotate-key
-cke-client certificates rotate-ca kubernetes
+cke-client certificates rotate-ca kubernetes-webhook
 cke-client etcd backup`);
     expect(await manager.type('cke-client reconcile --wait')).toContain('converged');
   });
