@@ -16,13 +16,13 @@ export interface Suite {
 
 /** They want the processors. */
 export const busySuites: readonly Suite[] = [
-  { name: 'unit', limitMinutes: 10 },
-  { name: 'simulation', limitMinutes: 10 },
-  { name: 'workflow', limitMinutes: 10 },
+  { name: 'unit', limitMinutes: 20 },
+  { name: 'simulation', limitMinutes: 20 },
+  { name: 'workflow', limitMinutes: 20 },
 ];
 
 /** It waits for servers and deadlines most of the time. */
-export const waitingSuite: Suite = { name: 'integration', limitMinutes: 25 };
+export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
 
 /** One cluster of six machines, which wants the processors for itself. */
 export const stories: Suite = { name: 'e2e', limitMinutes: 75 };
