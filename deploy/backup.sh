@@ -35,7 +35,9 @@ snapshot_vault='
   fi
   VAULT_TOKEN=$(cat $token)
   vault token renew >/dev/null
-  vault operator raft snapshot save /tmp/vault.snapshot'
+  # Of three Vaults only the active one gives a snapshot.
+  active=$(vault status | sed -n "s/^Active Node Address  *//p")
+  VAULT_ADDR=${active:-$VAULT_ADDR} vault operator raft snapshot save /tmp/vault.snapshot'
 
 # ask_vault TOKEN: the token is in no command line and in no container's environment.
 ask_vault() {

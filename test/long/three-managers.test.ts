@@ -210,7 +210,12 @@ test(
       (await last.attempt(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
     const patience = { seconds: 900, everyMilliseconds: 1000 };
     await Promise.race([upgrading, until('the images of the next release', hasImage, patience)]);
-    expect(await replaceWhile(second, () => upgrading)).toContain('converged');
+    // As the page says, the command may stop following the work.
+    const said = await replaceWhile(second, () => upgrading).catch((error: unknown) => {
+      expect(String(error)).toContain('ended with 4');
+      return cke(second, 'cke-client reconcile --wait');
+    });
+    expect(said).toContain('converged');
     for (const machine of managers()) {
       expect(await inDirectory(machine, 'docker compose ps worker')).toContain(`cke-temporal:${next}`);
       await allIsWell(machine);
@@ -226,6 +231,13 @@ test(
     const [first] = managers();
     const before = await containerIds();
     const { rootToken, unsealKey } = await vaultKeys();
+    // Two of three machines have a Vault in standby.
+    if (/HA Mode +active/.test(await vaultStatus(first)))
+      await inDirectory(
+        first,
+        `docker compose exec -T --env VAULT_TOKEN='${rootToken}' vault vault operator step-down`,
+      );
+    await expect.poll(() => vaultStatus(first), { timeout: 120_000 }).toMatch(/Active Node Address +https/);
     const commands = `export VAULT_TOKEN='${rootToken}'\n${blocksOf(page, 'Backups').join('')}`;
     const checked = await type(first, `echo BACKUP_PASSWORD=two >>~/cke/deploy/three/.env\n${commands}`);
     expect(checked).toContain(`clusters: ${cluster}`);
