@@ -2,13 +2,13 @@ import { get } from 'node:https';
 import type { ClientCredentials } from '../activities/credentials.ts';
 import { boundAdministrators } from '../cluster/declaration/defaults.ts';
 
-/** Milliseconds for an API server that this machine can reach. */
+/** Milliseconds to wait for the API server, which this machine may not reach. */
 const patienceMs = 2_000;
 
 const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${boundAdministrators}`;
 
 /**
- * Why a certificate of the group `cke:administrators` has no rights; undefined when it has them, and when no API server answers at
+ * Why a certificate of the group `cke:administrators` has no rights; undefined when it has rights, or when no API server answers at
  * `server`. Administrators may read every binding, so the binding is read with the certificate itself.
  */
 export function missingRights(server: string, credentials: ClientCredentials): Promise<string | undefined> {

@@ -14,7 +14,10 @@ const fewestDigits = 8;
 
 type AnswerOptions = ClusterOptions & OutputOptions & { reason?: string };
 
-/** Gives a person's answer to the cluster's entity, and says what it was about. `fingerprint` is one that `status` lists, or its first digits. */
+/**
+ * Gives a person's answer to the cluster's entity, and prints the question that was answered. `fingerprint` is one that `status` lists, or
+ * its first digits.
+ */
 export const giveAnswer =
   (answer: 'approve' | 'reject') =>
   async (session: Session, fingerprint: string, options: AnswerOptions): Promise<void> => {
@@ -41,7 +44,7 @@ async function openQuestions(client: Client, cluster: string): Promise<PendingAp
   return [...reported, ...asked.filter(({ fingerprint }) => !known.has(fingerprint))];
 }
 
-/** The one open question whose fingerprint begins like this. Pure. @throws CkeError ApprovalRefused for none, or for several */
+/** The one open question whose fingerprint begins with `start`. Pure. @throws CkeError ApprovalRefused for none, or for several */
 export function wholeFingerprint(start: string, pending: PendingApproval[]): string {
   const found = pending.filter(({ fingerprint }) => fingerprint.startsWith(start.toLowerCase()));
   const [only] = found;

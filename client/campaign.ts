@@ -11,8 +11,9 @@ interface CampaignOrder<Input> {
   /** Explains this kind of campaign in the Web UI. */
   details?: Markdown;
   /**
-   * What becomes of a campaign with this id that runs already: `found` when absent. One that only follows a wish is `replaced`: it would
-   * not put a new wish on record, also when its own has been granted and it has not looked since.
+   * What to do if a campaign with this id is already running: `found` (the default) reuses it, `replaced` terminates it. Replace a
+   * campaign that records one request and then follows it: a running one would not record the new request, even if its own request is done
+   * and it has not noticed that yet.
    */
   earlier?: 'found' | 'replaced';
 }
@@ -36,10 +37,10 @@ export function startCampaign<Input, Result>(
   });
 }
 
-/** `over`: it has ended, or none was started. */
+/** `over`: the campaign has ended, or was never started. */
 export type CampaignState = 'running' | 'over' | 'cancelled';
 
-/** @throws what the campaign failed with */
+/** @throws the error with which the campaign failed */
 export async function stateOfCampaign(client: Client, workflowId: string): Promise<CampaignState> {
   const handle = client.workflow.getHandle(workflowId);
   const described = await handle.describe().catch(unlessGone);

@@ -7,7 +7,7 @@ export type CheckResult =
   /** A warning means that it works today, but something has to be done in time. */
   | { check: string; state: 'ok'; detail: string; warning?: SupportWarning }
   | { check: string; state: 'bad'; complaint: Complaint }
-  /** Skipped, because something that it needs is bad. */
+  /** Skipped, because a prerequisite of this check failed. */
   | { check: string; state: 'skipped'; because: string };
 
 /** Runs one check; an error that it throws becomes its result. */

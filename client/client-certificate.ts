@@ -22,7 +22,7 @@ interface Wish {
   commonName: string;
   /** The person's role: the organisational unit. */
   role?: PersonRole;
-  /** Days for which it is valid. */
+  /** Lifetime of the certificate, in days. */
   days: number;
 }
 

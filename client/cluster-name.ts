@@ -8,7 +8,7 @@ import type { Session } from './session.ts';
 
 /**
  * The cluster of a command: the one that was named, or the only one there is.
- * @throws CkeError InvalidRequest when it is not known or when there are several; ClusterDestroyed
+ * @throws CkeError InvalidRequest when the named cluster is unknown, or none was named and there are several; ClusterDestroyed
  */
 export async function chosenCluster(session: Session, options: ClusterOptions): Promise<string> {
   const { cluster, destruction } = await knownCluster(session, options);
@@ -31,8 +31,8 @@ export async function knownCluster(
 }
 
 /**
- * The cluster of a file, which `--cluster` may name, too.
- * @throws CkeError InvalidRequest when it names another one
+ * The cluster that a declaration names. `--cluster` may name the same one.
+ * @throws CkeError InvalidRequest when `--cluster` names another cluster
  */
 export function agreeOnName({ name }: Declaration, options: ClusterOptions): string {
   const named = namedCluster(options);

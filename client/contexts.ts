@@ -36,7 +36,7 @@ export type Context = {
       validUntil: string;
     }
   | {
-      /** Why it can't be used: a file of it is missing or damaged. */
+      /** Why the login can't be used: one of its files is missing or damaged. */
       complaint: Complaint;
     }
 );
@@ -84,7 +84,7 @@ export function clientSettings(options: ConnectionOptions): Settings {
   throw new CkeError(unusable(ended, path, personWith(login.settings.etcd.cert_file)));
 }
 
-/** The settings and the end of a login, or what is wrong with it. */
+/** The settings and the expiry time of a login, or why it is unusable. */
 function openLogin(path: string): { settings: Settings; validUntil: string } | { complaint: Complaint } {
   try {
     const settings = loadSettings(path);
@@ -114,7 +114,7 @@ export function listContexts(): Context[] {
 /** Stores a login, replaces an earlier one to the same manager, and makes it the current context. */
 export function saveContext({ context, files }: LoginFile): void {
   const place = join(contextsFolder(), context);
-  // Names of contexts have no dot, so an incomplete directory is no context.
+  // Names of contexts have no dot, so a half-written `.new` directory is never listed as a context.
   const fresh = `${place}.new`;
   rmSync(fresh, { recursive: true, force: true });
   for (const [path, text] of Object.entries(files)) {

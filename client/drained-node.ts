@@ -39,7 +39,7 @@ const recoverySeconds = 600;
 /**
  * Upgrades the container runtime of a node that serves: drains it first, and uncordons it when its kubelet is Ready with the new runtime.
  * If something fails after `upgrade` has begun, the node stays drained and paused, so that no pod starts on a runtime that may not work.
- * @throws CkeError NotHealthy with what is in the way
+ * @throws CkeError NotHealthy with the reason why a wait timed out
  */
 export async function upgradeDrained(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
   await ports.hold(node);
@@ -97,7 +97,7 @@ interface Patience {
   fix: string;
 }
 
-/** Checks until there is no reason to wait. API servers may not answer in between, because one of them restarts. */
+/** Polls until `reason` returns undefined. Retryable errors count as reasons to wait, because an API server may be restarting. */
 async function until(
   reason: () => Promise<string | undefined>,
   { node, seconds, pauseMilliseconds, fix }: Patience,

@@ -1,4 +1,4 @@
-/** What the shell gets. Documented in docs/client.md: scripts depend on it. */
+/** Exit codes of cke-client. Documented in docs/client.md: scripts depend on them. */
 export const exitCodes = {
   ok: 0,
   /** The command could not do what was asked: wrong usage, unreachable server, refused declaration. */

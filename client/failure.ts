@@ -137,7 +137,7 @@ function ofGrpc(error: unknown): Complaint | undefined {
 
 const changesFile = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;
 
-/** Files that are read have messages of their own. An error that comes while data are written names no path. */
+/** The complaint for a failed write to a file; failed reads have messages of their own. An error in the middle of a write has no path. */
 function ofFile(error: unknown): Complaint | undefined {
   if (!(error instanceof Error && 'syscall' in error && changesFile.test(String(error.syscall)))) return undefined;
   return {
@@ -166,7 +166,7 @@ function unexpected(message: string): Complaint {
 
 const LONGEST = 300;
 
-/** The first line of a text, cut to the width of a terminal. */
+/** The first line of a text, cut to 300 characters. */
 export function firstLine(text: string): string {
   const [line = ''] = text.split('\n');
   return line.length <= LONGEST ? line : `${line.slice(0, LONGEST - 1)}…`;

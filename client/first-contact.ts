@@ -16,9 +16,9 @@ interface FirstContact {
 }
 
 /**
- * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new ones that declare none. Without a
- * terminal, or with `--yes`, the first key that each server shows is accepted, unless `ssh.require_host_keys` is declared. With that, a yes
- * counts only for keys that were shown.
+ * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
+ * Without a terminal, or with `--yes`, the first key that each server shows is accepted, unless `ssh.require_host_keys` is declared. With
+ * that setting, a yes counts only for keys that were shown.
  * @throws CkeError InvalidRequest when the answer is not yes, and where a host key is required
  */
 export async function confirmHostKeys(

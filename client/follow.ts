@@ -68,10 +68,13 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
   return { durationMs: Date.parse(lastFinishedAt) - Date.parse(lastStartedAt) };
 }
 
-/** Steps of operations that ended while this command followed, by their end; `old`: the operation that had ended before. */
+/** Steps of the operations that ended while this command followed, by end time; `old` marks the operation that had ended before. */
 type Account = Record<string, 'old' | string[]>;
 
-/** An event may have started an operation before that of our ticket. Its steps belong to what the person asked for, too. Pure. */
+/**
+ * Adds the steps of a newly finished operation. An event may have started an operation before the one for our ticket, and its steps also
+ * count as work that the person asked for. Pure.
+ */
 export function noted(
   account: Account,
   status: Pick<ClusterStatus, 'lastFinishedAt' | 'lastReport'> | undefined,
@@ -92,11 +95,11 @@ export function withEarlier(account: Account, last: OperationReport): OperationR
 interface Look {
   sample: Sample;
   status?: ClusterStatus;
-  /** The run of the operation that went on then. */
+  /** Run id of the operation that was running at this look. */
   run?: string;
 }
 
-/** Each question to a workflow is work for a worker. The entity's status stays the same while an operation runs: it is asked once for each. */
+/** Every query costs a worker time. The entity's status stays the same while an operation runs, so it is queried once per operation. */
 async function lookAgain(client: Client, cluster: string, last: Look): Promise<Look> {
   try {
     const { run, retries } = await askOperation(client, cluster);

@@ -11,7 +11,7 @@ export async function offerHostKeys(
   { file, text }: GivenDeclaration,
   keys: ReadonlyMap<string, string>,
 ): Promise<'written' | 'not written'> {
-  // Copied machines have the same key, which a declaration may contain only once.
+  // Cloned machines have the same key, which a declaration may contain only once.
   const areOwn = new Set(keys.values()).size === keys.size;
   const changed = keys.size > 0 && areOwn && canAsk() && isInFile(file, text) ? declareHostKeys(text, keys) : undefined;
   if (changed === undefined) return 'not written';
@@ -20,7 +20,7 @@ export async function offerHostKeys(
   return replaceText(file, changed);
 }
 
-/** Impossible for standard input, for a text that was converted when it was read, and when somebody has edited the file since. */
+/** Whether the file still holds exactly `text`. False for standard input, for a text that was converted on reading, and after an edit. */
 const isInFile = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
 
 /** `keys`: by the names or addresses of servers. */

@@ -63,7 +63,7 @@ function manifestUrl(image: string): string {
   return `${scheme}://${isHub ? 'registry-1.docker.io' : registry}/v2/${path}/manifests/${tag}`;
 }
 
-/** An anonymous token. Public registries name the server that issues it. */
+/** An anonymous token. A public registry names the token server in its 401 answer. */
 async function guest({ headers }: Response): Promise<{ authorization: string }> {
   const challenge = headers.get('www-authenticate') ?? '';
   const fields = [...challenge.matchAll(/(\w+)="([^"]*)"/gu)].map(([, name = '', value = '']) => [name, value]);

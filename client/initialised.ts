@@ -6,7 +6,7 @@ import { stderr } from './terminal.ts';
 /**
  * Warns before the first declaration of a cluster for which `init` has not run here. That alone is no error: the worker's machine may have
  * the credentials.
- * @throws CkeError NotInitialised when this machine could not even ask the worker to build it
+ * @throws CkeError NotInitialised when this machine has no payload key, so it can't even ask the worker to build the cluster
  */
 export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {
   const { settings } = session;

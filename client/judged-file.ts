@@ -19,7 +19,7 @@ export interface GivenDeclaration {
 /**
  * Reads a file and reports its mistakes before any server is contacted. A text that breaks a rule may still be the accepted one, which is
  * not judged again; only the management etcd knows that.
- * @throws CkeError DeclarationMissing; DeclarationRefused with every problem of what was never accepted
+ * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, for a text that can't be an accepted one
  */
 export async function readGiven(file: string): Promise<GivenDeclaration> {
   const source = await readDeclaration(file);
@@ -41,7 +41,7 @@ export interface JudgedFile {
 
 /**
  * Judges a file as the next declaration of its cluster; warnings go to standard error. The accepted text itself is not judged again.
- * @throws CkeError DeclarationRefused with every problem that was not told yet
+ * @throws CkeError DeclarationRefused with every problem that was not printed yet
  */
 export async function judgeFile(
   session: Pick<Session, 'store'>,

@@ -10,12 +10,12 @@ const EVERY_MS = 500;
 /** The running operation at one moment; undefined when none runs. */
 export type Moment = { since: string; round: number; running: string[] } | undefined;
 
-/** Whether everything that was planned before is known to be finished. */
+/** Whether all steps that were planned before the pause are known to be finished. */
 export type LastRound = 'over' | 'unseen';
 
 /**
- * Waits until everything is finished that was planned before a record was written, so that "nothing is begun" is true when it is printed.
- * Ctrl-C ends only the waiting.
+ * Waits for all steps that were planned before the caller recorded a pause, so that "nothing is begun" is true when it is printed. Ctrl-C
+ * ends only the waiting.
  */
 export async function untilLastRoundIsOver(connect: () => Promise<Client>, cluster: string): Promise<LastRound> {
   try {
@@ -35,8 +35,8 @@ export async function untilLastRoundIsOver(connect: () => Promise<Client>, clust
 }
 
 /**
- * The round after the known one may have been planned before the record was written. The one after that was not, nor was any later
- * operation. Pure.
+ * Whether steps planned before the pause may still run. The round after `first` may have been planned before the pause was recorded; later
+ * rounds and later operations were not. Pure.
  */
 export function mayRunStill(first: Moment, now: Moment): boolean {
   if (first === undefined || now === undefined || now.since !== first.since) return false;

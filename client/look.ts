@@ -15,9 +15,9 @@ import { inClear } from './failures-in-clear.ts';
 import { type Retry, retriesOf } from './retries.ts';
 import { demandWorker, noWorker } from './temporal.ts';
 
-/** Milliseconds after which to find out what delays an observation. */
+/** Milliseconds after which the client checks why an observation has not ended. */
 const PATIENCE_MS = 10_000;
-/** Milliseconds for an observation: with many unreachable nodes it lasts as long as their deadlines. */
+/** Milliseconds for an observation: with many unreachable nodes it lasts until their connections time out. */
 const LOOK_MS = 120_000;
 
 /** Plans for `text`, or for the accepted declaration. Changes nothing. */
@@ -107,8 +107,8 @@ async function look<T>(client: Client, question: { type: string; id: string; inp
 type Looking = Pick<WorkflowHandle, 'describe' | 'terminate'>;
 
 /**
- * Why an observation has not ended: no worker has begun it (two events), so waiting is useless; or it is being retried, and the reason is
- * the answer.
+ * Terminates a slow observation and throws if no worker has begun it (its history has only two events), or if an activity is being
+ * retried: then that activity's failure is the error.
  */
 async function demandProgress(client: Client, handle: Looking): Promise<void> {
   const { historyLength, status, raw } = await handle.describe();

@@ -15,7 +15,7 @@ type Options = ClusterOptions & OutputOptions;
 
 const recordsOf = (session: Session, queue: Queue) => session.store()[queue === 'reboot' ? 'reboots' : 'repairs'];
 
-/** `cke-client reboot pause` and `repair pause`: nothing begins until `resume`; machines on their way are looked after. */
+/** `cke-client reboot pause` and `repair pause`: nothing begins until `resume`; reboots and repairs in progress continue. */
 export const pauseQueue =
   (queue: Queue) =>
   async (session: Session, options: Options & { reason: string }): Promise<void> => {
@@ -37,7 +37,7 @@ export const resumeQueue =
     print({ data: { cluster }, format: options.output, asText: () => `${cluster}: ${queue}s go on` });
   };
 
-/** Says on standard error that a queue is paused, since an empty one would not show it. */
+/** Says on standard error that a queue is paused, since the list of an empty queue would not show that. */
 export async function warnOfPause(session: Session, cluster: string, queue: Queue): Promise<void> {
   const { rebootPause, repairPause } = await session.store().records.all(cluster);
   const pause = queue === 'reboot' ? rebootPause : repairPause;
@@ -63,15 +63,14 @@ interface Awaited {
   look: () => Promise<QueuedMachine[]>;
   /** Id of the workflow that records the request for a machine. */
   workflowId: (name: string) => string;
-  /** What has become of a machine that has left the queue, and not because somebody cancelled its entry. */
+  /** The text to print for a machine that has left the queue without being cancelled. */
   fate: (name: string) => Promise<string>;
 }
 
 /**
- * Waits until `look` returns none of the named machines any more, but for those that are over. Says on standard error whenever one gets
- * further.
- * @returns the machines that were taken out of the queue by a person
- * @throws what the workflow failed with, for a machine that is gone from the queue
+ * Waits until each named machine has left the queue or its entry is finished. Prints each change of stage to standard error.
+ * @returns the machines that a person took out of the queue
+ * @throws the workflow's error, for a machine that is gone from the queue
  */
 export async function untilNoneIsLeft({ session, names, look, workflowId, fate }: Awaited): Promise<string[]> {
   const said = new Map<string, string>();

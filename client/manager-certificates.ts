@@ -10,12 +10,12 @@ const day = 86_400_000;
 /** deploy/prepare.sh renews a certificate this long before it expires. */
 const renewedBefore = 30 * day;
 
-/** What `cke-client doctor` says of the manager's own certificates: nothing renews them by itself. */
+/** What `cke-client doctor` says of the manager's own certificates: they are not renewed automatically. */
 export async function checkManagerCertificates({ settings, person }: Session): Promise<CheckResult> {
   const client = 'cke-client';
   try {
     const found = await managerCertificates(settings, client);
-    // A person's login ends within 30 days, and is meant to.
+    // A person's certificate is skipped: it expires within 30 days by design.
     const judged = person === undefined ? found : found.filter(({ owner }) => owner !== client);
     return judgedCertificates(judged, Date.now());
   } catch {

@@ -14,7 +14,7 @@ export interface NewCluster {
   hostKeys?: ReadonlyMap<string, string>;
 }
 
-/** YAML 1.1 needs quotes for more words than YAML 1.2. With quotes every reader takes them for text. */
+/** YAML 1.1 needs quotes for more words than YAML 1.2. With quotes every parser reads them as strings. */
 const yaml = (value: object): string => stringify(value, { version: '1.1' });
 
 /** Default subnets; the first pair without any of the nodes is used. */

@@ -46,7 +46,7 @@ export function positiveWhole(text: string): number {
   return value;
 }
 
-/** Hours that a `--ttl` means, such as `30m`, `2h`, `1h30m` or `30d`. */
+/** Hours in a `--ttl` value, such as `30m`, `2h`, `1h30m` or `30d`. */
 export function durationHours(text: string): number {
   const [, days = 0, hours = 0, minutes = 0] = /^(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?$/u.exec(text) ?? [];
   const all = Number(days) * 24 + Number(hours) + Number(minutes) / 60;

@@ -73,7 +73,7 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
   return trimmedLines(parts.join('\n'));
 }
 
-/** Rows per call: the library compares each row with all others, so that a table of thousands is drawn in parts. */
+/** Rows per call: the library compares each row with all others, so a table with thousands of rows is drawn in parts. */
 const rowsAtOnce = 50;
 
 /** Pads all cells except the last to the width of their columns, so that the parts are aligned. */

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { env, stdout } from 'node:process';
 import { visibleText } from '../cluster/foreign-text.ts';
 
-/** The codes that begin and end each look (ECMA-48, SGR). */
+/** The codes that begin and end each text style (ECMA-48, SGR). */
 const looks = { bold: [1, 22], dim: [2, 22], red: [31, 39], green: [32, 39], yellow: [33, 39] } as const;
 
 export type Paint = Readonly<Record<keyof typeof looks, (text: string) => string>>;
@@ -13,8 +13,8 @@ const codes = [...new Set(Object.values(looks).flat())];
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**
- * Colours are marks that only this process knows, until `colouredText` replaces them by the terminal's codes. Text of others can't contain
- * such a mark, so its own codes are always escaped.
+ * Colours are marks that only this process knows, until `colouredText` replaces them by the terminal's codes. Untrusted text can't contain
+ * such a mark, so its escape codes are always shown escaped.
  */
 const secret = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');
 const mark = (code: (typeof codes)[number]): string => `${secret}${c1(codes.indexOf(code))}`;

@@ -105,7 +105,7 @@ function follow(
   };
 }
 
-/** Ends the phase when another has begun, or another operation, which shows as fewer finished steps. */
+/** Ends the current phase when another phase has begun, or another operation (seen as a drop in the number of finished steps). */
 function turn(
   track: PhaseTrack,
   { phase, done }: OperationProgress,

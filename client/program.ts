@@ -40,13 +40,13 @@ import { withFlagsInFront } from './flags-in-front.ts';
 import { withReadableHelp } from './help.ts';
 import { withCommandsBelow, withHelpOfCommands } from './unknown-command.ts';
 
-/** All of cke-client, as it is typed. What a command does is loaded when it is called. */
+/** The command tree of cke-client. A command's implementation is loaded only when the command is called. */
 export function program(): Command {
   const cke = withReadableHelp(new Command('cke-client'))
     .description('Builds and keeps Kubernetes clusters on your own servers.')
     .version(version, '-V, --version', 'print the version of cke-client')
     .exitOverride()
-    // `nodes` and `nodes prepare` both have --output: what stands after a command's name is that command's.
+    // `nodes` and `nodes prepare` both have --output: a flag after a command's name belongs to that command.
     .enablePositionalOptions()
     .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
     .showHelpAfterError('(--help shows what is possible)')
@@ -62,7 +62,7 @@ function inheritSettings(command: Command): void {
   withUsageHints(command);
   for (const sub of command.commands) {
     inheritSettings(sub.copyInheritedSettings(command));
-    // One that takes names of its own, as `reboot` does, can't tell a mistyped command from a name.
+    // A group that takes names as arguments, as `reboot` does, can't tell a mistyped command from a name.
     if (sub.commands.length > 0 && sub.registeredArguments.length === 0) withCommandsBelow(sub);
   }
 }

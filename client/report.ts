@@ -79,7 +79,7 @@ export function exitCodeOf({ outcome }: Pick<OperationReport, 'outcome'>): ExitC
   return outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Indents all further lines, so that a line in a message of others can't look like one of ours. */
+/** Indents all further lines, so that a line of an untrusted message can't pass for our own output. */
 export function section(title: string, lines: string[]): string {
   const indented = lines.map((line) => `  ${line.replaceAll(/\n(?! {4})/gu, '\n    ')}`);
   return lines.length === 0 ? '' : `${title}:\n${indented.join('\n')}`;

@@ -35,11 +35,11 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 
 /** Milliseconds for one attempt to send a request. */
 const ACCEPT_MS = 10_000;
-/** Milliseconds for an answer, which is recorded before it is accepted. */
+/** Milliseconds for an approval or rejection, which the entity records before it replies. */
 const ANSWER_MS = 20_000;
 /** Milliseconds to wait for a worker that is starting. */
 const WORKER_MS = 60_000;
-/** Between two attempts. */
+/** Milliseconds between two attempts. */
 const RETRY_MS = 500;
 const QUERY_MS = 5000;
 
@@ -75,7 +75,7 @@ export async function askToReconcile(client: Client, { cluster, request, onNoWor
 
 const FAILED_PRECONDITION = 9;
 
-/** No worker has answered; or Temporal refuses at once, as while a worker that has just started can't keep up with a long history. */
+/** Whether no worker has answered, or Temporal refused at once, as it does while a just-started worker is behind on a long history. */
 function isNotPickedUp(error: unknown): boolean {
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return true;
   const inner = error instanceof ServiceError ? error.cause : error;

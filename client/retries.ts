@@ -84,7 +84,7 @@ function fixIn(payload: Payload | undefined): string | undefined {
     : undefined;
 }
 
-/** One line, the cure below. */
+/** One line, with the fix below it. */
 export function retryText({ because, code, fix, attempts, steps }: Retry): string {
   const where = steps === 1 ? '' : `, in ${steps} steps`;
   const line = `${because} (${code}; tried ${attempts === 1 ? 'once' : `${attempts} times`}${where})`;

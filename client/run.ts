@@ -7,7 +7,7 @@ import { paintFor } from './paint.ts';
 import { program } from './program.ts';
 import { stderr } from './terminal.ts';
 
-/** Warnings of libraries for programmers, which operators should not see. */
+/** Hides the deprecation warnings of libraries, which are not meant for operators. */
 process.noDeprecation = true;
 
 endOnSignals();
@@ -34,6 +34,6 @@ try {
   }
 }
 
-// Ends the process, which open connections, such as one to a silent server, would keep alive.
+// Flushes the output and exits: open connections, such as one to a silent server, would keep the process alive.
 for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));
 process.exit();

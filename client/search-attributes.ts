@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { searchAttributes } from '../workflows/contracts.ts';
 
-/** `INDEXED_VALUE_TYPE_KEYWORD` of Temporal's API: what all of ours are. */
+/** `INDEXED_VALUE_TYPE_KEYWORD` of Temporal's API: the type of all our search attributes. */
 const KEYWORD = 2;
 
 /** Search attributes that the namespace lacks. */

@@ -42,7 +42,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
     },
     async whyNeeded(node) {
       if (!declaredNode(declaration, node).control_plane) return undefined;
-      // Checked after our own lease is taken: of two who ask at the same time, at least one sees the other.
+      // Checked after our own lease is taken: if two commands run at the same time, at least one sees the other's lease.
       const other = heldBeside(node, declaration, await records.all(cluster));
       return other ?? whyNotStop(await askView(await session.temporal(), cluster), node);
     },
@@ -70,8 +70,8 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
 const mostEpochs = 5;
 
 /**
- * Writes with the newest epoch, and tries again when an operation has begun meanwhile: it leaves a paused node alone, but outdates our
- * epoch.
+ * Writes with the newest epoch, and tries again when an operation has begun meanwhile: that operation leaves a paused node alone, but
+ * takes a newer epoch.
  */
 export async function underNewestEpoch<T>(
   current: () => Promise<number>,

@@ -68,7 +68,7 @@ const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
   const credentials = etcdCredentials(etcd);
-  // With these credentials errors recommend a command that asks the members. From this machine it would not work.
+  // Given these files, errors suggest a command that queries the etcd members. Behind an SSH tunnel that command would not work.
   const files = ssh === undefined ? etcd : undefined;
   return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });
 }

@@ -25,7 +25,7 @@ interface Look {
 /** What `cke-client status` prints for people. */
 export function statusText(situation: ClusterSituation, look: Look): string {
   const { status, progress, retries, view, support, rotations, unknown } = situation;
-  // An operation knows nothing before its first look has ended.
+  // A running operation has no blockers or waits to show until its first look has ended.
   const latest = progress !== undefined && progress.round > 0 ? progress : status?.lastReport;
   return [
     ...stateLines(situation, look),
@@ -88,7 +88,7 @@ function drillLine({ backups }: ClusterSituation, { paint, now }: Look): string 
   return `drill      ${colour(`${ended}: ${drill.because}`)}; ${passed}`;
 }
 
-/** Where a person has to decide, the command `inventory show` has the numbers. */
+/** The inventory's line. Where a person has to decide, it points to `inventory show`, which has the details. */
 function inventoryLine({ inventory, cluster }: ClusterSituation, { paint, now }: Look): string {
   if (inventory === undefined) return '';
   const when = ago(inventory.at, now);
@@ -141,7 +141,7 @@ function stateOf(status: ClusterSituation['status'], now: number): string {
   return `reconciling${since}: ${status.because}`;
 }
 
-/** One row per node; what is well is said in one word. */
+/** One row per node; healthy components are only counted. */
 export function nodeTable({ nodes }: ClusterView, paint: Paint): string {
   const columns = ['node', 'address', 'role', 'reachable', 'ready', 'kubelet', 'components'];
   return table({ columns, rows: nodes.map((node) => nodeRow(node, paint)) });
@@ -161,7 +161,7 @@ export function nodeRow(node: NodeView, paint: Paint): string[] {
   ];
 }
 
-/** `all 7 as declared`, or those that need a look, by name. */
+/** `all 7 as declared`, or the names and states of the components that need attention. */
 function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
   if (reachable !== 'yes') return paint.red(reachable.because);
   const odd = components.filter((component) => !isWell(component));
@@ -214,7 +214,7 @@ function next({ status, view, paused, cluster, unknown, destruction }: ClusterSi
   return (view && nextOfMachines(view)) ?? 'Next: cke-client history';
 }
 
-/** The command with which a person goes on after mending what a reboot or a repair has failed by. */
+/** The command that continues after a failed reboot or repair, once a person has fixed the cause. */
 function nextOfMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
   const [repair, reboot] = [repairs.find(waitsForPerson), reboots.find(waitsForPerson)];
   if (repair) return `Next: ${nextOfRepair(repair)} --cluster ${cluster} (once the cause is mended)`;

@@ -23,8 +23,8 @@ const CALL_MS = 25_000;
 const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
 /**
- * Connects to Temporal's frontend. What is sent and asked is encrypted and decrypted with the keys of the namespace, which `vault` has.
- * Histories show `identity` beside what this client does.
+ * Connects to Temporal's frontend. Payloads are encrypted and decrypted with the namespace's keys, read from `vault`. Histories show
+ * `identity` beside what this client does.
  * @throws CkeError TemporalUnavailable with the reason that the network gave
  */
 export async function connectTemporal(
@@ -56,7 +56,7 @@ const isRefusal = (error: unknown): boolean =>
 
 const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 
-/** The SDK's own retries with a limit: without a deadline it waits for a silent server for ever. */
+/** The SDK's own retries with a limit: without a deadline the SDK waits for a silent server for ever. */
 const inTime: typeof retry = (options, next) =>
   retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_MS }, next);
 

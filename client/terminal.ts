@@ -9,7 +9,7 @@ export interface Stream {
   columns?: number | undefined;
 }
 
-/** An output for people. Escapes all control characters except our colours, so that text of others can't control the terminal. */
+/** An output for people. Escapes all control characters except our colours, so that untrusted text can't control the terminal. */
 export interface Output {
   readonly isTTY: boolean;
   /** Undefined without a terminal. */

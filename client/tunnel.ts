@@ -37,8 +37,8 @@ function renamed(text: string, tell: (own: string, machine: string) => string): 
 }
 
 /**
- * Reaches the manager's servers through the user's own `ssh`, with its configuration, keys and agent, where the settings name a machine
- * for that. What listens on that machine's loopback only is reached, too.
+ * If the settings have `ssh`, forwards local ports to the manager's servers with the user's own `ssh`: its configuration, keys and agent
+ * apply. This also reaches servers that listen only on the manager's loopback.
  * @throws CkeError ManagerUnreachable when ssh ends, or has not logged in after `loginSeconds`: long enough to type a password
  */
 export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}): Promise<Tunnel> {
@@ -63,7 +63,7 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
 }
 
 /**
- * The remote command `cat` ends with its input, so that nothing is left when this program is killed. Ctrl-C does not reach ssh, because
+ * The remote command `cat` ends with its input, so that ssh ends, too, when this program is killed. Ctrl-C does not reach ssh, because
  * this program may still have to ask something.
  */
 async function startSsh(

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** Adds a cure to commander's messages about wrong arguments, which only name the mistake. */
+/** Adds a hint to commander's messages about wrong arguments, which only name the mistake. */
 export function withUsageHints(command: Command): Command {
   return command.configureOutput({
     outputError: (message, write) => {

@@ -13,7 +13,7 @@ export async function warnOfWorkerVersion(client: Client): Promise<void> {
   if (warning !== undefined) stderr.write(`${warning}\n`);
 }
 
-/** One worker of the same version is enough, because replaced ones are listed for minutes. Pure. */
+/** One worker of the same version is enough, because Temporal still lists replaced workers for some minutes. Pure. */
 export function versionWarning(own: string, workers: string[]): string | undefined {
   const versions = [...new Set(workers.flatMap((identity) => versionOfWorker(identity) ?? []))];
   if (versions.length === 0 || versions.includes(own)) return undefined;

@@ -40,7 +40,7 @@ export async function apply(file: string | undefined, options: ApplyOptions): Pr
 }
 
 interface Wish extends GivenDeclaration {
-  /** Applies a saved plan, if the cluster would still do the same. */
+  /** The saved plan; it is applied only if planning again gives the same steps. */
   saved?: SavedPlan;
 }
 
@@ -60,7 +60,7 @@ async function readWish(file: string | undefined, { plan }: ApplyOptions): Promi
 
 async function applyWish(session: Session, wish: Wish, options: ApplyOptions): Promise<ExitCode> {
   const { file, text, saved } = wish;
-  // Checked before anything is asked: a saved plan that would be another one now is refused.
+  // Checked before the user is asked anything: a saved plan is refused if planning again gives other steps.
   if (saved) demandUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
   const { declaration, latest: before } = await judgeFile(session, wish);
   const cluster = agreeOnName(declaration, options);

@@ -29,8 +29,8 @@ type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOpti
 const pollMilliseconds = 500;
 
 /**
- * `cke-client destroy`: destroys a whole cluster. Exit code 0 all nodes clean, 3 some were left, 4 and 130 it continues without this
- * command.
+ * `cke-client destroy`: destroys a whole cluster. Exit code 0 all nodes clean, 3 some were left, 4 and 130 the destruction continues
+ * without this command.
  */
 export async function destroy(session: Session, options: DestroyOptions): Promise<ExitCode> {
   const { cluster, destruction } = await knownCluster(session, options);

@@ -138,7 +138,7 @@ export async function checkNodes(session: Session, cluster: string): Promise<Che
   return [look, ...nodes, supportCheck(found, Date.now()), ...runtimeChecks(old), ...(await pluginChecks(found))];
 }
 
-/** Whether upstream supports what the API servers run. Pure; `now` in milliseconds since 1970. */
+/** Whether upstream still supports the version that the API servers run. Pure; `now` in milliseconds since 1970. */
 export function supportCheck(nodes: NodeView[], now: number): CheckResult {
   const check = 'kubernetes';
   const version = runningVersion({ nodes });

@@ -32,16 +32,16 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
 /** An operation, with the answers that people gave since the previous one ended. */
 export interface ToldEntry extends HistoryEntry {
   answers?: ApprovalRecord[];
-  /** Certificates that were issued to people in the same time. */
+  /** Certificates that were issued to people in the same period. */
   access?: IssuedRecord[];
-  /** Rotations of the nodes' SSH key in the same time. */
+  /** Rotations of the nodes' SSH key in the same period. */
   loginKeys?: LoginKeyRecord[];
 }
 
-/** Most certificates in the output. */
+/** Maximum number of issued certificates in the output. */
 const mostAccess = 1_000;
 
-/** Adds each answer to the next operation that ended; the latest answers to the last one. Pure. */
+/** Adds each answer to the next operation that ended; answers given after the last operation go to that operation. Pure. */
 export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): ToldEntry[] {
   const answered = questions.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
   return withMeanwhile(entries, 'answers', answered);
@@ -60,8 +60,8 @@ export function withLoginKeys(entries: ToldEntry[], keys: LoginKeyRecord[]): Tol
 const dated = <T extends { at: string }>(one: T) => ({ at: one.at, one });
 
 /**
- * Whether an event belongs to an operation: it happened after the previous operation ended, and before this one did. The last operation
- * also gets all later events.
+ * Adds to each operation the events between the end of the previous operation and its own end. The last operation also gets all later
+ * events.
  */
 function withMeanwhile(
   entries: ToldEntry[],

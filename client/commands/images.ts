@@ -86,7 +86,7 @@ function begunText(cluster: string, file: string | undefined): string {
   return `${cluster}: images are being pulled.\nNext: ${same} shows how far it is`;
 }
 
-/** Undefined when it has just ended. */
+/** Undefined when the workflow has just ended. */
 async function progressOf(handle: Pick<WorkflowHandle, 'query'>): Promise<ImagesProgress | undefined> {
   try {
     return await handle.query(imagesProgress);
@@ -101,7 +101,7 @@ function digestOf({ images }: PullImages): string {
   return createHash('sha256').update(canonicalJson(images)).digest('hex').slice(0, 8);
 }
 
-/** The images come from the file, the nodes from the accepted declaration, which says how they are reached. */
+/** The images come from the file, the nodes from the accepted declaration, which says how to reach them. */
 async function wanted(
   session: Session,
   given: GivenDeclaration | undefined,

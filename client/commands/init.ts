@@ -82,7 +82,7 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
 
 /**
  * Always refused: `importFromCke` would move the CAs out of CKE's reach, but no plan would be possible afterwards, since the members that
- * CKE has started have no records here (W-04). CKE keeps everything until these can be taken over.
+ * CKE has started have no records here (W-04). CKE keeps everything until those members can be taken over.
  */
 function cannotTakeOver(cluster: string): CkeError {
   return new CkeError({
@@ -143,7 +143,7 @@ async function ensureSshKey(
   };
 }
 
-/** Hours; 0 for a cluster that was not declared yet. */
+/** The declared lifetime of certificates in hours; 0 for a cluster that was not declared yet. */
 async function declaredLifetime(session: Session, cluster: string): Promise<number> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   return stored === undefined ? 0 : declarationOf(cluster, stored).certificates.lifetime_hours;

@@ -37,10 +37,10 @@ export async function printLoginFile(person: string, options: LoginFileOptions):
   stderr.write(unlimited);
 }
 
-/** What to know, and to type, where the management etcd does not hold the person to a role. */
+/** A warning for the case that the management etcd does not enforce the person's role, with the fix if there is one; else empty. */
 async function unlimitedText(person: string, options: LoginFileOptions): Promise<string> {
   const settings = clientSettings(options);
-  // People reach three managers by gateways, which hold them to their roles whatever etcd does.
+  // With a manager on three machines, people connect through gateways, which enforce roles even if etcd does not.
   if (settings.vault.cert_file !== undefined) return '';
   const state = await withStore(settings, (store) => store.access.state());
   if (state === 'off')
@@ -71,7 +71,7 @@ async function makeLoginFile(person: string, options: LoginFileOptions): Promise
   return loginFileText(login, `For ${person}: cke-client login FILE. It opens the manager: keep it like a key.`);
 }
 
-/** Undefined when the certificate is the login to Vault, where it has all rights. */
+/** The person's role. Undefined when the client certificate is also the login to Vault, which gives it all rights. */
 function roleFor({ vault }: Settings, { role }: LoginFileOptions): PersonRole | undefined {
   if (vault.cert_file === undefined) return role ?? 'administrator';
   if (role !== undefined) throw oneForAll();
@@ -84,7 +84,7 @@ async function admit(settings: Settings, person: string, role: PersonRole = 'adm
   return withStore(settings, (store) => store.access.admit(person, role, clusters));
 }
 
-/** The clusters that have the worker's credentials; those that were declared where its certificate is the login. */
+/** The clusters for which the worker has AppRole credentials; all declared clusters if the worker logs in to Vault by certificate. */
 async function clustersOf(settings: Settings): Promise<string[]> {
   if (settings.vault.cert_file === undefined) return clustersWithCredentials(settings.credentials_directory);
   return withStore(settings, (store) => store.declarations.clusters());
@@ -124,7 +124,7 @@ function oneForAll(): CkeError {
   });
 }
 
-/** A certificate takes 64 characters, nine of which tell one user of a person from the next. */
+/** A common name has at most 64 characters, of which 9 are the random suffix of the person's etcd user. */
 const longestName = 55;
 
 function noUsableName(person: string): CkeError {

@@ -55,7 +55,10 @@ async function clusterOf({ name, controlPlanes, workers, sshUser }: NewOptions):
   };
 }
 
-/** Copied machines have the same host key, which a declaration may contain only once. Theirs are left out. */
+/**
+ * The host keys that the servers show, by address. Keys that cloned machines share are left out: a declaration may contain a key only
+ * once.
+ */
 async function shownBy({ controlPlanes, workers }: NewCluster): Promise<Map<string, string>> {
   const addresses = [...controlPlanes, ...workers];
   const { shownHostKey } = await import('../../activities/node/shown-host-key.ts');
@@ -70,7 +73,7 @@ async function shownBy({ controlPlanes, workers }: NewCluster): Promise<Map<stri
   );
 }
 
-/** The host keys that go into the file: all after a yes, else none. Whoever has one of them gets a control plane's keys. */
+/** The host keys that go into the file: all after a yes, else none. A server with a trusted host key can get a control plane's keys. */
 async function trustedOf(
   keys: ReadonlyMap<string, string>,
   file: string,

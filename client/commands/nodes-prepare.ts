@@ -74,7 +74,7 @@ async function prepare(session: Session, { given, names, options }: Wish): Promi
     options.upgradeRuntime && first.some(needsDrain)
       ? await upgradeRuntimes(first, { ...ports, ...(await drainPorts(session, declaration.name)) })
       : first;
-  // Where another machine answers than the one that was met, the stored key would lock the new one out.
+  // Only nodes that were reached: if a machine was replaced, declaring the stored host key would lock the new machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
   const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
   const seen = await seenHostKeys(session, declaration.name, undeclared);
@@ -89,7 +89,7 @@ async function prepare(session: Session, { given, names, options }: Wish): Promi
   return prepared.every(({ state }) => state === 'ready') ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Loaded here, because other commands don't call API servers. */
+/** Imports `serving-nodes.ts` on demand, because other commands don't call API servers. */
 async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'tell'>> {
   const { servingNodes } = await import('../serving-nodes.ts');
   return servingNodes(session, await acceptedDeclaration(session, cluster));

@@ -42,7 +42,7 @@ async function lease(session: Session, options: PauseOptions & { node: string })
   print({ data: { cluster, node, ...standing }, format: options.output, asText });
 }
 
-/** Only speeds it up: each round reads the record anyway. */
+/** Wakes the entity. This only saves time: each round reads the record anyway. */
 export async function tellEntity(session: Session, cluster: string, because: string): Promise<void> {
   try {
     await wakeCluster(await session.temporal(), cluster, because);

@@ -112,7 +112,7 @@ interface WithAddons {
 }
 
 interface WithSupport {
-  /** Support of the declared version, which runs after the plan. */
+  /** Support status of the declared Kubernetes version, which the cluster runs once the plan is carried out. */
   support?: Support;
 }
 

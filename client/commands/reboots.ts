@@ -37,7 +37,7 @@ export async function cancelReboots(session: Session, names: string[], options: 
   const cancelled: string[] = [];
   for (const node of names) {
     if ((await session.store().reboots.get(cluster, node)) !== undefined) cancelled.push(node);
-    // Cancelled before the record is deleted: commands that wait for the reboot then read from the workflow that it was cancelled.
+    // The workflow is cancelled before the record is deleted, so that commands that wait for the reboot see the cancellation.
     await client.workflow.getHandle(rebootWorkflowId(cluster, node)).cancel().catch(unlessGone);
     await session.store().reboots.cancel(cluster, node);
   }

@@ -25,7 +25,7 @@ export async function askForRepairs(session: Session, names: string[], options: 
   const machineType = typeOf(declaration, options);
   const machines = [...new Set(names.map((name) => machineOf(declaration, name)))];
   const before = await repairsOf(session, cluster);
-  // Before any request: its workflow would replace the one that follows the other repair.
+  // Checked before any request is made: a new workflow would replace the workflow that follows the unfinished repair.
   for (const one of before.filter((known) => machines.includes(known.machine) && !isOver(known)))
     demandSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();

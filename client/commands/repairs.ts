@@ -41,7 +41,7 @@ export async function cancelRepairs(session: Session, names: string[], options: 
   for (const name of names) {
     const address = machineAddress(declaration, name);
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
-    // Cancelled first: the workflow would cancel the repair as well, and leave no entry to report.
+    // The record is cancelled before the workflow, which would otherwise cancel the repair itself and leave no entry to report.
     const ended = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(unlessGone);
     if (ended !== undefined) cancelled.push(name);

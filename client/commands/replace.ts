@@ -62,7 +62,7 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
   });
 }
 
-/** Waits when a worker has crashed or a server is down for a moment: the campaign continues without this command. */
+/** Returns `{}` while a worker or a server is briefly down, so that the caller asks again. The campaign continues without this command. */
 async function unlessSilent<T>(answer: Promise<T>): Promise<Partial<T>> {
   try {
     return await answer;

@@ -81,7 +81,7 @@ interface Following {
   options: RotateOptions;
 }
 
-/** Prints one line for each change until it is done. Ctrl-C only detaches; waits for servers that are down. */
+/** Prints one line for each change until the rotation is done. Ctrl-C only detaches; waits for servers that are down. */
 async function follow(handle: Handle, { cluster, of, options }: Following): Promise<ExitCode> {
   const detached = interruption();
   let last = '';
@@ -123,7 +123,9 @@ const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginnin
 const begunText = (cluster: string, of: Rotatable) =>
   `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 
-/** Kubeconfigs of people can't be updated. */
+/**
+ * The result, and a reminder of what the rotation can't update: people's kubeconfigs, and webhook certificates that they made themselves.
+ */
 function endText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
   const { from, to, direction } = progress;
   const done = direction === 'back' ? `${of} is rolled back to ${to}` : `${of} is rotated from ${from} to ${to}`;

@@ -38,7 +38,7 @@ async function situationOf(session: Session, cluster: string): Promise<SecretsSi
   return { cluster, ...(encryption && { encryption }), ...(because !== undefined && { because }) };
 }
 
-/** Without a worker the record is shown alone. */
+/** What the key change waits for. Undefined when no worker answers: then only the record is shown. */
 async function askBecause(session: Session, cluster: string): Promise<string | undefined> {
   try {
     const client = await session.temporal();

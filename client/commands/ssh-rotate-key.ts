@@ -35,7 +35,7 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
     const record = { at: new Date().toISOString(), by: operatorName(session), change, fingerprint };
     await session.store().loginKeys.append(cluster, record);
   };
-  // Recorded before it is done: a step may be recorded twice, but none is done without a record.
+  // Each step is recorded before it is done: a step may be recorded twice, but none is done without a record.
   const rotation = await rotateSshKey({
     stage: () => sshKeyStage(call),
     make: () => makeNextSshKey(call),

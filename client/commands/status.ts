@@ -40,7 +40,7 @@ export interface ClusterSituation {
   /** Failed steps of the running operation that are being retried. */
   retries: Retry[];
   view?: ClusterView;
-  /** Support of the running Kubernetes version; absent when no API server is observed. */
+  /** Support status of the running Kubernetes version; absent when no API server is observed. */
   support?: Support;
   /** Running rotations of CAs, each with what its campaign waits for. */
   rotations: { of: Rotatable; rotation: Rotation; progress?: RotationProgress }[];

@@ -15,7 +15,10 @@ import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 
 type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?: string };
 
-/** `cke-client vault revoke-access`: after somebody has copied the worker's login. Ends everything that could have been created with it. */
+/**
+ * `cke-client vault revoke-access`: after somebody has copied the worker's login. Revokes all secret-ids and tokens of the worker's
+ * AppRole.
+ */
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
   if (options.login !== undefined) return endPerson(session, options.login, options);
@@ -32,8 +35,8 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
 }
 
 /**
- * Does not ask, because only one person is affected, and a new login takes one command. The user of the management etcd is shared by all
- * clusters.
+ * Ends one person's logins. Does not ask for confirmation, because only one person is affected, and a new login takes one command. The
+ * user of the management etcd is shared by all clusters.
  */
 async function endPerson(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);
@@ -48,7 +51,7 @@ async function endPerson(session: Session, person: string, options: RevokeOption
     stdout.write(`${cluster}: ended ${ended.secretIds} secret-ids and ${ended.tokens} tokens of ${person}\n`);
   }
   const user = named === undefined ? await session.store().access.end(person) : 'unknown';
-  // Of three managers, people reach only the gateways, which ask for the user even though etcd does not.
+  // With a manager on three machines, people reach only the gateways, which check the user even while etcd's authentication is off.
   const isOut = user === 'ended' || (user === 'open' && session.settings.vault.cert_file !== undefined);
   if (isOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
   if (found === 0) throw noOwnLogin(person, isOut ? '' : 'nothing was changed: ');

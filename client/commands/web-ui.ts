@@ -7,7 +7,7 @@ import { stderr, stdout } from '../terminal.ts';
 /** How long the link can be opened. */
 const linkMinutes = 5;
 
-/** `cke-client web-ui`: prints a link with which a browser shows decrypted what Temporal stores encrypted. */
+/** `cke-client web-ui`: prints a link that lets a browser show Temporal's encrypted payloads in clear text. */
 export async function printLink(session: Session): Promise<void> {
   const { settings } = session;
   const { ui, codec_server: codec } = settings.temporal;

@@ -61,7 +61,10 @@ export function storyOf(name: string, view: ClusterView, report: Report | undefi
   };
 }
 
-/** A blocker for many nodes only names the first ones. It also concerns this node if the component is not healthy here. */
+/**
+ * A blocker for many nodes only names the first ones. It probably concerns this node, too, if its component (or, without one, the node) is
+ * unhealthy here.
+ */
 function isLikely({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {
   if (others === undefined) return false;
   if (component === undefined) return reachable !== 'yes' || ready !== 'true';

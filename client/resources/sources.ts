@@ -16,7 +16,7 @@ export interface Wishes {
   notes: string[];
 }
 
-/** Largest object, below the limit of a request to the management etcd. */
+/** Maximum size of an object in bytes, below the request size limit of the management etcd. */
 const largestObject = 1_000_000;
 
 /**

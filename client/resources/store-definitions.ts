@@ -13,7 +13,7 @@ interface Storing {
   by: string;
 }
 
-/** Stores new and changed definitions, and deletes those in `remove`. Returns the number of both. */
+/** Stores new and changed definitions, and deletes those in `remove`. Returns how many were stored or deleted. */
 export async function storeDefinitions(session: Session, input: Storing): Promise<number> {
   const { cluster, wishes, stored, changes, remove, by } = input;
   const news = new Set<ResourceKey>([...changes.created, ...changes.changed.map(({ key }) => key)]);

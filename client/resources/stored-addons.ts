@@ -4,7 +4,7 @@ import type { Addon } from '../../cluster/declaration/addons.ts';
 import { addonOf, addonPinOf } from '../../cluster/resources/user/addon.ts';
 import type { Definitions } from './wish.ts';
 
-/** Annotation of each object of an add-on: the source of the add-on, and the number of its objects. */
+/** Annotation of each object of an add-on: a digest of the add-on's `sha256` and `images`, and the number of its objects. */
 export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, objects: number): string {
   const made = createHash('sha256').update(canonicalJson({ sha256, images })).digest('hex');
   return `${made.slice(0, 32)}-${objects}`;

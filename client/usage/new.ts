@@ -29,7 +29,7 @@ It also shows the SSH host keys of the servers, and writes them into the file af
 /** Separated by commas or blanks. */
 export const addressesIn = (text: string): string[] => text.split(/[\s,]+/u).filter((one) => one !== '');
 
-/** A list takes all words up to the next flag, also the name of the file. */
+/** Refuses a file name among the addresses: a list flag takes all words up to the next flag, including a file name that follows it. */
 function addAddresses(text: string, before: string[] = []): string[] {
   if (/\.ya?ml$/u.test(text))
     throw new InvalidArgumentError(
