@@ -56,7 +56,7 @@ export interface BoundLogin {
   boundCidrs: readonly string[];
 }
 
-/** Vault removes the mask of a single address for tokens, but demands it for secret-ids. */
+/** Vault strips /32 and /128 from the bound CIDRs of tokens, but requires the mask in those of secret-ids. */
 export function boundTokens({ boundCidrs }: BoundLogin) {
   return boundCidrs.length === 0
     ? {}
@@ -81,7 +81,7 @@ export async function unlockAppRole({ client, token }: OperatorCall, roleId: str
 
 export interface AppRoleAccess {
   credentials: AppRoleCredentials;
-  /** Whether `credentials` are those that were handed in, still valid, or have a new secret-id. */
+  /** `kept`: the given credentials are still valid; `new`: `credentials` has a new secret-id. */
   secretId: 'kept' | 'new';
 }
 

@@ -76,7 +76,9 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     }
   }
 
-  /** Tries the servers in turn, as long as that can't do anything twice. `election`: a standby is waiting for a new active server. */
+  /**
+   * Tries the servers in turn, as long as that can't execute the request twice. `election`: a standby is waiting for a new active server.
+   */
   async function askEach(
     method: Method,
     { path, token, body }: Attempt,
@@ -239,7 +241,7 @@ function readOwn(field: 'cert_file' | 'key_file', path: string): string {
 
 class NotAnAuthority extends Error {}
 
-/** Node.js ignores everything in a CA file that it can't parse. Connections would then fail for another reason. */
+/** Node.js ignores everything in a CA file that it can't parse. Connections would then fail with a misleading error. */
 function demandAuthorities(text: string, now: number): void {
   const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const whole = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];

@@ -77,7 +77,9 @@ function kmsProvider(name: string) {
   return { apiVersion: 'v2', name, endpoint: kmsEndpoint, timeout: kmsTimeout };
 }
 
-/** The error for a missing key. It must not be replaced by a new one, since its Secrets would be unreadable. */
+/**
+ * The error for a missing key. It must not be replaced by a new one, since the Secrets that the missing key encrypted would be unreadable.
+ */
 function lost(cluster: string, name: string): never {
   throw new CkeError({
     code: 'NotInitialised',

@@ -22,8 +22,8 @@ export async function ensureRoles(call: OperatorCall): Promise<string[]> {
 }
 
 /**
- * Deletes all other PKI roles except those that the worker may write: they come from an older release, or from somebody with a copy of its
- * login. Returns what was done.
+ * Deletes PKI roles that `init` does not write and the worker may not write. Such roles come from an older release, or from somebody with
+ * a copy of the worker's login. Returns what was done.
  */
 export async function dropOtherRoles({ client, token, cluster }: OperatorCall): Promise<string[]> {
   let dropped = 0;

@@ -29,7 +29,7 @@ function field(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null && name in value ? Reflect.get(value, name) : undefined;
 }
 
-/** Whether the next server may be tried without doing anything twice. */
+/** Whether the next server may be tried without executing the request twice. */
 export function mayAskAnother(failure: Failure, method: string): 'yes' | 'no' {
   if (failure.failed === 'connection')
     return failure.sent === 'no' || method === 'GET' || method === 'LIST' ? 'yes' : 'no';

@@ -57,8 +57,8 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
 }
 
 /**
- * Deletes CKE's PKI roles, by which anybody who may issue gets a certificate for any name, and names the CA and its key as ours. A CA with
- * a name was processed before.
+ * Deletes CKE's PKI roles, by which anybody who may issue gets a certificate for any name, and names the CA and its key as ours. A CA that
+ * already has a name was adopted earlier, and is skipped.
  */
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);

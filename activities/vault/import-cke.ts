@@ -26,7 +26,7 @@ export interface CkeImport {
 /**
  * Takes over CKE's keys and CAs in this Vault, so that certificates, tokens and Secrets of its cluster stay valid. Keys for Secrets, SSH
  * keys and the key for tokens are copied, CAs are moved, and CKE's access is removed. Can be repeated after an interruption.
- * @throws CkeError InvalidRequest when it is no such Vault or the cluster has keys or CAs of its own: then nothing was changed
+ * @throws CkeError InvalidRequest when this is not CKE's Vault, or the cluster has keys or CAs of its own: then nothing was changed
  */
 export async function importFromCke(call: OperatorCall, { serviceAccountKey }: CkeImport): Promise<string[]> {
   const pair = pairOf(serviceAccountKey);
@@ -79,7 +79,7 @@ interface Kept<T extends Record<string, unknown>> {
   value: T;
 }
 
-/** Stores a value, unless there is one, which may be in use. */
+/** Stores a value. Refuses to overwrite a different one, which may be in use. */
 async function keep<T extends Record<string, unknown>>(
   call: OperatorCall,
   { name, shape, value }: Kept<T>,

@@ -26,7 +26,7 @@ export interface InitialiseOptions extends VaultClientOptions {
   sshPrivateKey?: string;
   /** Private keys for single nodes, by address. */
   sshPrivateKeysByAddress?: Readonly<Record<string, string>>;
-  /** Networks of the control planes (CIDRs), for the provider `kms`; absent: its preparation stays as it is. */
+  /** Networks of the control planes (CIDRs), for the provider `kms`; absent: Vault's setup for `kms` is not changed. */
   kmsFrom?: readonly string[];
   /** Networks (CIDRs) from which the manager may log in to Vault; absent: unchanged. */
   boundCidrs?: readonly string[];
@@ -105,7 +105,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
     const stored = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
     const payloads = await ensurePayloadKeys({ client: call.client, token, namespace });
     const kms = kmsFrom.length === 0 ? [] : await ensureKmsAccess(call, { from: kmsFrom, lifetimeHours });
-    // Roles are written first, because the new policy takes that right from the worker.
+    // Roles are written first, because the new policy no longer lets the worker write them.
     const roles = await ensureRoles(call);
     const allowed = [
       ...(await ensureAppRole(call, { namespace, boundCidrs })),
@@ -164,7 +164,7 @@ function ofOtherKey(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
   return { got: isLocked ? 'a key with a passphrase' : 'no private key', fix: newKey };
 }
 
-/** For a denied worker the fix is `init`; a denied operator needs another token. */
+/** Replaces the fix of a VaultDenied error: `init` helps a denied worker, but a denied operator needs another token. */
 function operatorsView(error: unknown): unknown {
   if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') return error;
   return new CkeError({

@@ -102,7 +102,7 @@ interface Wanted {
   what: string;
 }
 
-/** Writes a value, unless it is the present one. */
+/** Writes `body` to the path, unless Vault already has these values. */
 export async function ensureWritten({ client, token }: OperatorCall, { path, body, what }: Wanted): Promise<string[]> {
   const present = await client.read({ path, token, shape: stored });
   const seen = Object.fromEntries(Object.keys(body).map((key) => [key, comparable(present?.data[key])]));

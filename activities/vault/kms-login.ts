@@ -20,7 +20,7 @@ interface LoginTrust {
 
 /**
  * Why the login of vault-kms does not trust exactly these issuers (by default all), as a sentence; undefined when it does.
- * @throws CkeError NotInitialised when `cke-client init` was never told to make it
+ * @throws CkeError NotInitialised when `cke-client init` was never run with `--kms-from`
  */
 export async function loginDrift(call: SecretCall, issuers?: readonly string[]): Promise<string | undefined> {
   const { lacking, surplus } = await compareTrust(call, issuers);
@@ -31,7 +31,7 @@ export async function loginDrift(call: SecretCall, issuers?: readonly string[]):
   return differences.length === 0 ? undefined : `Vault's login of ${pluginAuthority} ${differences.join(', and ')}`;
 }
 
-/** Makes the login trust exactly these issuers. Writes nothing else of it, which our policy would refuse. Idempotent. */
+/** Makes the login trust exactly these issuers. Writes no other field of the login: our policy would refuse that. Idempotent. */
 export async function ensureLoginTrust(call: SecretCall, issuers: readonly string[]): Promise<void> {
   const { lacking, surplus, wanted } = await compareTrust(call, issuers);
   if (lacking.length === 0 && surplus === 0) return;

@@ -41,8 +41,8 @@ export interface ValueChange<T> {
 }
 
 /**
- * Writes what `next` returns for the present value, by check-and-set on its version. Returns `kept` when nothing had to be written. Retries
- * when a new mount refuses writes for a moment, and when somebody else was faster.
+ * Writes what `next` returns for the present value, by check-and-set on its version. Returns `kept` when nothing had to be written.
+ * Retries when a new mount refuses writes for a moment, and when another writer changed the value first.
  * @throws CkeError NotInitialised for a value that was deleted and can't be replaced
  */
 export async function updateValue<T extends Record<string, unknown>>(

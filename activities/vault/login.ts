@@ -43,7 +43,7 @@ export interface VaultLoginOptions {
   client: VaultClient;
   /** Absent for the worker. */
   person?: Person | undefined;
-  /** Called for each login, so that replaced files are used without a restart. `certificate`: the client's own. */
+  /** Called for each login, so that replaced files are used without a restart. `certificate`: log in with the client certificate. */
   credentials: (cluster: string) => Promise<AppRoleCredentials | 'certificate'>;
   now?: () => number;
 }

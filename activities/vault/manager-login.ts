@@ -37,8 +37,8 @@ export async function ensureManagerLogin(
 }
 
 /**
- * The common names that may log in; none: all. deploy/three/certificates.sh calls each program's certificate by the program, and the worker's
- * `manager`. Certificates that somebody else makes have other names on each machine.
+ * The common names that may log in; an empty list allows all. deploy/three/certificates.sh names each certificate after its program, and
+ * the worker's certificate `manager`. Certificates from other sources have a different name on each machine.
  */
 function namesLike(certFile: string): string[] {
   const { subject, issuer } = new X509Certificate(readFileSync(certFile));

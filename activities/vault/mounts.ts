@@ -16,7 +16,10 @@ export interface OperatorCall {
 /** Lifetime of root certificates in hours: ten years. CAs are rotated long before. */
 const rootHours = 87_600;
 
-/** Longest lifetime of certificates in hours, unless the declaration needs more. It also limits whoever has copied the worker's login. */
+/**
+ * Longest lifetime of certificates in hours, unless the declaration needs more. The limit also binds anybody with a copy of the worker's
+ * login.
+ */
 const leastLongestHours = 8_784;
 
 export interface Lifetimes {
@@ -86,7 +89,10 @@ export async function ensureAuthority(
 
 const tuned = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
-/** Keeps an operator's own limit if it is high enough. Older releases set the lifetime of the root, which limits nothing. */
+/**
+ * Keeps an operator's own limit if it is high enough. Older releases used the root's lifetime as the limit; that limits nothing, and is
+ * replaced.
+ */
 async function limitLifetime(
   { client, token }: OperatorCall,
   { mount, longest }: { mount: string; longest: number },

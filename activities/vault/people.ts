@@ -19,7 +19,7 @@ import { type PersonRole, personRoles } from './person-roles.ts';
 import { endLogins, type EndedLogins } from './revoke-access.ts';
 import { ownEtcdUsers } from './roles.ts';
 
-/** The person's AppRole. No cluster's name has a dot: it is not the AppRole of another cluster's worker. */
+/** The person's AppRole. Cluster names have no dot, so this can't be the AppRole of another cluster's worker. */
 const appRoleOf = (cluster: string, person: string): string => `${identityName(cluster)}.${person}`;
 
 /** Rights for `status`, `plan`, `history` and `doctor`: public certificates, and the payload keys. */
@@ -78,7 +78,7 @@ function ensurePolicy(call: OperatorCall, role: PersonRole, namespace: string): 
   return ensureWritten(call, { path: `sys/policies/acl/${name}`, body, what: `wrote the policy ${name}` });
 }
 
-/** Brings the policies up to date by which people have logins already. Returns what was done. */
+/** Updates the policies that already exist for people's logins. Returns what was done. */
 export async function updatePolicies(call: OperatorCall, { namespace }: { namespace: string }): Promise<string[]> {
   const { client, token, cluster } = call;
   const changes: string[] = [];
@@ -94,8 +94,8 @@ const made = z.object({ data: z.object({ secret_id: z.string() }) });
 const identified = z.object({ data: z.object({ role_id: z.string() }) });
 
 /**
- * Creates a login to Vault for one person, with an operator's token. A person has one role per cluster: it also applies to the person's
- * earlier logins.
+ * Creates a login to Vault for one person, with an operator's token. A person has one role per cluster: the new role also applies to the
+ * person's earlier logins.
  */
 export async function makePersonLogin(call: OperatorCall, login: PersonLogin): Promise<AppRoleCredentials> {
   const { client, token, cluster } = call;
@@ -115,7 +115,7 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
 
 const listed = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 
-/** Clusters for which a person has a login to Vault, also those to which nothing was applied yet, and destroyed ones. */
+/** Clusters for which a person has a login to Vault, including clusters without a declaration yet, and destroyed ones. */
 export async function clustersOfPerson(
   { client, token }: Pick<OperatorCall, 'client' | 'token'>,
   person: string,

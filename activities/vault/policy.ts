@@ -21,7 +21,7 @@ import { administratorGroups, kubeconfigSeconds } from './roles.ts';
  */
 type Fields = Readonly<Record<string, readonly string[]>>;
 
-/** A line of a policy. `required`: the fields that have to be in the request; `allowed`: the only ones that may; `refused`: those that may not. */
+/** A rule of a policy. Fields of the request: `required` must be present, `allowed` are the only ones permitted, `refused` are denied. */
 export interface Rule {
   path: string;
   capabilities: readonly string[];
@@ -46,7 +46,7 @@ export function clusterPolicy(cluster: string, namespace: string): string {
 export function administratorRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => authorityRules(authorityMount(cluster, authority))),
-    // Signs CertificateSigningRequests, by roles for that alone.
+    // Signs CertificateSigningRequests, only with the roles meant for them.
     {
       path: `${authorityMount(cluster, 'kubernetes')}/sign/${signingRolePrefix}*`,
       capabilities: ['create', 'update'],
@@ -114,7 +114,7 @@ function signingRoleRule(cluster: string): Rule {
   return {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${signingRolePrefix}*`,
     capabilities: ['create', 'update'],
-    // Any text, but no list: older releases of Vault compare a list only as a whole.
+    // Allows any string, but no list: older releases of Vault compare a list only as a whole.
     allowed: { organization: ['**'], '*': [] },
     refused: { ...longer, organization: administratorGroups.map((group) => `*${group}*`) },
   };

@@ -47,7 +47,7 @@ const mayNotList: Complaint = {
   remedy: 'never',
 };
 
-/** Returns the number of revoked secret-ids. */
+/** Returns the number of revoked tokens. */
 async function revokeTokens(call: OperatorCall, appRole: string): Promise<number> {
   const { client, token } = call;
   let revoked = 0;
@@ -60,7 +60,7 @@ async function revokeTokens(call: OperatorCall, appRole: string): Promise<number
   return revoked;
 }
 
-/** AppRole that a token belongs to; undefined if it has expired since it was listed. */
+/** The login path and the AppRole of a token; undefined if the token has expired since it was listed. */
 async function originOf({ client, token }: OperatorCall, accessor: string) {
   try {
     const body = { accessor };

@@ -166,7 +166,7 @@ export async function writeRoleOf(
 ): Promise<void> {
   const { kind, organizations, issuer = 'default' } = request;
   const { max_ttl, ...parameters } = parametersOf(kind === 'admin' ? forPeople(organizations) : kinds[kind]);
-  // A text, because the policy compares `max_ttl`, which it can't do with a number.
+  // Sent as a string, because the policy can compare `max_ttl` only as a string, not as a number.
   const body = { ...parameters, max_ttl: `${max_ttl}`, issuer_ref: issuer };
   await vault.write({ path, token, body, shape: z.unknown() });
 }

@@ -44,7 +44,7 @@ export async function prepareIssuer({ of, ...call }: RotationCall, name: string)
 
 interface Retirement {
   name: string;
-  /** Makes an issuer the default one. */
+  /** The issuer that becomes the default. */
   successor: string;
 }
 

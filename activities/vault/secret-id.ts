@@ -18,8 +18,8 @@ export interface RenewSecretId {
   /** Stores the new credentials for the next login. */
   save: (credentials: AppRoleCredentials) => Promise<void>;
   /**
-   * `due`: only if the present one expires soon, and it stays valid until then, since another machine may use it. `now`: at once, and the
-   * old one is destroyed.
+   * `due`: renew only if the present secret-id expires soon; it stays valid until then, since another machine may use it. `now`: renew at
+   * once, and destroy the old secret-id.
    */
   when: 'due' | 'now';
 }
@@ -54,8 +54,8 @@ async function isDue({ client, token, credentials }: RenewSecretId, path: string
 }
 
 /**
- * Whether less than a third of its lifetime is left, or less than two days, since this is checked once a day. A secret-id without an end,
- * made by an older release, is due, too: Vault reports its end as the year 1. Pure.
+ * Whether less than a third of the secret-id's lifetime is left, or less than two days, since this is checked once a day. A secret-id
+ * without an end, made by an older release, is due, too: Vault reports its end as the year 1. Pure.
  */
 export function endsSoon(
   { creation_time: made, expiration_time: end }: z.infer<typeof lookedUp>['data'],

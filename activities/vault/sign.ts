@@ -49,7 +49,7 @@ async function sign({ client, token, asked }: { client: VaultClient; token: stri
   const mount = authorityMount(cluster, 'kubernetes');
   const role = roleParameters(asked);
   const name = `${signingRolePrefix}${createHash('sha256').update(canonicalJson(role)).digest('hex').slice(0, 16)}`;
-  // A text, because the policy looks for groups of administrators in `organization`, which it can't do in a list.
+  // Sent as a string, because the policy can find administrator groups in `organization` only in a string, not in a list.
   const written = { ...role, organization: request.organizations.join(',') };
   await client.write({ path: `${mount}/roles/${name}`, token, body: written, shape: z.unknown() });
   const body = { csr, exclude_cn_from_sans: true, ttl: `${seconds}s` };

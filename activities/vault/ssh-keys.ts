@@ -6,7 +6,7 @@ import { demandSecret, sshSecret, type SecretCall } from './secrets.ts';
 
 /**
  * Entries of the secret `ssh` during a rotation of the key: `next` is authorised on the nodes and not used yet; `previous` is not used any
- * more, and is being removed from the nodes. Neither can be an address.
+ * more, and is being removed from the nodes. Neither name can collide with a node's address.
  */
 const [next, previous] = ['next', 'previous'] as const;
 
@@ -67,13 +67,13 @@ async function update(call: SecretCall, change: (keys: Keys) => Keys): Promise<v
   });
 }
 
-/** A new private key in OpenSSH format. One of 200 keys that ssh2 writes is unreadable, so each is parsed before it is used. */
+/** A new private key in OpenSSH format. About one in 200 keys that ssh2 writes is unreadable, so each is parsed before it is used. */
 export function newSshKey(comment: string): string {
   const { private: key } = ssh2.utils.generateKeyPairSync('ed25519', { comment });
   return ssh2.utils.parseKey(key) instanceof Error ? newSshKey(comment) : key;
 }
 
-/** The keys that the worker needs for its part. PEM or OpenSSH. */
+/** The keys that the worker needs to carry out a rotation on the nodes. PEM or OpenSSH. */
 export interface SshKeys {
   current: string;
   next?: string;

@@ -20,7 +20,10 @@ const storedKey = z.object({
   }),
 });
 
-/** @throws CkeError NotInitialised when `cke-client init` was never told to make it, VaultFailed when it is of a type that wraps nothing */
+/**
+ * @throws CkeError NotInitialised when `cke-client init` was never run with `--kms-from`, VaultFailed when the key's type can't encrypt
+ * and decrypt
+ */
 export async function readTransitKey({ client, token, cluster }: SecretCall): Promise<TransitKey> {
   const whenRefused = kmsNotPrepared(cluster);
   const stored = await client.read({ path: transitKeyPath(cluster), token, shape: storedKey, whenRefused });
@@ -42,7 +45,7 @@ function wrongType(cluster: string, type: string): CkeError {
   });
 }
 
-/** Creates a new version of the key, unless the newest is newer than `than`. Returns the newest. */
+/** Creates a new version of the key, unless a version after `than` exists. Returns the newest version. */
 export async function ensureVersionAfter(call: SecretCall, than: number): Promise<number> {
   const before = await readTransitKey(call);
   if (before.latest > than) return before.latest;

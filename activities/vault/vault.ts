@@ -75,9 +75,9 @@ export interface Vault {
   transitKey(asked: { cluster: string }): Promise<TransitKey>;
   /** Why the login of vault-kms does not trust exactly these issuers, by default all; undefined when it does. */
   kmsLoginDrift(asked: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
-  /** Makes that login trust exactly these issuers. */
+  /** Makes the login of vault-kms trust exactly these issuers. */
   ensureKmsLoginTrust(asked: { cluster: string; issuers: readonly string[] }): Promise<void>;
-  /** Creates a version of the transit key, unless there is a newer one. Returns the newest. */
+  /** Creates a version of the transit key, unless a version after `than` exists. Returns the newest version. */
   ensureTransitVersionAfter(asked: { cluster: string; than: number }): Promise<number>;
   /** Disables all versions of the transit key before this one. */
   dropTransitVersionsBefore(asked: { cluster: string; version: number }): Promise<void>;
