@@ -65,7 +65,7 @@ export async function demandSnapshot(ports: DownloadPorts, declaration: Declarat
   await sizeInS3(await objectAt(ports, declaration, place));
 }
 
-/** An object in the declared bucket, with what it takes to read it. */
+/** An object in the declared bucket, with the credentials to read it. */
 async function objectAt({ vault }: DownloadPorts, declaration: Declaration, place: string) {
   const target = declaration.etcd_backup?.s3;
   if (target === undefined) throw noBucket(declaration, place);

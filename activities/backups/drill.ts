@@ -52,10 +52,10 @@ export function drillActivities({ declarations, ...ports }: DrillPorts & WithDec
   };
 }
 
-/** Counting the keys of one prefix in a large database. */
+/** Deadline of one call: enough to count the keys of one prefix in a large database. */
 const callMs = 60_000;
 
-/** What etcd writes beside the database: two files of its log. */
+/** Disk space that etcd needs besides the database: two files of its write-ahead log. */
 const logBytes = 256e6;
 
 /**
@@ -107,7 +107,7 @@ async function missingRoom(path: string, { bytes }: Backup): Promise<string | un
   return short && `${short.what} has ${megabytes(short.free)} free, and a drill needs ${megabytes(short.needed)}`;
 }
 
-/** Name in the drill's certificate. No node has this name, so that Vault's role for it is used by drills only. */
+/** Name and address in the drill's certificate. No node has this name. */
 const serverAddress = '127.0.0.1';
 
 /** Request for a certificate like a member's, valid for two hours. */

@@ -54,7 +54,7 @@ export async function verifiedFile(place: string, path: string): Promise<Snapsho
   return { path, bytes, digest: whole.digest('hex') };
 }
 
-/** Directory of this machine for the snapshots of a cluster; `snapshots`: where they lie unless the declaration says so. */
+/** Directory of this machine for the snapshots of a cluster; `snapshots` is the base directory if the declaration names none. */
 export function snapshotDirectory({ name, etcd_backup: wanted }: Declaration, snapshots: string): string {
   return join(wanted?.directory ?? snapshots, name);
 }

@@ -21,7 +21,7 @@ export interface BackupPorts {
 /** Number of kept snapshots, if the declaration names none. */
 const keptSnapshots = 10;
 
-/** Steps wait for a snapshot, and a database of several gigabytes may come over a slow line. */
+/** Time limits. Steps wait for the snapshot before a change, so its limit is short; a backup may fetch gigabytes over a slow link. */
 const beforeChangeMs = 100_000;
 const backupMs = 20 * 60_000;
 
@@ -76,7 +76,7 @@ export async function copyToBucket(ports: CopyPorts, declaration: Declaration, b
   }
 }
 
-/** With several workers the next attempt may run on the right one. */
+/** Retryable: with several workers, the next attempt may run on the machine that has the snapshot. */
 function elsewhere({ place }: Backup): CkeError {
   return new CkeError({
     code: 'BackupFailed',

@@ -22,7 +22,7 @@ interface Throwaway {
 
 const directoryPrefix = 'drill-';
 
-/** A database of several gigabytes on a slow disk. */
+/** Time limit for the restore: enough for a database of several gigabytes on a slow disk. */
 const unpackMs = 30 * 60_000;
 const startMs = 5 * 60_000;
 const pollMs = 200;
@@ -68,7 +68,7 @@ async function serve<T>(
     '--data-dir=data',
     '--listen-client-urls=https://127.0.0.1:0',
     '--advertise-client-urls=https://127.0.0.1:0',
-    // Peers use a socket in the directory, since there are none to reach.
+    // The peer listener is a Unix socket in the directory, since this member has no peers.
     '--listen-peer-urls=unix://peer:0',
     '--client-cert-auth=true',
     '--trusted-ca-file=ca.crt',

@@ -38,7 +38,7 @@ export interface KeyChangePorts {
   credentials: OwnCredentials;
 }
 
-/** Moves the record of the encryption from stage to stage, each when the one before is complete everywhere (C-05). */
+/** Moves the record of the encryption from stage to stage, each time once the previous stage is complete everywhere (C-05). */
 export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities {
   return {
     beginKeyChange: (input) => beginKeyChange(ports, input),
@@ -102,7 +102,7 @@ async function advanceKeyChange(
     version: stored.version,
   });
   if (value.change === undefined) return { state: 'done', servers, because: `Secrets are written ${writing(value)}` };
-  // The next stage needs other keys, or was not checked yet.
+  // `servers` is open again: the next stage needs other keys, or was not checked yet.
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
 }
 

@@ -11,7 +11,7 @@ interface NextInput {
 
 /**
  * Creates the next key for Secrets in Vault, for the declared provider or else the present one. Returns its cipher and the number in its
- * name. A key of an interrupted attempt is used.
+ * name. Reuses the key of an interrupted attempt.
  */
 export async function nextCipher(input: NextInput): Promise<Pick<EncryptionRecord, 'generation'> & { to: Cipher }> {
   const { declaration, record, vault } = input;

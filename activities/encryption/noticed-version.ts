@@ -8,7 +8,7 @@ interface NoticedInput {
   declaration: Declaration;
   /** Version of the transit key; vault-kms reports it as the key id. */
   version: number;
-  /** Control planes that need not know it, because a person has excluded them. */
+  /** Control planes that need not know this version, because a person has excluded them. */
   without: readonly string[];
   kubernetes: Pick<Kubernetes, 'kmsKeyId'>;
   credentials: OwnCredentials;

@@ -9,7 +9,7 @@ import type { KeyChangePorts } from './key-change.ts';
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */
 const registry = '/registry/secrets/';
 
-/** Keys per request: a Secret may have a mebibyte, and an answer holds 64 of these. */
+/** Keys per request: a Secret may be 1 MiB, and an answer may be at most 64 MiB. */
 const pageSize = 50;
 const lanes = 8;
 

@@ -46,7 +46,7 @@ export interface EtcdClustersOptions {
   timeoutMs?: number;
 }
 
-/** After a move of leadership: how often the members are asked for their leader, and the pause between two times. */
+/** After a move of leadership: how often the members are asked for their leader, and the milliseconds between two checks. */
 const [looks, pauseMs] = [10, 100];
 
 /** How long "authentication is enabled" is remembered: asking for it writes to etcd's log. */
@@ -144,7 +144,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       if (endpoint === undefined) throw unavailable(input.cluster, 'none of its voters is in sync');
       const gateway = gateways.at(input, endpoint);
       const { revision } = await asCkeError(input.cluster, 'tell its revision', gateway.status());
-      // A snapshot is as good without the number of keys; restore drills then can't compare them.
+      // The snapshot is valid without key counts; restore drills just can't compare them then.
       const keys = await gateway.countKeys(revision).catch(() => undefined);
       const alarms = [...new Set(etcd.members.flatMap((one) => one.alarms))];
       const { clusterId } = etcd;

@@ -10,8 +10,8 @@ interface Member {
 }
 
 /**
- * The oldest version of etcd that can read the member's data, `3.7.0`; undefined when the member does not report it. The etcd library drops
- * this field of a status.
+ * The oldest version of etcd that can read the member's data, `3.7.0`; undefined when the member does not report it. Read from `/version`,
+ * because the etcd library drops this field from a member's status.
  */
 export async function dataVersionOf({ endpoint, credentials, timeoutMs }: Member): Promise<string | undefined> {
   const { ca, certificate: cert, privateKey: key } = credentials;

@@ -42,7 +42,7 @@ export interface Range {
 const isSameRange = (one: Range, other: Range): boolean =>
   one.key.equals(other.key) && one.range_end.equals(other.range_end);
 
-/** Whether each key of a range is one of the outer range, which has a `range_end`. */
+/** Whether a range lies entirely within `outer`, which must have a `range_end`. */
 export function isWithin({ key, range_end }: Range, outer: Range): boolean {
   const begins = key.compare(outer.key) >= 0 && key.compare(outer.range_end) < 0;
   // A `range_end` of one zero byte means: up to the last key of all.
@@ -62,7 +62,7 @@ export async function ensureUser({ auth }: Authentication, user: string, roles: 
   return before;
 }
 
-/** The first key behind all with this prefix: its last byte, one higher. UTF-8 has no byte 255. */
+/** The first key after all keys with this prefix: the prefix with its last byte incremented. UTF-8 has no byte 255. */
 function endOf(prefix: string): Buffer {
   const end = Buffer.from(prefix);
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;

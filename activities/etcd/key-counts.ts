@@ -3,7 +3,7 @@ import type { Etcd3 } from 'etcd3';
 /** Number of keys below each prefix, e.g. `/registry/pods/`: 112. */
 export type KeyCounts = Record<string, number>;
 
-/** Keys below these prefixes are counted together, so that the record of a backup stays small. */
+/** Keys beyond this many prefixes are counted together, so that the record of a backup stays small. */
 const mostPrefixes = 200;
 const theRest = 'all others';
 

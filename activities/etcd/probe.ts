@@ -39,7 +39,7 @@ export function createProber(canConnect: (endpoint: string) => Promise<boolean> 
   };
 }
 
-/** A refused connection is an answer, too: of the machine. */
+/** Whether the machine answers on this port. A refused connection counts as an answer. */
 function connects(endpoint: string): Promise<boolean> {
   const { hostname, port } = new URL(endpoint);
   return new Promise((resolve) => {

@@ -20,7 +20,7 @@ export interface SnapshotOrder {
   keep: number;
   /** Time limit of the transfer. */
   withinMs: number;
-  /** What is not done without a snapshot; ends the sentence of an error. */
+  /** The consequence of having no snapshot. Ends an error message: "…, and without one <otherwise>". */
   otherwise: string;
   /** The previous snapshot. A new one must not be older. */
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
@@ -48,7 +48,7 @@ export interface Snapshot {
   dropped: string[];
 }
 
-/** Files that are older than this belong to crashed attempts. */
+/** Partial and downloaded files older than this belong to crashed attempts. */
 const partialMs = 86_400_000;
 
 /**

@@ -1,7 +1,7 @@
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 
-/** After a longer gap between two observations, too much may have happened in between. */
+/** After a longer gap between two observations, the time in sync restarts at 0: too much may have happened unseen. */
 const longestGapMilliseconds = 90_000;
 
 interface Seen {
@@ -28,7 +28,7 @@ export function createSteadiness(now: () => number = Date.now): Steadiness {
     note(cluster, etcd) {
       const before = known.get(cluster);
       if (etcd.state === 'unobservable') {
-        // After a gap, members in sync start at 0, and members out of sync keep their time.
+        // At the next observation, the time of members in sync restarts at 0, and members out of sync keep their time.
         if (before) known.set(cluster, { ...before, list: 'not observed' });
         return etcd;
       }

@@ -43,7 +43,8 @@ export interface Proposal {
 
 /**
  * Generates the next declaration from the inventory, and judges it by the same rules as one that a person applies.
- * @throws CkeError InventoryFailed, InvalidRequest without a template, ApprovalRefused for what does not wait for an approval
+ * @throws CkeError InventoryFailed, InvalidRequest without a template, ApprovalRefused when the approved removals are not the ones that
+ * wait
  */
 export async function propose(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
   const { store, machinesOf = listMachines } = ports;
@@ -191,8 +192,8 @@ const controlPlanesIn = (nodes: FleetFacts['nodes']): string =>
     .join();
 
 /**
- * The reasons for the approved removals, if the latest revision contains exactly these: an earlier attempt of this run accepted it, and
- * failed afterwards.
+ * The reasons for the approved removals, if the latest revision contains exactly these: an earlier attempt of this run stored that
+ * revision, and failed afterwards.
  */
 async function approvedBefore(
   { declarations }: InventoryPorts['store'],

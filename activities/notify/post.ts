@@ -4,7 +4,7 @@ import { request as httpsRequest } from 'node:https';
 import { CkeError } from '../../cluster/errors.ts';
 import { webhookTarget } from './target.ts';
 
-/** Deadline for connecting, sending and the answer, and the longest accepted answer. */
+/** Deadline for the whole call, and the longest accepted answer in bytes. */
 const deadlineMilliseconds = 5_000;
 const longestAnswer = 64 * 1024;
 

@@ -14,7 +14,7 @@ export interface WebhookTarget {
 
 /**
  * Checks the address of a webhook: https, or http on this machine; resolved once.
- * @throws CkeError NotificationFailed, never retried, for a denied one; the address itself is not in the text
+ * @throws CkeError NotificationFailed, never retried, for a denied address; the address itself is not in the text
  */
 export async function webhookTarget(name: string, text: string): Promise<WebhookTarget> {
   const url = URL.canParse(text) ? new URL(text) : undefined;

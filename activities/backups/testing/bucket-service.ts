@@ -4,11 +4,11 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
-/** What services that speak S3 differ in. */
+/** Ways in which S3-compatible services differ. */
 export interface Habits {
   /** `refused` as by Backblaze B2, `required` as by a bucket with Object Lock. */
   checksums?: 'refused' | 'required';
-  /** Of the credentials. */
+  /** Rights that the credentials lack. */
   mayDelete?: 'no';
   mayRead?: 'no';
   uploads?: 'refused';
@@ -49,7 +49,7 @@ export async function startBucketService(habits: Habits = {}) {
       if (object === undefined) return { status: 404, code: 'NoSuchKey', message: 'the key does not exist' };
       return request.method === 'GET' ? { status: 200, body: object } : { status: 200, length: object.length };
     }
-    // Many objects at once, without the Content-MD5 that older MinIO, ECS and OVH want.
+    // A bulk deletion: refused for lack of Content-MD5, as older MinIO, ECS and OVH do.
     if (request.method === 'POST') return refusal('MissingContentMD5', 'Missing required header: Content-MD5');
     if (habits.mayDelete === 'no') return accessDenied;
     objects.delete(key);

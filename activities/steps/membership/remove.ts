@@ -70,7 +70,7 @@ const failedVoter = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => ({
   graceSeconds: departedGraceSeconds,
 });
 
-/** W-05, checked right before: if the data are back, the member is started again, and nothing is given up. */
+/** W-05, checked right before the removal: if the data are back, the member is started again, and nothing is given up. */
 async function demandNoData(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
   const membership = await membershipOf(ports, mandate);

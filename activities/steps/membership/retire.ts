@@ -10,7 +10,7 @@ import { stopAndRemove } from '../stop-and-remove.ts';
 import { changeRecord, removedMembership } from './record.ts';
 import { observedEtcd, type EtcdPorts } from '../etcd-access.ts';
 
-/** W-08: only once a member list that was read through a quorum does not have it any more. */
+/** W-08: records the removal only once a member list that was read through a quorum no longer has the member. */
 export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const etcd = await observedEtcd(ports, declaration);

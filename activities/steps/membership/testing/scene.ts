@@ -7,9 +7,9 @@ export interface Scene {
   etcd: ObservedEtcd;
   /** On record, by node. */
   memberships: Record<string, Membership>;
-  /** Of etcd, on whatever node; none unless told. */
+  /** State of the etcd container, the same on every node; absent: no container. */
   container?: 'running' | 'exited';
-  /** What the container was made from, as its label tells. */
+  /** The spec in the container's label. */
   spec?: string;
   directory?: ObservedNode['etcdDirectory'];
 }
@@ -17,7 +17,7 @@ export interface Scene {
 const { declaration } = converged(declare());
 export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
 
-/** What etcd's activities act on, and the effects that they have: cp-1 to cp-3 are declared, other names are not. */
+/** Fake ports for etcd's activities, and a list of the effects on them. Only cp-1 to cp-3 are declared. */
 export function sceneWith({ etcd, memberships, container, spec = '', directory = 'intact' }: Scene) {
   const happened: string[] = [];
   const note = (name: string) => async (what?: unknown) => {
