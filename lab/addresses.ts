@@ -12,11 +12,11 @@ export interface LabPorts {
   readonly temporalMetrics: number;
   /** The first worker's metrics port; worker n uses this plus n - 1. */
   readonly workerMetrics: number;
-  /** Where the first worker decrypts for the Web UI; worker n uses this plus n - 1. */
+  /** Port of the first worker's codec server, which decrypts for the Web UI; worker n uses this plus n - 1. */
   readonly codecServer: number;
 }
 
-/** Where one lab lives on the machine: computed from its slot, an integer 0–255, so that two labs don't collide. */
+/** The subnet and ports of one lab: computed from its slot, an integer 0–255, so that two labs don't collide. */
 export interface LabAddresses {
   readonly subnet: string;
   /** The bridge's own address, the nodes' default gateway. */

@@ -4,7 +4,7 @@ import { labOption } from './demo-end.ts';
 import { LabError } from './errors.ts';
 import type { Lab } from './lab.ts';
 
-/** Runs a program with the lab's environment and returns what it prints. Throws LabError with its own words when it fails. */
+/** Runs a program with the lab's environment and returns what it prints. Throws LabError with the program's error output when it fails. */
 export async function output(lab: Lab, command: string, ...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await lab.run(command, args);
   if (code === 0) return stdout.trim();
@@ -16,7 +16,7 @@ export interface Shown {
   readonly stdout: string;
 }
 
-/** The same with its progress on the terminal as it comes, for the caller to judge the exit code. */
+/** Like `output`, but shows the program's standard error as it comes, and leaves the exit code to the caller. */
 export function shown(lab: Lab, command: string, ...args: readonly string[]): Promise<Shown> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...lab.environment() };

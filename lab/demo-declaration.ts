@@ -9,17 +9,17 @@ import type { NodeKindOptions } from './up.ts';
 
 const example = join(repository, 'examples', 'demo.yaml');
 
-/** A node of the example: its address, which the lab knows better, above its name. */
+/** Matches a node in the example: the address line, which gets the lab's address, and the hostname line below it. */
 const nodeLines = /address: \S+\n(\s+)hostname: (\S+)/g;
 
-/** Makes the lab fit the example, whatever was done to it: nodes that are missing are added, cut cables are plugged in. */
+/** Makes the lab fit the example, whatever was done to it: adds missing nodes, and heals network partitions. */
 export async function ensureNodes(lab: Lab, kind: NodeKindOptions): Promise<void> {
   const there = new Set(lab.nodes().map(({ name }) => name));
   for (const name of namesInExample()) if (!there.has(name)) await lab.addNode(name, kind);
   await Promise.all(lab.nodes().map((node) => node.heal()));
 }
 
-/** The example for nodes on this machine: their kubelets refuse cgroup version 1 unless they are told to take it. */
+/** The example for nodes on this machine: their kubelets refuse cgroup version 1 unless `failCgroupV1` is false. */
 export function exampleDeclaration(): Document {
   const document = parseDocument(readFileSync(example, 'utf8'));
   if (cgroupVersion() === 1) document.setIn(['options', 'kubelet', 'config', 'failCgroupV1'], false);

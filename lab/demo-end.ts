@@ -1,6 +1,6 @@
 import process, { stderr } from 'node:process';
 
-/** How a lab of that name is named on the command line: the demo's own needs no option. */
+/** The command-line option that selects this lab; empty for the lab `demo`. */
 export function labOption(name: string): string {
   return name === 'demo' ? '' : ` --name ${name}`;
 }
@@ -15,12 +15,12 @@ export function howToGoOn(name: string): string {
 `;
 }
 
-/** The client that shows progress gets the terminal's signal, too, and says that it detaches: its line comes first. */
+/** Milliseconds to wait, so that cke-client, which gets the terminal's signal too, prints its "Detached" line first. */
 const clientsLastWords = 300;
 
 /**
- * Ctrl-C and the like end only this process: everything made so far is taken up by the next demo. The signal that is returned tells
- * that it is ending: what fails from then on is no failure.
+ * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything made so far. The returned signal is aborted when the
+ * process begins to end; errors after that are not reported.
  */
 export function endOnSignal(lab: string): AbortSignal {
   const ending = new AbortController();

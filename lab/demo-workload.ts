@@ -18,7 +18,7 @@ export interface NodeAnswers {
   readonly answers: readonly { readonly node: string; readonly answer: string }[];
 }
 
-/** Asks the Service at its cluster IP from every node: each one's kube-proxy has to know it. */
+/** Asks the Service at its cluster IP from every node: each node's kube-proxy must have rules for the Service. */
 export async function askFromNodes(lab: Lab): Promise<NodeAnswers> {
   const address = await output(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const answers = await Promise.all(
@@ -36,7 +36,7 @@ async function ask(lab: Lab, node: string, url: string): Promise<string> {
   throw failed(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
 }
 
-/** What a pod got from the others, each on a node of its own, and from the Service. */
+/** The answers that a pod got from the other pods, each on a node of its own, and from the Service. */
 export interface PodAnswers {
   readonly node: string;
   readonly answers: readonly string[];

@@ -9,12 +9,12 @@ import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
 import { Progress } from './progress.ts';
 
-/** Its nodes have containerd 2: Kubernetes 1.37 is the last that works with containerd 1. */
+/** This Debian release has containerd 2: Kubernetes 1.37 is the last that works with containerd 1. */
 const system = 'forky';
 
 /**
  * `npm run demo`: a lab, a worker, a cluster from examples/demo.yaml, a Deployment on it, and answers through its Service. Each phase
- * takes up what it finds: the demo may be run again, however the last one ended.
+ * reuses what already exists: the demo may be run again, however the last one ended.
  */
 async function demo(lab: Lab, progress: Progress): Promise<void> {
   await lab.up({ systems: [system] });
@@ -38,7 +38,7 @@ const ending = endOnSignal(lab.name);
 try {
   await demo(lab, progress);
 } catch (error) {
-  // Exits although something else may still be building: it would take minutes, and the next run goes on with it.
+  // Exits even if a build is still running: waiting would take minutes, and the next run continues the build.
   if (!ending.aborted) {
     console.error(`\n${explain(error)}`);
     process.exit(1);

@@ -1,7 +1,7 @@
 import { installLinks, installWithAlternatives } from './iptables-wrapper.ts';
 import type { ImageFacts } from './published-images.ts';
 
-/** The archive beside the Dockerfile with the files of the image's own. `ADD` keeps file capabilities. */
+/** The archive beside the Dockerfile with the image's own files. `ADD` keeps file capabilities. */
 export const ownFiles = 'root.tar';
 
 interface DockerfileOptions {
@@ -10,7 +10,7 @@ interface DockerfileOptions {
   readonly debian: string;
   /** Name of the plain BusyBox image. */
   readonly busybox: string;
-  /** Shell commands that arrange what Debian has packaged as the published image has it. */
+  /** Shell commands that put Debian's packaged files where the published image has them. */
   readonly arrange?: readonly string[];
 }
 

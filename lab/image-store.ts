@@ -30,12 +30,12 @@ import type { ToolName } from './versions.ts';
 
 const recipeVersion = 4;
 
-/** Which images a lab's nodes hold: the present ones, or some besides. */
+/** Which images a lab's nodes hold: the present ones, or those and some more. */
 export type ImageChoice = 'present' | keyof typeof moreImages;
 
 /**
- * A disk (what lies under /var/lib) whose Docker and containerd hold every image; nodes get copies that share the layers' files.
- * The ones with more images are made from the one without.
+ * A disk (what lies under /var/lib) whose Docker and containerd hold every image; nodes get copies that share the layers' files. Stores
+ * with additional images are built on a copy of the basic store.
  */
 export async function ensureImageStore(
   roots: Roots,
@@ -51,7 +51,7 @@ interface StoreOptions {
   readonly roots: Roots;
   readonly progress: Progress;
   readonly recipes: readonly ImageRecipe[];
-  /** A store whose images it holds, too. */
+  /** An existing store to start from; the new store has its images, too. */
   readonly from?: string;
 }
 
@@ -149,7 +149,7 @@ type Making<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
   readonly work: string;
 };
 
-/** The two plain roots: images of their own, and what others stand on. */
+/** Imports the plain Debian and BusyBox images, which are also the base of other images. */
 async function makeRoots({ pid, roots, detail, work }: Making<'roots' | 'detail'>): Promise<void> {
   detail(debianImage);
   await runInside(pid, ['docker', 'import', '-', debianImage], stream('tar', ['-C', roots.base, '-c', '.']));
@@ -177,7 +177,7 @@ async function makeBusybox(pid: number, roots: Roots, directory: string): Promis
   for (const name of ['bin', 'tmp', 'etc']) mkdirSync(join(directory, name), { recursive: true });
   copyFileSync(join(roots.base, 'bin/busybox'), join(directory, 'bin/busybox'));
   chmodSync(join(directory, 'tmp'), 0o1777);
-  // Without it the static C library looks for plug-ins that are not there, and wget and nslookup crash.
+  // Without this file the static C library looks for plug-ins that are not there, and wget and nslookup crash.
   writeFileSync(
     join(directory, 'etc/nsswitch.conf'),
     'hosts: files dns\nservices: files\npasswd: files\ngroup: files\n',
@@ -220,7 +220,7 @@ async function makeImage(options: {
   await runInside(pid, building, stream('tar', ['-C', context, '-c', '.']));
 }
 
-/** What images without a distribution have nevertheless. */
+/** Creates /tmp and /etc/passwd, which even distroless images have. */
 function layAccounts(root: string): void {
   mkdirSync(join(root, 'tmp'));
   chmodSync(join(root, 'tmp'), 0o1777);
@@ -232,7 +232,7 @@ function layAccounts(root: string): void {
   writeAtomically(join(root, 'etc/passwd'), accounts.map((account) => `${account}:/sbin/nologin\n`).join(''));
 }
 
-/** On a copy: the file may be a link into the cache of programs. */
+/** Sets the capabilities on a copy, because the file may be a hard link into the cache of programs. */
 async function setCapabilities(file: string, capabilities: string): Promise<void> {
   copyFileSync(file, `${file}.copy`);
   renameSync(`${file}.copy`, file);

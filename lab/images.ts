@@ -11,16 +11,16 @@ export interface ImageRecipe {
   readonly programs: Readonly<Record<string, ToolName>>;
   /** Directories of a node's Debian that the image has, by their absolute path there. */
   readonly packaged?: Readonly<Record<string, string>>;
-  /** Shell commands that arrange what Debian has packaged as the published image has it. */
+  /** Shell commands that put Debian's packaged files where the published image has them. */
   readonly arrange?: readonly string[];
-  /** Pods run it: it has to be in containerd as well. */
+  /** Whether pods run the image; then containerd needs it as well. */
   readonly forPods: 'yes' | 'no';
 }
 
 export const debianImage = 'cke.lab/debian:12';
 export const busyboxImage = 'cke.lab/busybox:1';
 
-/** A published image whose only program of the lab's is its main one. */
+/** Recipe for a published image of which the lab builds only the main program. */
 const published = (
   image: keyof typeof publishedImages,
   { name, tool, forPods = 'no' }: { name: string; tool: ToolName; forPods?: ImageRecipe['forPods'] },
@@ -31,7 +31,7 @@ const published = (
   forPods,
 });
 
-/** An image of one program, which nobody asks for anything else. */
+/** Recipe for an image with one program, where no other detail of the image matters. */
 const own = (name: string, program: string, tool: ToolName): ImageRecipe => ({
   name,
   facts: { root: 'distroless', program, user: '0', directory: '/', entrypoint: [program] },
@@ -105,7 +105,7 @@ const olderImages = (versions: readonly (typeof olderKubernetes)[number][]): Ima
   previousEtcdImage,
 ];
 
-/** For labs in which `kubectl top` is to say something. */
+/** For labs in which `kubectl top` has to work. */
 const metricsServer: ImageRecipe = own(
   'registry.k8s.io/metrics-server/metrics-server:v0.8.0',
   '/metrics-server',
@@ -113,15 +113,15 @@ const metricsServer: ImageRecipe = own(
 );
 
 /**
- * For labs whose Secrets are encrypted by Vault: a plugin of our own with the flags of the one that bears this name on its registry, whose module
- * nobody serves.
+ * For labs whose Secrets are encrypted by Vault. The image holds our own plugin with the flags of the published one, whose Go module is
+ * not available.
  */
 const vaultKms: ImageRecipe = published('vault-kms', {
   name: 'ghcr.io/falcosuessgott/vault-kubernetes-kms:v1.4.0',
   tool: 'vault-kubernetes-kms',
 });
 
-/** What some labs' nodes hold besides the present images; only these labs have it built. */
+/** Additional images for the nodes of some labs; built only when a lab asks for them. */
 export const moreImages = {
   /** What an upgrade starts from. */
   'older too': olderImages([previous.kubernetes]),
@@ -132,7 +132,7 @@ export const moreImages = {
   'kms too': [vaultKms],
 } as const satisfies Record<string, readonly ImageRecipe[]>;
 
-/** The programs that building images takes. */
+/** The programs that are needed to build these images. */
 export function toolsOf(recipes: readonly ImageRecipe[]): ToolName[] {
   return recipes.flatMap(({ programs }) => Object.values(programs));
 }

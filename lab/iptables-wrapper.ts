@@ -4,8 +4,8 @@ export const iptablesWrapper = '/usr/sbin/iptables-wrapper';
 const commands = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
 
 /**
- * Behaves as the wrapper of the published images: its first call finds out whether the kubelet, or else most rules, use the variant nft or legacy, has
- * all commands lead to that variant, and calls it. Where the links can't be replaced, the call fails.
+ * Behaves like the wrapper of the published images. Its first call chooses nft or legacy: the variant that the kubelet uses, or else the
+ * one with more rules. It then points all iptables commands to that variant, and calls it. If the links can't be replaced, the call fails.
  */
 export const wrapperScript = `#!/bin/sh
 saved() { for family in ip ip6; do "\${family}tables-$1-save" 2>/dev/null; done; }

@@ -12,7 +12,7 @@ import { ensureNodeRoot } from './roots.ts';
 import { kindOf } from './state.ts';
 import type { NodeContext } from './state.ts';
 
-/** What an operator's machine room has for one node. */
+/** Controls for one node: commands, power, network and services. */
 export interface LabNode {
   readonly name: string;
   readonly address: string;
@@ -27,16 +27,16 @@ export interface LabNode {
   exec(argv: readonly string[], input?: string): Promise<string>;
   /** The same, with the exit code for the caller to judge. */
   attempt(argv: readonly string[], input?: string): Promise<RunResult>;
-  /** What `url` answers to somebody on this node, within two seconds; undefined when it does not answer with success. */
+  /** Fetches `url` from this node's network. Undefined unless it answers with success within two seconds. */
   fetch(url: string): Promise<string | undefined>;
   powerOff(): Promise<void>;
   /** Returns when Docker, containerd and sshd answer. */
   powerOn(): Promise<void>;
-  /** Unplugs the cable. */
+  /** Takes the node's network link down. */
   partition(): Promise<void>;
   /** Drops what comes from or goes to these addresses, and nothing else. */
   cutFrom(addresses: readonly string[]): Promise<void>;
-  /** Plugs the cable in and takes all cuts back. */
+  /** Brings the link up again, and removes the rules of `cutFrom`. */
   heal(): Promise<void>;
   state(): Promise<'on' | 'off' | 'partitioned'>;
   /** Ends sshd, dockerd or containerd and keeps it down until startService. */
@@ -86,7 +86,7 @@ export function openNode(context: NodeContext, progress: Progress): LabNode {
   };
 }
 
-/** A node has no HTTP client of its own: this very Node.js asks, in the node's network namespace. */
+/** A node has no HTTP client of its own: the lab's own Node.js binary makes the request in the node's network namespace. */
 async function fetchFrom(pid: number, url: string): Promise<string | undefined> {
   const script = `
     const answer = await fetch(process.argv[1], { signal: AbortSignal.timeout(2000) });

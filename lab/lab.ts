@@ -27,11 +27,11 @@ import type { WorkerOptions } from './workers.ts';
 
 export interface OpenLabOptions {
   readonly name?: string;
-  /** Where the lab tells what it does; by default nowhere. */
+  /** Receives the lab's progress messages; by default they are dropped. */
   readonly progress?: Progress;
 }
 
-/** One lab: real servers and real nodes on this machine. Every verb can be repeated. All throw LabError. */
+/** One lab: real servers and real nodes on this machine. Every method can be repeated. All throw LabError. */
 export interface Lab {
   readonly name: string;
   readonly paths: LabPaths;
@@ -59,7 +59,7 @@ export interface Lab {
   run(command: string, args: readonly string[], input?: string): ReturnType<typeof attempt>;
 }
 
-/** Opens a lab by name; it need not be up. Throws LabError when the name cannot be one. */
+/** Opens a lab by name; it need not be up. Throws LabError for an invalid name. */
 export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabOptions = {}): Lab {
   const paths = pathsOf(stateDirectoryOf(name));
   const locked = async <T>(work: () => Promise<T>): Promise<T> => {

@@ -29,12 +29,12 @@ export async function connectNode({ bridge }: LabRecord, { link }: NodeRecord, p
   await run('ip', ['link', 'set', link, 'master', bridge, 'up']);
 }
 
-/** Unplugs or plugs the node's cable: nothing reaches it or comes from it, and nobody is told. */
+/** Sets the node's link down or up. While it is down, no packet reaches or leaves the node, and no peer is notified. */
 export async function setLink(link: string, state: 'up' | 'down'): Promise<void> {
   await run('ip', ['link', 'set', link, state]);
 }
 
-/** What `ip` says about a link: carrier and all, or "absent". */
+/** Whether a link is set up or down according to `ip`, or "absent". */
 export async function linkState(link: string): Promise<'up' | 'down' | 'absent'> {
   const { code, stdout } = await attempt('ip', ['-j', 'link', 'show', link]);
   if (code !== 0) return 'absent';

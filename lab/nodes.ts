@@ -13,7 +13,7 @@ import { applyRoutes, readRoutes } from './routes.ts';
 import { kindOf, writeAtomically } from './state.ts';
 import type { NodeContext } from './state.ts';
 
-/** Name of the host's end of a node's link: at most 15 characters, and another one in each lab. */
+/** Name of the host's end of a node's link: at most 15 characters, and different in each lab. */
 export function linkName(labId: string, nodeName: string): string {
   return `ckv${labId}${createHash('sha256').update(nodeName).digest('hex').slice(0, 6)}`;
 }
@@ -37,14 +37,17 @@ export interface NodeMaterial {
   readonly store: string;
 }
 
-/** Fills the disk of a new node, unless it has one. Its mark is written last, so that a half-filled disk is filled again. */
+/**
+ * Fills the disk of a new node, unless it has one. The marker file `machine-id` is written last, so that a half-filled disk is filled
+ * again.
+ */
 export async function prepareDisk({ paths, node }: NodeContext, { lower, store }: NodeMaterial): Promise<void> {
   const complete = join(paths.node(node.name), 'machine-id');
   if (existsSync(complete)) return;
   rmSync(paths.node(node.name), { recursive: true, force: true });
   const disk = join(paths.node(node.name), 'disk');
   await copyStore(store, disk);
-  // The disk hides the root's own /var/lib, without which apt knows of no package.
+  // The disk hides the root's own /var/lib, which holds apt's package database.
   if (kindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
   writeAtomically(complete, randomBytes(16).toString('hex'));
 }
@@ -74,7 +77,7 @@ function writeNodeFiles({ lab, paths, node }: NodeContext): void {
   }
 }
 
-/** As when its power fails: the link goes first, so that no dying process can say goodbye, then every process. */
+/** Simulates a power failure: takes the link down first, so that no dying process can close its connections, then kills every process. */
 export async function powerOff(context: NodeContext): Promise<void> {
   if (initPid(machineOf(context, '')) !== undefined) await setLink(context.node.link, 'down');
   const machine = machineOf(context, '');

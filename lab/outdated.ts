@@ -63,7 +63,7 @@ async function row({ name, version, module }: Pin): Promise<string[]> {
   const released = module === undefined ? [] : await releases(module);
   const newest = (range: string) => maxSatisfying(released, range)?.slice(1) ?? '?';
   const patch = newest(`~${version}`);
-  // A module that bears its version in its name is old on purpose: upgrades start there.
+  // A module that has its version in its name is old on purpose: upgrades start there.
   return [name, version, patch, name.endsWith(version) ? patch : newest('*')];
 }
 

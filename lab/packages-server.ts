@@ -6,10 +6,10 @@ import { pipeline } from 'node:stream/promises';
 import { attempt } from './command.ts';
 import { mirror } from './roots.ts';
 
-/** `packages-server.ts ADDRESS PORT`: the archives that this machine's own apt uses, for nodes that have no way to the outside. */
+/** `packages-server.ts ADDRESS PORT`: proxies the archives that this machine's own apt uses, for nodes without internet access. */
 const [, , address, port] = argv;
 
-/** By Debian's names of the two archives. Read once: a node that boots later finds the same. */
+/** URLs of the two Debian archives, by name. Read once, so that a node that boots later gets the same ones. */
 const archives = {
   debian: `${mirror}/debian`,
   'debian-security': `${mirror}/debian-security`,

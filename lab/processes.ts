@@ -79,7 +79,7 @@ export async function startProcess(argv: readonly string[], options: StartOption
   });
 }
 
-/** Starts a program unless its recorded process runs: a start that was killed before its end is taken up. */
+/** Starts a program unless its recorded process runs: the process of an interrupted start is adopted. */
 export async function ensureProcess(argv: readonly string[], options: StartOptions): Promise<ProcessRecord> {
   return runningProcess(options.record) ?? (await startProcess(argv, options));
 }
@@ -104,7 +104,7 @@ function signalIfThere(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It ended between the look and the signal, which is what was wanted.
+    // The process ended between the check and the signal, which is fine.
   }
 }
 

@@ -1,8 +1,9 @@
-/** What decides whether a container of an image runs: who runs what, where, and with which neighbours. */
+/** The properties of an image that decide whether its container runs: user, program, paths, and the other files in it. */
 export interface ImageFacts {
   /**
-   * What lies around the programs. `empty`: nothing. `distroless`: accounts and /tmp, no shell. `iptables`: distroless with iptables, nft, ipset
-   * and modprobe, a shell and seven small tools. `busybox`: BusyBox alone. `debian`: a distribution with its shell and tools.
+   * What the image contains besides the programs. `empty`: nothing. `distroless`: accounts and /tmp, no shell. `iptables`: distroless with
+   * iptables, nft, ipset and modprobe, a shell and seven small tools. `busybox`: BusyBox alone. `debian`: a distribution with its shell
+   * and tools.
    */
   readonly root: 'empty' | 'distroless' | 'iptables' | 'busybox' | 'debian';
   /** Absolute path of the main program. */
@@ -21,7 +22,7 @@ export interface ImageFacts {
 }
 
 export interface PublishedImage extends ImageFacts {
-  /** Build files, the image's own first, then those of the images below it. */
+  /** Build files, the image's own first, then those of its base images. */
   readonly sources: readonly [string, ...string[]];
 }
 
@@ -47,8 +48,8 @@ const controlPlane = (name: string): PublishedImage => ({
 });
 
 /**
- * Each default image of a declaration, by its name there, as its registry has it. The lab makes its images from these rows: what fails with a published
- * image fails in the lab, too.
+ * Facts about each default image as it is published, by its name in a declaration. The lab makes its images from these rows: what fails
+ * with a published image fails in the lab, too.
  */
 export const publishedImages = {
   etcd: {

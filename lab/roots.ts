@@ -19,19 +19,21 @@ const sourcesOf = (system: System): string[] => [
   `deb ${mirror}/debian-security ${system}-security main`,
 ];
 
-/** What kubelet, kube-proxy, HAProxy and Unbound need around them, or are; the images with them stand on this root. */
+/**
+ * Packages of the base root for the images of kubelet, kube-proxy, HAProxy and Unbound: their dependencies, or the programs themselves.
+ */
 const basePackages = (
   'iptables nftables conntrack socat ethtool ipset ebtables iproute2 mount kmod ' +
   'haproxy unbound procps busybox-static openssl ca-certificates'
 ).split(' ');
 
-/** What a node has besides: the things an operator puts on a server before Kubernetes comes. */
+/** Additional packages of a node: those that an operator installs on a server before Kubernetes. */
 const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'containernetworking-plugins', 'tini'];
 
-/** The same on later systems, whose docker.io only recommends its command line. */
+/** All packages of a node on later Debian releases, whose docker.io only recommends docker-cli. */
 const laterNodePackages = [...basePackages, ...nodePackages, 'docker-cli'];
 
-/** What a server has on which somebody has installed Docker and done nothing else; tini is the lab's. */
+/** Packages of a server on which only Docker was installed; tini is added for the lab. */
 const installedPackages =
   'openssh-server sudo systemd-resolved docker.io containerd runc ca-certificates iproute2 procps kmod nftables tini'.split(
     ' ',
@@ -39,7 +41,7 @@ const installedPackages =
 
 /** Root file systems in the cache, only ever read once they are made. */
 export interface Roots {
-  /** Names the pair: another recipe or package list, another key. */
+  /** Cache key of both roots; it changes with the recipe and the package lists. */
   readonly key: string;
   readonly base: string;
   readonly node: string;
@@ -147,7 +149,7 @@ async function makeNode({ base, node }: Roots, detail: (text: string) => void): 
   await run('cp', ['-a', base, partial]);
   copyFileSync('/etc/resolv.conf', join(partial, 'etc/resolv.conf'));
   writeFileSync(join(partial, 'usr/sbin/policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
-  // Its own network namespace would be safer still, but apt has to reach the mirror.
+  // A separate network namespace for the chroot would be safer, but apt has to reach the mirror.
   const script = [
     'export DEBIAN_FRONTEND=noninteractive',
     'apt-get update -qq',
@@ -163,7 +165,7 @@ async function makeNode({ base, node }: Roots, detail: (text: string) => void): 
   renameSync(partial, node);
 }
 
-/** The caller's TMPDIR need not exist below the root, and openssh-server cannot be installed without it. */
+/** The caller's TMPDIR need not exist below the root, and installing openssh-server fails if TMPDIR names a missing directory. */
 async function runInRoot(root: string, commands: readonly string[], detail: (text: string) => void): Promise<void> {
   await run('chroot', [root, '/bin/sh', '-ec', ['unset TMPDIR', ...commands].join('\n')], { onErrorLine: detail });
 }

@@ -21,8 +21,8 @@ export interface SetRoutesOptions {
 }
 
 /**
- * Plays the network of the machine room: the host and every node reach each node's pod CIDR through that node, after a
- * power cycle too. Returns the routes that were set. Throws LabError when Kubernetes cannot be asked.
+ * Sets the routes that a data centre's network would provide: the host and every node reach each node's pod CIDR through that node, after
+ * a power cycle too. Returns the routes that were set. Throws LabError when Kubernetes cannot be asked.
  */
 export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
   const wanted = podCidrs ?? (await podCidrsOf(environment));

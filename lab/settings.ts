@@ -31,7 +31,7 @@ export interface EnvironmentOptions {
   readonly path: string;
 }
 
-/** The variables that put a running lab at a shell's fingertips. */
+/** The environment variables with which a shell uses a running lab. */
 export function environment({ lab, paths, vaultToken, path }: EnvironmentOptions): Record<string, string> {
   return {
     CKE_CONFIG: paths.settings,

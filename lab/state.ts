@@ -52,7 +52,7 @@ export function kindOf({ system = 'bookworm', setup = 'prepared' }: NodeRecord):
   return { system, setup };
 }
 
-/** What a lab is, written before anything of it is made, so that `down` knows what to look for. */
+/** The description of a lab. Written before any part of the lab is created, so that `down` knows what to look for. */
 export type LabRecord = Readonly<z.infer<typeof labRecord>> & LabAddresses;
 
 /** The repository's root. */
@@ -98,8 +98,8 @@ export function writeAtomically(file: string, text: string, mode = 0o644): void 
 }
 
 /**
- * A name beside `path` for what is being made, to be renamed when it is whole. What killed makers left is removed; a program that outlived its
- * maker may still be writing there, which is why the name is this process's own. Call it under the lock that guards `path`.
+ * A temporary name beside `path`, to be renamed once the content is complete. Removes what killed builds left behind. The name contains
+ * this process's id, because a child of a killed build may still write to the old name. Call this under the lock that guards `path`.
  */
 export function partialOf(path: string): string {
   for (const name of readdirSync(dirname(path))) {
@@ -107,7 +107,7 @@ export function partialOf(path: string): string {
     try {
       rmSync(join(dirname(path), name), { recursive: true, force: true });
     } catch {
-      // Written to while it was removed: the next one gets it.
+      // A process wrote to the directory during the removal; the next call removes it.
     }
   }
   return `${path}.partial-${process.pid}`;

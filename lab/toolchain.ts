@@ -70,7 +70,7 @@ async function askVersion(name: ToolName, path: string): Promise<string> {
   }
 }
 
-/** The path of Go. Throws LabError when there is none; `what` cannot be done then. */
+/** The path of Go. Throws LabError when there is none; `what` is the error's message. */
 export function findGo(what: string): string {
   const go = onPath('go') ?? (existsSync('/usr/local/go/bin/go') ? '/usr/local/go/bin/go' : undefined);
   if (go !== undefined) return go;
@@ -83,7 +83,7 @@ async function build(names: readonly ToolName[], progress: Progress): Promise<vo
   progress.say(`${names.length} programs are built from Go modules, once: ${names.join(', ')}`);
   await progress.phase('building programs', async (detail) => {
     detail('fetching their sources');
-    // Go fetches what it lists: the modules wait for the network together.
+    // `go list` downloads the sources, so listing all batches at once downloads them in parallel.
     const stale = await Promise.all(batches.map((batch) => stalePackages(go, batch)));
     const total = new Set(stale.flat()).size;
     let compiled = 0;
@@ -111,7 +111,7 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
   return batches;
 }
 
-/** The linker's `-w` would throw it away. */
+/** The linker's `-w` would discard the debug information anyway. */
 const noDebugInformation = '-gcflags=all=-dwarf=false';
 
 /** The compiler spends much of its time collecting garbage. With this limit two compilers still fit into the demo's 6 GiB. */

@@ -32,7 +32,7 @@ export interface UpOptions {
   readonly controlPlanes?: number;
   readonly workers?: number;
   readonly spares?: number;
-  /** Whether its nodes hold the images of older versions besides, from which an upgrade starts. */
+  /** Which images the nodes hold, e.g. also those of the older versions from which an upgrade starts. */
   readonly images?: ImageChoice;
   /** Debian releases of its nodes, in turn; all bookworm when absent. */
   readonly systems?: readonly System[];
@@ -55,7 +55,7 @@ export async function bringUp(
   await ensureProgramsInstalled(progress);
   ensureKernelLimits(progress);
   const lab = readRecord(paths.directory) ?? (await planLab(name, paths, options));
-  // Compilers want the processors, while the roots wait for Debian's packages.
+  // In parallel: compiling needs the CPU, while building the roots mostly waits for Debian's packages.
   const [tools, { roots, lowers }] = await Promise.all([
     resolveTools([...serverTools, ...toolsOf(imageRecipes)], progress),
     ensureRootsOf(lab, progress),
@@ -86,7 +86,7 @@ async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   return { roots, lowers };
 }
 
-/** Decides where a new lab lives: the first slot, from its own on, whose subnet and ports nobody uses. */
+/** Chooses the addresses of a new lab: the first slot, starting at its preferred one, whose subnet and ports are free. */
 async function planLab(name: string, paths: LabPaths, options: UpOptions): Promise<LabRecord> {
   const id = labId(paths.directory);
   const network = options.subnet === undefined ? undefined : (networkOf(options.subnet) ?? badSubnet(options.subnet));
@@ -151,10 +151,10 @@ async function ensureSshKey({ sshKey }: LabPaths): Promise<void> {
   await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'cke lab', '-f', sshKey]);
 }
 
-/** Puts the lab's programs, and cke-client on this very Node, into the directory that `lab env` puts on PATH. */
+/** Puts the lab's programs, and a cke-client that uses the running Node.js binary, into the directory that `lab env` puts on PATH. */
 export function linkPrograms(paths: LabPaths, tools: ServerContext['tools']): void {
   for (const name of serverTools) {
-    // A shell with `lab env` has the links themselves on PATH.
+    // Resolved first: in a shell with `lab env`, the program found on PATH is the very link that is replaced here.
     const program = realpathSync(tools(name));
     rmSync(join(paths.bin, name), { force: true });
     symlinkSync(program, join(paths.bin, name));

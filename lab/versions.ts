@@ -1,4 +1,4 @@
-/** What every lab has: what a new cluster gets. */
+/** The versions that every lab has: those of a new cluster. */
 export const present = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
 
 /** The minors before, from which an upgrade starts. */
@@ -16,7 +16,7 @@ interface Module {
   readonly stamp: readonly string[];
 }
 
-/** What a program of Kubernetes says of its version is stamped when it is linked. */
+/** Kubernetes programs get their version from linker flags. */
 function kubernetesModule(version: string): Module {
   const [major, minor] = version.split('.');
   const stamp = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].flatMap((at) => [
@@ -79,7 +79,7 @@ const kubernetes = (name: string, askVersion: readonly string[] = ['--version'])
   askVersion,
 });
 
-/** What containers of nodes run, which is there in older versions, too. */
+/** Programs that run in the nodes' containers; the lab has them in older versions, too. */
 const kubernetesPrograms = {
   'kube-apiserver': kubernetes('kube-apiserver'),
   'kube-controller-manager': kubernetes('kube-controller-manager'),
@@ -144,7 +144,7 @@ const presentTools = {
   'cke-lab-echo': { module: 'pods', package: './echo', askVersion: ['-version'] },
 } as const satisfies Record<string, Tool>;
 
-/** An older program bears its version in its name, as it does in the cache. */
+/** An older program has its version in its name, here and in the cache. */
 type OlderToolName = `${KubernetesProgram}-${OlderKubernetes}` | `${keyof typeof etcdPrograms}-${OlderEtcd}`;
 
 export type ToolName = keyof typeof presentTools | OlderToolName;

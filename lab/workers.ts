@@ -9,9 +9,9 @@ import type { LabPaths, LabRecord } from './state.ts';
 
 export interface WorkerOptions {
   readonly count?: number;
-  /** The first one that is looked after; those before it are left as they are. */
+  /** Number of the first worker to start; workers with lower numbers are left alone. */
   readonly from?: number;
-  /** Beside the lab's own variables, for those that are started now. */
+  /** Additional environment variables for the workers that this call starts. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** The checkout whose worker is started, with its dependencies installed; this one by default. */
   readonly checkout?: string;

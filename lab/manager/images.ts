@@ -11,17 +11,17 @@ import { repository } from '../state.ts';
 import { findGo, resolveTools } from '../toolchain.ts';
 import type { ToolName } from '../versions.ts';
 
-/** A folder beside this file with a Dockerfile, and what is put there besides. */
+/** A folder beside this file with a Dockerfile, and what is added to its build context. */
 interface ManagerImage {
   readonly folder: string;
   readonly tools?: readonly ToolName[];
   /** Files of Go modules, by the name that they get: module, and path in it. */
   readonly sources?: Readonly<Record<string, readonly [module: string, path: string]>>;
-  /** Shell commands on the node that make the image below it. */
+  /** Shell commands on the node that make the base image. */
   readonly below?: string;
 }
 
-/** PostgreSQL as the node's own apt has it, with all that lies around it. */
+/** Installs PostgreSQL with the node's apt, and imports the node's system directories as an image. */
 const importPostgresql = `
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends postgresql >/dev/null
@@ -30,7 +30,7 @@ tar --one-file-system -C / -c bin sbin lib lib64 usr etc | docker import - cke.l
 /** The node's own Debian, to which apt can add packages. */
 const importSystem = 'tar -C / -c bin sbin lib lib64 usr etc var/lib/dpkg | docker import - cke.lab/system';
 
-/** Images of the manager, on one machine or three, that nodes of clusters don't have, as their makers publish them. */
+/** Recipes that imitate the published images of the manager (on one machine or three), except those that cluster nodes have anyway. */
 export const managerImages: Readonly<Record<string, ManagerImage>> = {
   'temporalio/server:1.32.2': { folder: 'temporal-server', tools: ['temporal-server'] },
   'temporalio/admin-tools:1.32.2': {
@@ -50,8 +50,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
 };
 
 /**
- * Gives a node, one as installed, those images of the manager that these files of the repository name and that it lacks. Returns the names of all
- * that they name. Throws LabError.
+ * Builds on an `as-installed` node the manager's images that `files` of the repository name, unless the node has them. Returns the names
+ * of all images that `files` name. Throws LabError.
  */
 export async function makeManagerImages(
   node: LabNode,
@@ -96,7 +96,7 @@ async function moduleDirectory(module: string): Promise<string> {
   return (await run(go, ['list', '-m', '-f', '{{.Dir}}', module], options)).trim();
 }
 
-/** This very Node, and the packages that the Dockerfile installs. */
+/** Adds the running Node.js binary, and the packages that the Dockerfile installs, to the build context. */
 async function addNode(context: string): Promise<void> {
   cpSync(execPath, join(context, 'node'));
   const packages = join(context, 'packages');

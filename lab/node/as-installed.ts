@@ -8,8 +8,9 @@ interface InstalledOptions {
 }
 
 /**
- * What differs on a node that is as Docker's installation pages leave it, by path. sshd and Docker have no settings of ours at all. The gateway is its
- * DNS server, which answers when a test listens there, and serves the machine's own Debian packages.
+ * The files of an `as-installed` node, by path; such a node is as Docker's installation pages leave it. sshd and Docker have no settings
+ * of ours. The gateway is the node's DNS server, which answers only when a test listens there. The gateway also serves the host's own
+ * Debian packages.
  */
 export function installedFiles({ system, gateway, authorizedKey }: InstalledOptions): Readonly<Record<string, string>> {
   const site = `http://${gateway}:${packagePort}`;
@@ -23,7 +24,7 @@ export function installedFiles({ system, gateway, authorizedKey }: InstalledOpti
       `deb ${site}/debian-security ${system}-security main`,
       '',
     ].join('\n'),
-    // The mirror's copy of a suite that is not released yet may be older than its week.
+    // The mirror's copy of a suite that is not released yet may be past its one week of validity.
     'etc/apt/apt.conf.d/90lab': 'Acquire::Check-Valid-Until "false";\n',
   };
 }

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const top = '/sys/fs/cgroup';
 
-/** The version that this machine's kernel gives its nodes. */
+/** The cgroup version that this machine's kernel gives the nodes. */
 export function cgroupVersion(): 1 | 2 {
   return existsSync(join(top, 'cgroup.controllers')) ? 2 : 1;
 }
@@ -65,7 +65,7 @@ function inheritCpuset(parent: string, directory: string): void {
   }
 }
 
-/** Removes a group and the groups below it; what is still busy after two seconds stays and is named in the answer. */
+/** Removes a group and the groups below it; returns the directories that are still busy after two seconds. */
 export async function removeCgroup(path: string): Promise<string[]> {
   let left: string[] = [];
   for (let attempts = 0; attempts < 40; attempts++) {

@@ -19,11 +19,11 @@ export interface NodeFilesOptions {
   readonly runtime: 'runc' | 'wrapped-runc';
 }
 
-/** The image that containerd puts under every pod. */
+/** The sandbox image of every pod. */
 export const pauseImage = 'registry.k8s.io/pause:3.10';
 const wrapper = '/usr/local/sbin/runc-lab';
 
-/** What container runtimes of a node run. */
+/** Path of the runc, or its wrapper, that a node's container runtimes call. */
 export const runcPath = (runtime: NodeFilesOptions['runtime']): string =>
   runtime === 'runc' ? '/usr/sbin/runc' : wrapper;
 
@@ -114,7 +114,9 @@ function containerdConfig(runtime: NodeFilesOptions['runtime']): string {
 ${runtime === 'wrapped-runc' ? `      BinaryName = "${wrapper}"\n` : ''}`;
 }
 
-/** Takes out of the bundle, or of what is to be executed in it, what a kernel without CAP_SYS_RESOURCE refuses, then hands over to runc. */
+/**
+ * Removes from the bundle's config, or from the process spec of an `exec`, what a kernel without CAP_SYS_RESOURCE refuses; then runs runc.
+ */
 const runcWrapper = `#!/bin/sh
 verb=
 bundle=.

@@ -9,11 +9,11 @@ import { goneWithin, runningProcess, startProcess, stopProcess, waitUntil } from
 import type { NodeContext } from '../state.ts';
 import { makeCgroup, moveStarterOut, removeCgroup } from './cgroups.ts';
 
-/** A set of namespaces with an init process, before anything is known about labs. */
+/** A set of namespaces with an init process, independent of any lab. */
 export interface Machine {
-  /** Has files/ when it starts; gets upper/, work/, disk/. */
+  /** The machine's directory. Must contain files/ at boot; upper/, work/ and disk/ are created in it. */
   readonly directory: string;
-  /** The read-only root below its own changes. */
+  /** The read-only lower layer of the machine's root overlay. */
   readonly lower: string;
   /** A path of two parts: the lab's group and the node's. */
   readonly cgroup: string;
@@ -45,7 +45,7 @@ export function initPid({ record }: Pick<Machine, 'record'>): number | undefined
   const outer = runningProcess(record)?.pid;
   if (outer === undefined) return undefined;
   const children = readOrNothing(`/proc/${outer}/task/${outer}/children`).trim().split(' ');
-  // Before it becomes the starter of namespaces, that process is a shell with short-lived children of other kinds.
+  // Until it executes `unshare`, the outer process is a shell with other, short-lived children.
   const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrNothing(`/proc/${pid}/status`)));
   return init === undefined ? undefined : Number(init);
 }
@@ -143,7 +143,7 @@ export async function killMachine(machine: Machine): Promise<void> {
       // It died in between.
     }
   }
-  // Its parent has to live to take its exit status, or a zombie stays with whatever adopts it.
+  // The init's parent must live long enough to reap it; otherwise a zombie stays with whichever process adopts the init.
   await goneWithin(machine.record, 10_000);
   await stopProcess(machine.record, { signal: 'SIGKILL' });
 }

@@ -20,7 +20,7 @@ export const temporal: Server = {
       'http-port': ports.temporalHttp,
       'metrics-port': ports.temporalMetrics,
       'db-filename': join(paths.server('temporal'), 'temporal.db'),
-      // As it comes, a shard reads its transfer queue 20 times a second and back-to-back activities wait 50 ms each.
+      // By default a shard reads its transfer queue 20 times a second and back-to-back activities wait 50 ms each.
       'dynamic-config-value': 'history.transferProcessorMaxPollRPS=500',
       'log-level': 'warn',
     });

@@ -22,7 +22,7 @@ export const vault: Server = {
       join(paths.server('vault'), 'vault.hcl'),
     ];
     writeAtomically(configuration, configurationText(lab, paths));
-    // Without keys nothing in it can be read again: an earlier start was killed between initialising and writing them down.
+    // Without the keys Vault's data are unreadable: an earlier start was killed after initialising Vault and before saving them.
     if (!existsSync(paths.vaultKeys)) {
       await stopProcess(record, { signal: 'SIGKILL' });
       rmSync(join(paths.server('vault'), 'data'), { recursive: true, force: true });
@@ -39,7 +39,7 @@ export const vault: Server = {
   },
 };
 
-/** Where nodes ask Vault themselves it listens on their bridge, too. */
+/** In labs whose nodes call Vault themselves (kms), Vault also listens on the bridge. */
 function configurationText({ ports, gateway, images }: LabRecord, paths: LabPaths): string {
   const hosts = images === 'kms too' ? ['127.0.0.1', gateway] : ['127.0.0.1'];
   return `ui = false
