@@ -12,7 +12,10 @@ export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement
   return kubernetes.state === 'observed' && kubernetes.apiEndpoints.ready.includes(node.address);
 }
 
-/** Whether clients may be sent to any other API server than this one. While Kubernetes can't be observed, every running one counts. */
+/**
+ * Whether clients may be sent to any other API server than this one. While Kubernetes can't be observed, every API server that is running
+ * or restarting counts.
+ */
 export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
   const { kubernetes, nodes, departing = {} } = observation;
   if (kubernetes.state === 'observed') return kubernetes.apiEndpoints.ready.some((address) => address !== node.address);

@@ -26,8 +26,8 @@ import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
 import { whyNoWayBack } from './way-back.ts';
 
 /**
- * Starts missing API servers together, and recovers failed ones in turn. Replaces running ones one at a time, each withdrawn from the
- * endpoints a round before, and only while all others serve (A-01, A-02).
+ * Starts missing API servers together, and recovers failed ones one at a time. Replaces running ones one at a time, each withdrawn from
+ * the endpoints a round before, and only while all others serve (A-01, A-02).
  */
 export const apiServers: PhaseRule = (facts) => {
   const all = apiServerPlacements(facts);
@@ -102,12 +102,12 @@ function whyTooNew({ declaration, observation, readImage }: Facts): string | und
 }
 
 /**
- * Why the new version of a component may not even be started: some API server runs an older minor, or may run one but can't be observed,
- * and nothing may be newer than an API server (S-02).
+ * Why the new version of a component may not even be started: an API server runs an older minor, or can't be observed and may run an older
+ * minor. No component may be newer than an API server (S-02).
  */
 export function blockUntilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
-  // With the wanted spec it has the wanted image, so that only other labels have to be read.
+  // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
   const old = apiServerPlacements(facts).find(
     (one) => !hasWantedSpec(one) && isOlderMinor(versionOfImage(imageOf(facts, one.container)), wanted),
   );
@@ -120,8 +120,8 @@ export function blockUntilApiServersAreUpgraded(facts: Facts): (one: Placement) 
 }
 
 /**
- * A kubelet is upgraded after all API servers. So a control plane with a new kubelet has a new API server, too; and one that was never
- * prepared has none.
+ * Whether a control plane that can't be observed may run an older API server. Kubelets are upgraded after all API servers, so a control
+ * plane with a new kubelet has a new API server, too. A control plane that was never prepared has no API server.
  */
 function mayBeOlder({ observation }: Facts, name: string, wanted: Version | undefined): boolean {
   if (observation.records.nodes?.[name] === undefined) return false;
@@ -130,8 +130,8 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
 }
 
 /**
- * Whether a component that follows the API servers already runs the wanted minor, or none was ever started. The first one could only start
- * when every API server had the wanted minor, and API servers never go back (S-03, S-04).
+ * Whether a component that is upgraded after the API servers already runs the wanted minor, or no such component was ever started. The
+ * first such component could only start when every API server had the wanted minor, and API servers are never downgraded (S-03, S-04).
  */
 function hasFollowed({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
   const { kubernetes } = observation;
@@ -152,8 +152,8 @@ function takeTurns(outdated: Placement[], whyNone: string | undefined): Held[] {
 const isAlone = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 
 /**
- * The only API server is never withdrawn from the endpoints: its replacement is an outage of seconds (A-06). API servers of control planes
- * that leave must be withdrawn before.
+ * The only API server is never withdrawn from the endpoints: its replacement is an outage of a few seconds (A-06). But the API servers of
+ * control planes that leave must be withdrawn first.
  */
 function mayBeStopped(facts: Facts, next: Placement | undefined): boolean {
   if (next === undefined) return false;
@@ -171,8 +171,8 @@ export function someApiServerServes(facts: Facts): boolean {
 }
 
 /**
- * Why a component that follows the API servers must keep its old spec for now (S-02, S-03). While a control plane can't be observed only a
- * new image is held back: its API server may be the oldest.
+ * Why a component that is updated after the API servers must keep its old spec for now (S-02, S-03). While a control plane can't be
+ * observed only a new image is held back: the API server on that control plane may be the oldest.
  */
 export function blockUntilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
   const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || !isHealthy(one));

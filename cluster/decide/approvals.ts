@@ -72,8 +72,8 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
 }
 
 /**
- * The approval policy in force. Where another person has to approve, nobody lowers the policy alone: until another person has approved the
- * lower policy, the old policy stays in force, together with what the new policy adds.
+ * The approval policy in force. If the old policy requires another person's approval, nobody can weaken it alone: until another person has
+ * approved the weaker policy, the old requirements apply, together with any that the new policy adds.
  */
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;
@@ -87,7 +87,10 @@ export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): 
   };
 }
 
-/** The question about an approval policy that demands less than the one in force; empty when there is none, or when it was answered. */
+/**
+ * The open question whether the approval policy may be weakened; empty when the declared policy is not weaker, or the question was
+ * answered.
+ */
 export function openPolicyChange(facts: Facts): PendingApproval[] {
   const change = policyChange(facts);
   return change !== undefined && stateOfChange(facts, change) === 'open' ? [change] : [];
@@ -114,7 +117,7 @@ function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declara
   return { ...subject, fingerprint: fingerprintOf(subject), risk, because, nodes: [] };
 }
 
-/** What a policy asks for, in the words of the question about a lower one. */
+/** The requirements of a policy, worded as in the question about weakening it. */
 export const demands = ({ required_for: reasons, by_another_person: byAnother }: ApprovalPolicy): string[] => [
   ...reasons,
   ...(byAnother === true ? ['another person'] : []),

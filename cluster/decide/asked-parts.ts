@@ -7,12 +7,12 @@ import { familyOf } from './risk.ts';
 
 type Part = (declaration: Declaration) => unknown;
 
-/** Any will do: only what is declared is compared. */
+/** A placeholder: any membership will do, since only the declared settings are compared. */
 const membership = { start: 'settled', directory: '' } as const;
 
 /**
- * The parts of a declaration that can lead to a question for approval. Whoever last changed one of them asked for the step, so that other
- * people may change everything else while the question waits. Pure.
+ * The parts of a declaration that can lead to a question for approval. Whoever last changed one of these parts counts as the person who
+ * asked for the step, so other people may change everything else while the question waits. Pure.
  */
 export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[] {
   const onNode = (part: (declaration: Declaration, node: Declaration['nodes'][number]) => unknown): Part[] => [

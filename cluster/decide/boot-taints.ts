@@ -4,7 +4,10 @@ import type { ContainerTarget } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import type { Contribution, Facts } from './facts.ts';
 
-/** A stopped kubelet is started only after its node has its `boot_taints`: the machine may have booted, and no pod may start before. */
+/**
+ * A stopped kubelet is started only after its node has its `boot_taints`: the machine may have booted, and no pod may start before the
+ * taints are set.
+ */
 export function afterBootTaints(facts: Facts, contribution: Contribution): Contribution {
   const tainted = (target: ContainerTarget): ContainerTarget => {
     const node = nodeNamed(facts.declaration, target.node);

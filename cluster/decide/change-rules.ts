@@ -40,13 +40,13 @@ interface LostMachines {
   accepted: Declaration;
   wished: Declaration;
   view: Pick<ClusterView, 'etcd' | 'nodes'>;
-  /** Names of control planes whose machines a person has given up. */
+  /** Names of control planes whose machines a person has declared lost (`--lost`). */
   lost: readonly string[];
 }
 
 /**
- * Allows that all control planes are replaced at once, if nothing is left to protect (D-04): etcd has no quorum, a person says that the
- * machines are gone, and none of them answers. etcd is then restored onto the new ones.
+ * Allows replacing all control planes at once, if nothing is left to protect (D-04): etcd has no quorum, a person says that the machines
+ * are gone, and none of them answers. etcd is then restored onto the new control planes.
  */
 export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines): Problem[] {
   const names = lost.join(', ');
@@ -66,8 +66,8 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 }
 
 /**
- * D-04 with the present members of etcd: several accepted changes that are not carried out yet could together replace all of them. Problems
- * that the two declarations show by themselves are reported elsewhere.
+ * Checks D-04 against the present members of etcd: several accepted changes that are not carried out yet could together replace all
+ * members. Problems that the two declarations alone show are reported elsewhere.
  */
 function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
@@ -80,7 +80,7 @@ function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, 
   });
 }
 
-/** D-05: a member in sync may not leave while one that stays is out of sync: etcd could not bear another failure. */
+/** D-05: a member in sync may not leave while a member that stays is out of sync, since etcd could not tolerate another failure. */
 function marginProblems(voters: Members, leaving: string[]): Problem[] {
   const down = voters.filter(({ node, sync }) => sync !== 'synced' && !leaving.includes(node));
   const healthy = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
@@ -98,7 +98,10 @@ function marginProblems(voters: Members, leaving: string[]): Problem[] {
   );
 }
 
-/** A cluster that shrinks to one member first has two, and then any failure stops writes. So all members have to be in sync before. */
+/**
+ * A cluster that shrinks to one member has two members on the way, and then any failure stops writes. So all members have to be in sync
+ * first.
+ */
 function singleProblems(voters: Members, after: string[]): Problem[] {
   if (after.length !== 1 || voters.length < 2) return [];
   const down = voters.filter(({ sync }) => sync !== 'synced');

@@ -13,12 +13,12 @@ export function withoutClashes(facts: Facts, steps: Step[]): Step[] {
   return steps.filter((step) => turnOf(facts, step) === undefined || step === first);
 }
 
-/** Whether a step is one of those that happen one at a time. */
+/** Whether a step disturbs the control plane or changes etcd's members. Such steps run one at a time. */
 export const takesFromControlPlane = (facts: Facts, step: Step): boolean => turnOf(facts, step) !== undefined;
 
 const turn = (facts: Facts, step: Step): number => turnOf(facts, step) ?? Infinity;
 
-/** These disturb nothing, but etcd bears only one change at a time (E-06). */
+/** These steps disturb nothing, but etcd tolerates only one change at a time (E-06). */
 const membershipChanges: readonly Step['kind'][] = [
   'add-etcd-member',
   'settle-etcd-member',

@@ -15,7 +15,7 @@ const evictionPauseSeconds = 5;
 /** Seconds between two attempts to evict once the drain has exceeded its time limit. Such a drain is reported, and goes on. */
 const latePauseSeconds = 30;
 
-/** How long a drain may take, by `reboot` or `repair` of the declaration. */
+/** Seconds that a drain may take, as `reboot` or `repair` of the declaration says. */
 export function drainSeconds(limits: EvictionLimits | undefined): number {
   return limits?.eviction_timeout_seconds ?? 600;
 }
@@ -29,8 +29,9 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
 }
 
 /**
- * Removes nodes that have left the declaration: drains them with respect for PodDisruptionBudgets, removes everything of this program, and
- * deletes their records. An unreachable node only loses its Node object; it is cleaned once it can be reached, and holds up nothing.
+ * Removes nodes that have left the declaration: drains them with respect for PodDisruptionBudgets, removes everything that this program
+ * installed, and deletes their records. An unreachable node only loses its Node object; the machine is cleaned once it can be reached, and
+ * blocks nothing meanwhile.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
   const found = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
@@ -81,7 +82,10 @@ function departure(facts: Facts, name: string, { seen }: DepartingNode): Stage {
   };
 }
 
-/** A kubelet that is away for a moment ends its pods when it is back. One that is gone for good, or whose machine is off, never does. */
+/**
+ * Whether a drain can succeed. A kubelet that is down for a moment terminates its pods when it is back. A kubelet that is gone for good,
+ * or whose machine is off, never does.
+ */
 export function mayBeDrained(
   { at }: Observation,
   live: KubernetesNode,
@@ -92,7 +96,10 @@ export function mayBeDrained(
   return live.readySince !== undefined && secondsBetween(live.readySince, at) <= givenUpSeconds;
 }
 
-/** W-08: nothing is removed beside an etcd member that still counts, or whose data directory is not in the trash yet. */
+/**
+ * W-08: nothing is removed from a node while its etcd member is in the member list, or the member's data directory is not in the trash
+ * yet.
+ */
 function whyEtcdStays({ records }: Observation, name: string): string | undefined {
   const membership = records.etcd.state === 'never' ? undefined : records.etcd.memberships[name];
   return membership && `waiting for its etcd member ${membership.memberId ?? ''} to be removed`;

@@ -32,8 +32,8 @@ const parts: Record<keyof DnsHealth, Part> = {
 };
 
 /**
- * A cluster is converged only while its DNS serves. One pod of CoreDNS is enough; the cache has to serve on every node, since pods ask only
- * that of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report them.
+ * A cluster is converged only while its DNS serves. One pod of CoreDNS is enough; the cache has to serve on every node, since pods query
+ * only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report them.
  */
 export const dnsServes: PhaseRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;
@@ -77,7 +77,10 @@ function cure({ name, node = '', state, because }: IdlePod, { image, workload }:
   return `kubectl --namespace kube-system describe pod ${name}`;
 }
 
-/** Uses Docker, which every node has: package names differ between distributions. */
+/**
+ * Advice on how to install a missing CNI program. The command uses Docker, which every node has; package names differ between
+ * distributions.
+ */
 function bringing(program: string, node: string, image: string | undefined): string {
   if (!publishedPrograms.includes(program))
     return `restart the pod of the network plug-in on ${node}, which brings ${program}`;

@@ -7,14 +7,14 @@ import { secondsBetween } from './seconds-between.ts';
 interface Emptying {
   /** `reboot` or `repair` of the declaration. */
   limits: EvictionLimits | undefined;
-  /** What the machine waits for besides its pods, such as attached volumes. */
+  /** Why the machine has to wait even when no pods or volumes are left on it. */
   whyNot: string | undefined;
 }
 
 /** The next step for a node that is drained before its machine is rebooted or repaired. */
 export type NextOfDrain = { next: 'machine' } | { next: 'evict' | 'wait' | 'give up'; because: string };
 
-/** A drain that takes too long is given up, so that the node serves until the next attempt. */
+/** A drain that takes too long is given up, so that the node accepts pods again until the next attempt. */
 export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: Emptying): NextOfDrain {
   const left = drain(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;

@@ -6,8 +6,8 @@ import type { Blocker } from '../plan.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
 /**
- * Reports when Secrets are encrypted otherwise than declared. API servers follow the record of the encryption, one by one; only the
- * campaign that a person starts changes the record.
+ * Reports when Secrets are not encrypted with the declared provider. API servers are updated, one by one, to match the encryption record.
+ * Only a campaign that a person starts changes that record.
  */
 export const secretsEncryption: PhaseRule = ({ declaration, observation: { records } }) => {
   const declared = declaration.secrets_encryption?.provider;
@@ -32,7 +32,7 @@ export function openExclusions(facts: Facts): PendingApproval[] {
   );
 }
 
-/** Control planes whose API server a change of the key does not wait for, because a person said so. */
+/** Control planes whose API server a key change does not wait for, because a person has approved their exclusion. */
 export function withoutForKeyChange(facts: Facts): string[] {
   return excludedNodes({ ...facts, approvals: facts.approvals ?? unasked });
 }

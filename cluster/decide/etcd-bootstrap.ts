@@ -13,7 +13,7 @@ import {
 
 /**
  * Plans the first start of etcd. It needs every control plane, since a new cluster must not begin with a missing member (CKE:
- * etcd-boot-aborted), and nodes on which no etcd has run (W-04).
+ * etcd-boot-aborted), and etcd must not have run on any of them before (W-04).
  */
 export function bootstrapEtcd(facts: Facts): Contribution {
   const masters = controlPlanes(facts.declaration);
@@ -62,7 +62,7 @@ function notAllThere(unseen: string[], record: EtcdRecord): Blocker {
   };
 }
 
-/** An etcd without a record of its bootstrap may hold somebody's data: no second cluster is founded over it. */
+/** An etcd without a record of its bootstrap may hold somebody's data: no new cluster is bootstrapped over that data. */
 function runsAlready(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state !== 'never') return undefined;
   const found = controlPlanes(facts.declaration).filter(({ name }) => {
@@ -80,10 +80,10 @@ function runsAlready(facts: Facts, record: EtcdRecord): Blocker | undefined {
   };
 }
 
-/** The first members are fixed once the bootstrap has begun: each was started with the list of all. */
+/** The initial members can't change once the bootstrap has begun: each member was started with the full member list. */
 function changedMeanwhile(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state === 'never') return undefined;
-  // Before a restore, remains of former members are no obstacle: they are put into the trash later.
+  // Remains of former members don't block a restore: their data directories are moved into the trash later.
   const begun = Object.keys(record.memberships).filter((name) => record.memberships[name]?.state !== 'removed');
   const declared = controlPlaneNames(facts.declaration);
   if (begun.length === declared.length && begun.every((name) => declared.includes(name))) return undefined;

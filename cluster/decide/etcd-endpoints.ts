@@ -19,7 +19,7 @@ export const etcdEndpoints: PhaseRule = (facts) => {
   });
   const serving = members.filter(serves);
   const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
-  // When most members are to leave, clients need them until their successors serve.
+  // When half or more of the serving members are to leave, they stay ready: clients need them until their successors serve.
   const draining = leaving.length * 2 < serving.length ? leaving : [];
   const asked = serving.filter((one) => !draining.includes(one));
   const ready = addressesOf(asked);

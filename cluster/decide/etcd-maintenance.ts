@@ -15,7 +15,8 @@ type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
  * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart is an outage, which the
- * declaration accepts; where the policy wants an approval for it, decide() waits for one. decide() and the activity both call this.
+ * declaration accepts; if the policy requires an approval for an outage, decide() waits for that approval. decide() and the activity both
+ * call this.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')
@@ -74,9 +75,9 @@ function rank(etcd: Observed, one: Placement): number {
 
 /**
  * A member is restarted only while all others are in sync, and only if no restart has failed: otherwise a bad flag would reach one member
- * after the other. This is stricter than table T1, by which five members can lose two: if we stopped the second one, the next failure of a
- * machine would stop writes. A learner, or a member that is known to be out of sync, may always be restarted; one that can't be observed
- * may be in sync.
+ * after the other. This is stricter than table T1, which allows two of five members to be down: if we stopped a second member, the next
+ * failure of a machine would stop writes. A learner, or a member that is known to be out of sync, may always be restarted. A member that
+ * can't be observed gets no such exception, since it may be in sync.
  */
 function whyNotNow(etcd: Observed, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);

@@ -13,8 +13,8 @@ interface MembershipInput {
 type Begun = Exclude<EtcdRecord, { state: 'never' }>;
 
 /**
- * How a node's etcd has to be started: as a first start while the cluster is bootstrapped or while its learner has no data yet, as a
- * settled member ever after, which can't start on an emptied directory (W-06). Undefined for a node without a membership.
+ * How a node's etcd has to be started: as a first start while the cluster is bootstrapped or while the node's learner has no data yet, and
+ * as a settled member ever after. A settled member can't start on an emptied directory (W-06). Undefined for a node without a membership.
  */
 export function etcdMembershipOf({ declaration, observation, node }: MembershipInput): EtcdMembershipSpec | undefined {
   const { etcd } = observation.records;
@@ -39,7 +39,7 @@ function founders(declaration: Declaration, { memberships }: Begun) {
     .map(({ address }) => ({ name: address, address }));
 }
 
-/** etcd compares the list that a learner is started with to the member list, the learner included. */
+/** The `--initial-cluster` of a learner. etcd compares this list with its member list, which includes the learner. */
 function counted(declaration: Declaration, records: ClusterRecords, { memberships }: Begun, node: NodeDeclaration) {
   return Object.entries(memberships)
     .filter(([name, { state, memberId }]) => name === node.name || (state !== 'removed' && memberId !== undefined))

@@ -19,8 +19,8 @@ import { crashLoopBlocker, whyUnproven } from './rollout.ts';
 
 /**
  * Starts members that have stopped, from their settled spec and only on an intact data directory (W-05, W-06). A member without its
- * directory has failed: starting it would lose writes or found a second cluster. Works without a quorum, since it can bring the quorum
- * back.
+ * directory has failed: starting it would lose writes or bootstrap a second cluster. This rule needs no quorum, since starting members can
+ * bring the quorum back.
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one) && hasMembership(facts, one));
@@ -40,8 +40,8 @@ export function startStopped(facts: Facts, members: Placement[]): Contribution {
 }
 
 /**
- * Whether a stopped member may be started as it is. Not one that was made for its first start: if its directory was emptied meanwhile, it
- * would found a new cluster (W-06).
+ * Whether a stopped member may be started as it is. A container that was created for the member's first start may not: if its directory
+ * was emptied meanwhile, it would bootstrap a new cluster (W-06).
  */
 export const mayStartUnchanged = (one: Standing): boolean =>
   conditionOf(one.container) === 'stopped' && isSettledSpec(one.container?.spec ?? '');
@@ -59,7 +59,7 @@ function hasMembership({ observation }: Facts, { node }: Placement): boolean {
 }
 
 /**
- * A member that keeps crashing with the wanted spec is left alone, since the same spec would crash again. One with another spec is
+ * A member that keeps crashing with the wanted spec is left alone, since the same spec would crash again. A member with another spec is
  * recreated.
  */
 function mayStartAgain(one: Placement): boolean {
@@ -115,8 +115,8 @@ function wayBack(facts: Facts, failed: string, members: Placement[]): string {
 }
 
 /**
- * Without a quorum, members that are to leave are started as well: their votes count until they are removed. One that was made for its
- * first start gets the settled spec (W-06).
+ * Without a quorum, members that are to leave are started as well: their votes count until they are removed. A container that was created
+ * for the member's first start is recreated with the settled spec (W-06).
  */
 export function startLeaving({ declaration, observation, setAside }: Facts): Contribution {
   const { departing = {}, nodes, records } = observation;

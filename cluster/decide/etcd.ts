@@ -14,7 +14,10 @@ export interface EtcdDecision extends Contribution {
   serves: 'yes' | 'no';
 }
 
-/** etcd: bootstrapped once, its stopped members started, settled and restarted one at a time; its members changed one at a time, too. */
+/**
+ * Plans all work on etcd: bootstraps it once, starts stopped members, settles and restarts members one at a time, and changes the
+ * membership one member at a time.
+ */
 export function decideEtcd(facts: Facts): EtcdDecision {
   const { records, etcd } = facts.observation;
   if (records.etcd.state !== 'done') return { ...bootstrapEtcd(facts), serves: 'no' };
@@ -28,7 +31,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
   const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
-  // Without a quorum everything waits also for members that are to leave.
+  // Without a quorum, members that are to leave are waited for and reported, too.
   const unsynced = unsyncedMembers(serves === 'yes' ? staying : voters, members);
   const explained = new Set(start.blockers.map(({ node }) => node));
   return {
@@ -47,7 +50,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
 const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, node: string): boolean =>
   memberships[node]?.state === 'settled';
 
-/** No member could be asked: expected while a majority may still come up, and reported after that. */
+/** No member could be asked. The operation waits while a majority may still come up; after that a blocker is reported. */
 function unobservable(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
   const because = `etcd can't be observed: ${reason}`;
   const able = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));

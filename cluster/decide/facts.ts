@@ -33,7 +33,9 @@ export interface Facts {
   setAside: SetAside[];
   /** Answers to questions for approval; absent: nobody was asked, and steps that need approval wait. */
   approvals?: ApprovalFacts;
-  /** Compares containers with the wanted spec. A caller that compares the same ones again and again may pass a function with a cache. */
+  /**
+   * Compares containers with the wanted spec. A caller that compares the same containers again and again may pass a function with a cache.
+   */
   compare?: Compare;
   /** Reads the image from a label; a caller may pass a function with a cache here, too. */
   readImage?: typeof madeImage;
@@ -110,13 +112,18 @@ export interface Placement {
   condition: Condition;
   /** The field that differs, from → to; undefined when the container has the wanted spec (or there is none). */
   drift: string | undefined;
-  /** Why its files are to be installed again while the container runs on: renewed certificates that it reloads, or damaged files. */
+  /**
+   * Why the component's files have to be reinstalled without a restart: its certificates are due for renewal and it reloads them, or files
+   * are damaged.
+   */
   renewal?: string;
   /** The step that has failed for this component in this operation. */
   aside: SetAside | undefined;
 }
 
-/** The component on each of `nodes` that was prepared and can be used, or on which a step for it has failed. */
+/**
+ * The component's placement on each of `nodes` that is prepared and usable, and on each node where a step for the component has failed.
+ */
 export function placements(facts: Facts, component: Component, nodes: NodeDeclaration[]): Placement[] {
   const known = facts.looked?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();
   facts.looked?.set(component, known);
@@ -148,7 +155,7 @@ interface Standing {
   seen: ObservedNode;
 }
 
-/** How the container differs from the wanted spec, and whether new files are enough to change that. */
+/** How the container differs from the wanted spec, and whether new files are enough or the container has to be recreated. */
 function differenceOf(facts: Facts, standing: Standing): Pick<Placement, 'drift' | 'renewal'> {
   const drift = driftOf(facts, standing);
   if (drift !== undefined) return { drift };

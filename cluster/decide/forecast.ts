@@ -7,7 +7,7 @@ import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { predict } from './predict.ts';
 
-/** What follows the first round if every step succeeds and people approve. */
+/** The rounds that follow the first one if every step succeeds and people approve. */
 export interface Forecast {
   rounds: ForecastRound[];
   /** Why the forecast ends here, as a sentence. */
@@ -19,7 +19,7 @@ export interface ForecastRound {
   steps: { title: string; disruption: Disruption; risk?: ApprovalReason }[];
 }
 
-/** Limits of a forecast: rounds, and rounds times nodes, so that it takes a few seconds at most. */
+/** Limits that keep a forecast within a few seconds: the number of rounds, and rounds times nodes. */
 const mostRounds = 20;
 const mostDecisions = 4_000;
 

@@ -10,7 +10,7 @@ import { crashLoopRestarts } from './placement.ts';
 
 interface Frozen {
   field: string;
-  /** Command-line flag that sets the same, and overrides the field. */
+  /** Command-line flag that sets the same value, and overrides the field. */
   flag: string;
   /** The kubelet's value when neither the field nor the flag is set. */
   kubeletDefault: string;
@@ -50,8 +50,8 @@ export function changesFrozenFields(change: Change): boolean {
 }
 
 /**
- * Refuses a new value of a frozen field while kubelet runs, or may run. Where it doesn't run (never started, stopped, or in a crash loop
- * that the old value may cause) it starts with the new value, as under CKE.
+ * Refuses a new value of a frozen field while kubelet runs, or may run. Where kubelet doesn't run (never started, stopped, or in a crash
+ * loop that the old value may cause) it starts with the new value, as under CKE.
  */
 export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
   const refused = frozenChanges(change).filter(({ node }) => !isKubeletStopped(view, node));

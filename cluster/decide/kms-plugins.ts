@@ -10,8 +10,8 @@ import { hasWantedSpec, isHealthy, sayHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /**
- * Runs vault-kms on the control planes, before the API servers that need it. While Vault refuses its login the plugin ends, and Docker
- * restarts it: the operation waits for that, and reports no crash loop.
+ * Runs vault-kms on the control planes, before the API servers that need it. While Vault refuses the plugin's login, the plugin exits and
+ * Docker restarts it. This is reported as a wait, not as a crash loop.
  */
 export const kmsPlugins: PhaseRule = (facts) => {
   const nodes = controlPlanes(facts.declaration).filter((node) => runs(facts.declaration, node, 'vault-kms'));

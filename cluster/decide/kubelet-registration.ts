@@ -4,18 +4,18 @@ import { nothing, type Contribution, type Facts, type Placement } from './facts.
 import { hasWantedSpec, isHealthy } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds after its start within which a kubelet has registered its node. */
+/** Seconds that a kubelet gets after its start to register its node. */
 const registrationSeconds = 60;
 
 /**
- * Seconds after its start from which a kubelet that registered its node too late is stuck: it retries after 0.03, 0.24, 1.9, 15 and 123
- * seconds, and is in its longest pause by then. Its node is not Ready meanwhile.
+ * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. It retries initializing its CSINode after
+ * 0.03, 0.24, 1.9, 15 and 123 seconds, so it is in its longest pause by then. Its node is not Ready meanwhile.
  */
 const lateSeconds = 25;
 
 /**
- * A kubelet is restarted only while its node has been not Ready for less than this, so only once. The Node object may still show what the
- * former kubelet reported, and a slow kubelet needs time to change that.
+ * A kubelet that registered too late is restarted only while its node has been not Ready for at most this many seconds, and so only once.
+ * After the restart the Node object may still show what the former kubelet reported, and a slow kubelet needs time to update it.
  */
 const freshSeconds = 30;
 

@@ -20,7 +20,7 @@ import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut, type RolloutLimits } from './rollout.ts';
 import { whyNoWayBack } from './way-back.ts';
 
-/** What follows the API servers starts once one of them serves. */
+/** Holds back the components that need an API server until one API server serves. */
 export const firstApiServer: PhaseRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
@@ -30,7 +30,10 @@ export const firstApiServer: PhaseRule = (facts) => {
 
 type Blocks = Required<Pick<RolloutLimits, 'blockReplacement' | 'blockNewSpec'>>;
 
-/** What holds back the components that follow the API servers; undefined while none of them may be touched. Four rules ask in each decision. */
+/**
+ * What holds back the components that are updated after the API servers; undefined while none of these components may be touched. Cached,
+ * because four rules ask for it in each decision.
+ */
 const blocksOf = memoByIdentity((facts: Facts): Blocks | undefined => {
   if (!someApiServerServes(facts) || whyNoWayBack(facts)) return undefined;
   return {
@@ -39,7 +42,7 @@ const blocksOf = memoByIdentity((facts: Facts): Blocks | undefined => {
   };
 });
 
-/** Makes the rule for a component that follows the API servers. */
+/** Makes the rule for a component that is updated after the API servers. */
 const afterApiServers =
   (rule: (facts: Facts, blocks: Blocks) => Contribution): PhaseRule =>
   (facts) => {
@@ -47,7 +50,7 @@ const afterApiServers =
     return blocks === undefined ? nothing : rule(facts, blocks);
   };
 
-/** One of them holds the lease, so a running one is replaced only while the others run (A-04). */
+/** One instance holds the leader lease, so a running instance is replaced only while all others run (A-04). */
 export const leaderElected = (component: 'kube-controller-manager' | 'kube-scheduler'): PhaseRule =>
   afterApiServers((facts, { blockReplacement, blockNewSpec }) => {
     const all = placements(facts, component, controlPlanes(facts.declaration));
@@ -62,7 +65,10 @@ export const leaderElected = (component: 'kube-controller-manager' | 'kube-sched
     });
   });
 
-/** Kubelets. Where it is declared their nodes are drained first. A kubelet whose Node object is gone is restarted, to register again. */
+/**
+ * Rolls out kubelets, and drains their nodes first if the declaration asks for that. A kubelet whose Node object is gone is restarted, to
+ * register again.
+ */
 export const kubelets: PhaseRule = afterApiServers((facts, { blockReplacement, blockNewSpec }) => {
   const { declaration } = facts;
   const all = placements(facts, 'kubelet', declaration.nodes);

@@ -19,8 +19,8 @@ export function isControlPlaneHeld(facts: Facts): boolean {
 }
 
 /**
- * Takes steps on paused nodes out of the plan, and says so. A paused control plane counts as down: no other step may take anything away
- * from the control plane (E-07).
+ * Takes steps on paused nodes out of the plan, and reports the pause. A paused control plane counts as down: no other step may take
+ * anything away from the control plane (E-07).
  */
 export function withoutLeased(facts: Facts, steps: Step[]): Spared {
   const leases = Object.entries(facts.observation.records.leases ?? {});
@@ -28,7 +28,8 @@ export function withoutLeased(facts: Facts, steps: Step[]): Spared {
   if (leases.length === 0 && !rules) return { steps, waits: [], notes: [] };
   const names = new Set(leases.map(([node]) => node));
   const left = steps.flatMap((step): Step[] => {
-    // A repair has checked the other control planes itself, and may be what brings a machine back that did not reboot.
+    // Repairs are exempt: a repair has checked the other control planes itself, and may be needed to bring back a machine that failed to
+    // reboot.
     if (rules && step.kind !== 'repair-machine' && takesFromControlPlane(facts, step)) return [];
     if (!nodesOf(step).some((node) => names.has(node))) return [step];
     // A bootstrap needs all its members.

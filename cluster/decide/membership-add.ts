@@ -32,7 +32,7 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
     staying: masters.map(({ name }) => name),
     stableSeconds: stableSeconds(etcd),
   });
-  // I-18: there are more voters than declared although a declared one is missing, since the declaration changed twice. A surplus member is
+  // I-18: the declaration changed twice, so there are more voters than declared although a declared member is missing. A surplus member is
   // removed first.
   if (verdict.kind === 'refused' && verdict.rule === 'I-18') return undefined;
   if (verdict.kind !== 'allowed') return notYet(next.name, verdict);

@@ -17,7 +17,7 @@ export interface MembershipContext {
   members: Placement[];
 }
 
-/** Removes a member, unless that has failed in this operation. */
+/** Removes a member, unless a change of this member has failed in this operation. */
 export function removal(
   { etcd, facts, record }: MembershipContext,
   member: EtcdMember,

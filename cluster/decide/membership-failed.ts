@@ -7,7 +7,7 @@ import { hasFailedChange, notYet, removal, step, type MembershipContext } from '
 /** Seconds that an undeclared member may be down before it is removed: a slow member has not failed (I-09). */
 export const departedGraceSeconds = 10;
 
-/** Removes failed members before any is added (I-06), and only with a reason besides being down (I-09). */
+/** Removes failed members before any member is added (I-06). Being down is not enough (I-09): the member also has to be undeclared. */
 export function removeFailed(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
   const failed = votersOf(etcd).filter((member) => member.sync !== 'synced' && isUndeclaredMember(facts, member));

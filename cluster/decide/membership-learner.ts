@@ -15,10 +15,10 @@ import {
 } from './membership-change.ts';
 import { whyUnproven } from './rollout.ts';
 
-/** Seconds that a learner has to catch up, before it is removed again. */
+/** Seconds that a learner gets to catch up before it is removed again. */
 const catchUpSeconds = 600;
 
-/** Promotes or removes a learner before any other member is changed, since it has no vote. */
+/** Promotes or removes a learner before any other member is changed, since a learner has no vote. */
 export function guideLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const { facts, etcd, record } = input;
   const { node } = learner;
@@ -60,7 +60,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
   });
 }
 
-/** A learner that was started once and does not run any more is removed: a new start would need a new data directory. */
+/** A learner that was interrupted in its first start is removed: a new start would need a new data directory. */
 function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
   const node = learner.node ?? '';
   const because = learner.because ?? 'it catches up';

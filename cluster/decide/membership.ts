@@ -9,8 +9,8 @@ import { removeSurplus } from './membership-surplus.ts';
 
 /**
  * Plans the one membership change that may be under way (I-04), in this order: clean up after removed members, remove failed members,
- * promote the learner, add missing members, remove healthy surplus ones. Failed members are removed even beside a learner: with them the
- * learner may never have the quorum that its promotion needs (I-07).
+ * promote the learner, add missing members, remove healthy surplus ones. Failed members are removed even while there is a learner:
+ * otherwise the learner may never get the quorum that its promotion needs (I-07).
  */
 export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Placement[]): Contribution {
   const { etcd: record } = facts.observation.records;

@@ -39,8 +39,8 @@ function goesOn(facts: Facts, repair: RepairRecord, others: readonly Step[]): bo
 }
 
 /**
- * Which nodes are drained for a reboot now, and why the others wait: first workers, as many at a time as declared; then control planes, one
- * at a time and not beside a worker (A-07).
+ * Which nodes are drained for a reboot now, and why the others wait: first workers, as many at a time as declared; then control planes,
+ * one at a time and never together with a worker (A-07).
  */
 export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[]; because: string } {
   const { declaration } = facts;
@@ -63,7 +63,10 @@ export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[
   return because === undefined ? { names: [first], because: `${first} first` } : { names: [], because };
 }
 
-/** Why a control plane must not be rebooted now: another one is out already, and without both etcd or the API might stop (A-07). */
+/**
+ * Why a control plane must not be rebooted now: another control plane is out of service already, and with both down, etcd or the API might
+ * stop (A-07).
+ */
 export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
   if (etcd.state !== 'observed') return `etcd can't be observed`;
@@ -82,7 +85,7 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
 const othersThan = ({ declaration }: Facts, name: string) =>
   controlPlanes(declaration).filter((node) => node.name !== name);
 
-/** Whether another control plane is paused, or is drained or off for a reboot or a repair. */
+/** Why this control plane has to wait: another one is paused, or is drained or off for a reboot or a repair. */
 export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
   const others = othersThan(facts, name);

@@ -5,10 +5,10 @@ import { isAway } from '../away.ts';
 import { kubernetesNode } from '../view.ts';
 import { isPrepared, nothing, usableNode, type PhaseRule } from './facts.ts';
 
-/** Seconds after the start of its kubelet from which a node that is not Ready is reported. */
+/** Seconds that a node gets to become Ready after its kubelet has started; after that it is reported. */
 const readySeconds = 180;
 
-/** Sets the declared labels, annotations and taints of Node objects, and removes those that were declared before. */
+/** Sets the declared labels, annotations and taints of Node objects, and removes those that are not declared any more. */
 export const nodeAttributes: PhaseRule = ({ declaration, observation }) => {
   const targets = declaration.nodes.flatMap((node) => {
     const live = kubernetesNode(observation, node.name);
@@ -38,8 +38,8 @@ export const cniConfigurations: PhaseRule = (facts) => {
 };
 
 /**
- * Reports nodes that are not Ready, some time after the start of their kubelet. Without a declared CNI configuration it is only a wait: a
- * person may be about to install a network add-on.
+ * Reports nodes that are still not Ready `readySeconds` after their kubelet has started; until then they are only a wait. If we installed
+ * no CNI configuration on the node, the operation waits only briefly: a person may be about to install a network add-on.
  */
 export const readiness: PhaseRule = (facts) => {
   const blockers: Blocker[] = [];

@@ -14,7 +14,7 @@ type Last = Map<NodeDeclaration, Partial<Record<Component, Compared>>>;
 const lastCompared = memoByIdentity<Declaration, Last>(() => new Map());
 
 /**
- * Why a container with this label differs from what the component must be on a node; undefined when it does not. Labels rarely change, so
+ * Why a container with this label differs from the component's wanted spec on a node; undefined when it does not. Labels rarely change, so
  * the last answer is cached: making the spec takes most of the time of a decision.
  */
 export function driftOnNode(

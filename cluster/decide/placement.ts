@@ -5,13 +5,13 @@ import type { Placement } from './facts.ts';
 /** A node, and its container of a component. */
 export type Standing = Pick<Placement, 'node' | 'container'>;
 
-/** After how many restarts by the engine a container is called a crash loop. */
+/** Number of restarts by Docker from which a container counts as being in a crash loop. */
 export const crashLoopRestarts = 3;
 
 /** Seconds that a container may take to serve before it is reported: five minutes, since machines may be slow or busy. */
 export const startUpSeconds = 300;
 
-/** Seconds that a container with an outdated spec has to start serving before it is replaced. */
+/** Seconds that a container with an outdated spec gets to start serving before it is replaced. */
 const startSeconds = 20;
 
 /** Condition of a container. */

@@ -10,17 +10,20 @@ export interface Seen {
   observation: Observation;
 }
 
-/** What effects change in place. A copy for each node of a step would take time for each pair of nodes. */
+/**
+ * The copy of an observation that effects change in place. A new copy for each node of a step would take time quadratic in the number of
+ * nodes.
+ */
 export interface Draft extends Seen {
-  /** Node objects by name: they take the place of those in `observation`. */
+  /** Node objects by name: they override those in `observation`. */
   nodeObjects: Map<string, KubernetesNode>;
 }
 
 const effects = { ...nodes, ...etcd, ...kubernetes };
 
 /**
- * What steps may leave behind. Step definitions get these functions as an argument instead of importing them, which would load all of them
- * into workflow code.
+ * Functions that apply the predicted result of a step to a draft. Step definitions get these functions as an argument instead of importing
+ * them, which would load all of them into workflow code.
  */
 export type Effects = typeof effects;
 
@@ -33,7 +36,7 @@ export function predict(step: Step, seen: Seen): Observation {
   return observation;
 }
 
-/** Copies each record that effects write to, and nothing below. */
+/** Copies each record that effects write to. The copies are shallow. */
 function draftOf({ declaration, observation }: Seen): Draft {
   const { nodes: seen, kubernetes: api, records, departing } = observation;
   const nodeObjects = api.state === 'observed' ? api.nodes : [];

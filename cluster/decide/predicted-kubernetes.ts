@@ -71,7 +71,7 @@ export function networked({ declaration, observation: { records }, nodeObjects }
   if (wanted !== undefined) records.cniConfigurations[name] = wanted.text;
 }
 
-/** All pods leave at the first attempt: a pod that can't be evicted is only found when it is tried. */
+/** Assumes that all pods are evicted at the first attempt: only a real eviction shows that a pod can't be evicted. */
 export function drained(draft: Draft, name: string, purpose: DrainPurpose): void {
   const { kubernetes, records, at } = draft.observation;
   if (kubernetes.state !== 'observed') return;
@@ -93,7 +93,7 @@ function letSchedule({ nodeObjects }: Draft, name: string, schedulable: Kubernet
   if (live !== undefined) nodeObjects.set(name, { ...live, schedulable });
 }
 
-/** The reboot is done; what is left is to uncordon the node. */
+/** The reboot is done; the node only has to be uncordoned. */
 export function rebooted({ observation: { records } }: Draft, name: string): void {
   const { [name]: _over, ...reboots } = records.reboots ?? {};
   records.reboots = reboots;
@@ -112,7 +112,7 @@ export function withoutNodeObject({ nodeObjects }: Draft, name: string): void {
   nodeObjects.delete(name);
 }
 
-/** A node that has left, cleaned and forgotten. */
+/** A node that has left is cleaned, and its records are deleted. */
 export function withoutNode(draft: Draft, name: string): void {
   withoutNodeObject(draft, name);
   const { [name]: _gone, ...departing } = draft.observation.departing ?? {};
@@ -121,7 +121,7 @@ export function withoutNode(draft: Draft, name: string): void {
 
 type SeenKubernetes = Extract<Observation['kubernetes'], { state: 'observed' }>;
 
-/** Objects of users, applied and deleted as they are defined. */
+/** Users' objects are applied and deleted as their definitions say. */
 export function withResources(draft: Draft): void {
   const { kubernetes } = draft.observation;
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return;

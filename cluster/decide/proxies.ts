@@ -5,13 +5,13 @@ import { combine, missingControlPlanes, placements, type Facts, type PhaseRule, 
 import { isHealthy, isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
-/** rivers on every node. */
+/** Rolls rivers out to every node. */
 export const rivers: PhaseRule = (facts) => {
   const { nodes, update_strategy } = facts.declaration;
   return rollOut(placements(facts, 'rivers', nodes), { atOnce: update_strategy.max_concurrent_updates });
 };
 
-/** etcd-rivers on control planes, whose API servers need it, and on workers where it is declared for them. */
+/** Rolls etcd-rivers out to control planes, whose API servers need it, and to workers if `on_workers` is set. */
 export const etcdRivers: PhaseRule = (facts) => {
   const { declaration } = facts;
   const below = workers(declaration).filter((node) => componentsOf(declaration, node).includes('etcd-rivers'));
@@ -27,14 +27,15 @@ export const etcdRivers: PhaseRule = (facts) => {
 };
 
 /**
- * Replacing etcd-rivers cuts its API server off from etcd: only while all other API servers are known to serve (A-02), and only one at a
- * time even if none serves, since all may recover meanwhile.
+ * Replacing etcd-rivers cuts the node's API server off from etcd. So it is replaced only while all other API servers are known to serve
+ * (A-02). Even if no API server serves, it is replaced on one node at a time, since all of them may recover meanwhile.
  */
 function blockUnderLastServer(facts: Facts, proxiesOfMasters: Placement[]): (one: Placement) => string | undefined {
   const servers = apiServerPlacements(facts);
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
-  // Without etcd no API server serves, so replacing etcd-rivers does no harm.
+  // Before the bootstrap of etcd no API server serves, so replacing etcd-rivers does no harm. After the bootstrap, an API server that
+  // seems to be down may still need etcd-rivers while etcd can't be observed.
   const unseenEtcd =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
       ? `whether API servers need etcd-rivers now can't be observed: ${etcd.because}`
@@ -60,8 +61,8 @@ function sickBeside(name: string, placed: Placement[]): string | undefined {
 const isRecreated = (one: Placement): boolean => one.drift !== undefined && !isRunning(one) && one.aside === undefined;
 
 /**
- * An etcd-rivers that Docker is about to restart may serve again any moment. Replacing it could then cut off a working API server, so it
- * waits while another one is down.
+ * An etcd-rivers that Docker is about to restart may serve again any moment. Replacing it could then cut off a working API server, so the
+ * replacement waits while an API server or etcd-rivers on another node is down.
  */
 function blockWhileRecovering(facts: Facts, proxiesOfMasters: Placement[]): (one: Placement) => string | undefined {
   const all = [...apiServerPlacements(facts), ...proxiesOfMasters];

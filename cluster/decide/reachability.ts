@@ -10,7 +10,7 @@ export const reachability: PhaseRule = ({ declaration, observation, setAside }) 
       const seen = observation.nodes[name];
       if (seen?.state === 'observed' || isAway({ declaration, observation }, name)) return [];
       const { code, because, fix } = seen ?? notLookedAt(name);
-      // With a stopped Docker or a sealed Vault the machine itself is well: then the error names the cure.
+      // With a stopped Docker or a sealed Vault the machine itself is fine, so the error's own fix is shown.
       const cure =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
       return [{ gate: 'node-unreachable', code, node: name, because, ...(cure !== undefined && { fix: cure }) }];

@@ -13,7 +13,7 @@ import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
 
-/** Seconds between two checks whether a machine is back; the second value holds once it should have been. */
+/** Seconds between two checks whether a machine is back; `absent` applies once the machine is overdue. */
 const askSeconds = { rebooting: 5, absent: 60 };
 
 export interface WantedReboot {
@@ -26,7 +26,7 @@ type Part = Partial<Contribution> & { notes?: string[] };
 
 /**
  * Reboots that people asked for: the node is drained, rebooted, and uncordoned once its kubelet is Ready again. `others` are the steps of
- * all other rules; no reboot begins while one of them can be done.
+ * all other rules; no reboot begins while one of those steps can run.
  */
 export function reboots(facts: Facts, others: Step[]): Contribution & { notes: string[] } {
   const all = rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
@@ -36,7 +36,8 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
   });
   if (all.length === 0) return { ...nothing, notes: [] };
   const whyNone = whyNoneBegins(facts, possible(facts, others));
-  // The drains of these nodes are planned as well, so that decide() asks for the missing approval. The next reboots don't wait for them.
+  // The drains of these nodes are planned as well, so that decide() asks for the missing approval. Reboots later in the queue don't wait
+  // for these nodes.
   const heldUp = new Set(whyNone === undefined ? heldUpAtFirst(facts, all) : []);
   const free = all.filter(({ name }) => !heldUp.has(name));
   const next = whyNone === undefined ? nextReboots(facts, free) : { names: [], because: whyNone };

@@ -3,7 +3,10 @@ import { whyNoPlugin } from './kms-plugins.ts';
 import { isHealthy } from './placement.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
-/** This API server will serve as soon as its etcd-rivers does, perhaps while it would be replaced. */
+/**
+ * Whether this API server lacks a healthy etcd-rivers. It will serve again as soon as etcd-rivers does, possibly in the middle of its own
+ * replacement (A-02).
+ */
 export function lacksWayToEtcd(facts: Facts, { node }: Placement): boolean {
   return !placements(facts, 'etcd-rivers', [node]).some(isHealthy);
 }
@@ -17,8 +20,8 @@ interface ApiServers {
 
 /**
  * Which failing API servers with an outdated spec have to wait, and why. Any of them may recover by itself just when it is replaced, and
- * would then be stopped under its clients. So they are replaced in turn, those in a crash loop first, each withdrawn from the endpoints
- * before, unless only they could write the endpoints (A-01, A-03).
+ * would then be stopped while it has clients. So they are replaced one at a time, those in a crash loop first. Each is withdrawn from the
+ * endpoints first, unless no API server is healthy and the endpoints can't be written (A-01, A-03).
  */
 export function recoverInTurn(facts: Facts, { all, severed }: ApiServers): { one: Placement; because: string }[] {
   const recovering = all.filter(mayComeBack).filter((one) => !severed.includes(one));

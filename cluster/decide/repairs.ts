@@ -13,8 +13,8 @@ import { whyControlPlaneStays } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
- * Seconds between two health checks of a machine: while it is watched after a command, and before the next command. Longer than an
- * operation waits (25 s), so that a machine that is watched for an hour does not block the cluster.
+ * Seconds between two health checks of a machine: `watched` after a command, `waiting` before the next command. Both are longer than an
+ * operation waits (25 s), so that watching a machine for an hour does not block the cluster.
  */
 const askSeconds = { watched: 30, waiting: 60 };
 
@@ -28,8 +28,9 @@ interface WantedRepair {
 }
 
 /**
- * Repairs that people or an inventory asked for. When it is a machine's turn its health is checked; while it is unhealthy, the steps of the
- * declared operation run one after the other, after a drain where a step wants one. `others` are the steps of all other rules.
+ * Repairs that people or an inventory asked for. When it is a machine's turn its health is checked; while it is unhealthy, the steps of
+ * the declared operation run one after the other, and the node is drained before each step with `need_drain`. `others` are the steps of
+ * all other rules.
  */
 export function repairs(facts: Facts, others: readonly Step[]): Contribution & { notes: string[] } {
   const { declaration, observation } = facts;
@@ -57,8 +58,8 @@ export function repairs(facts: Facts, others: readonly Step[]): Contribution & {
 }
 
 /**
- * Which machines are repaired now: as many as declared, and no control plane that the cluster needs. A machine that has to wait holds up no
- * other.
+ * Which machines are repaired now: at most `max_concurrent_repairs`, and no control plane that the cluster needs. A machine that has to
+ * wait does not block the others.
  */
 function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
   const { declaration, observation } = facts;
@@ -78,7 +79,7 @@ function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
 /** Why nothing may be done to this machine now, whatever its repair needs next. */
 function whyNotNow(facts: Facts, machine: string, record: RepairRecord): string | undefined {
   const reboot = rebootStage(facts, machine);
-  // Once it is the machine's turn its drain belongs to the repair.
+  // Once the repair has its turn, the node's drain counts as the repair's, not the reboot's.
   if (reboot === 'rebooting' || (reboot === 'draining' && !hasTurn(record))) return `${machine} is being rebooted`;
   return isControlPlane(facts.declaration, machine) ? whyControlPlaneStays(facts, machine) : undefined;
 }
@@ -125,7 +126,7 @@ function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined)
     return undefined;
   if (observation.kubernetes.state !== 'observed') return waitFor(machine, unseen);
   const live = kubernetesNode(observation, machine);
-  // The pods of a node that has been dead for long never end, so they are not waited for.
+  // The pods of a node that has been dead for long never terminate, so they are not waited for.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
   const isBegun = observation.records.drains?.[machine] !== undefined;
   if (whyNot !== undefined && !isBegun) return waitFor(machine, whyNot);

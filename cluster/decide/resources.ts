@@ -26,7 +26,7 @@ export const userResources: PhaseRule = (facts) => {
   return { ...nothing, steps, waits, blockers: [...complaints(findings), ...rejections(facts, findings)] };
 };
 
-/** Deletions that need approval, because they also delete what others have put there. */
+/** Deletions that need approval, because they also delete what others have created in the object, such as in a Namespace. */
 export function openDeletions(facts: Facts): PendingApproval[] {
   const { stateOf } = facts.approvals ?? unasked;
   const asked = questions(facts, findingsIn(facts)).values();
@@ -38,8 +38,8 @@ function findingsIn({ observation: { kubernetes } }: Facts): ResourceFindings | 
 }
 
 /**
- * Pods that are created before the nodes would all land on the first one. A node that only lacks its pod network counts: one of these
- * workloads may install it.
+ * Whether more than half of the nodes are Ready. Pods that are created earlier would all be scheduled on the first nodes. A node that only
+ * lacks its pod network counts as Ready: one of the waiting workloads may install that network.
  */
 function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean {
   if (kubernetes.state !== 'observed') return false;
@@ -47,7 +47,7 @@ function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean 
   return there > Math.floor(declaration.nodes.length / 2);
 }
 
-/** The kubelet's message; container runtimes add their own text to it. */
+/** Matches the kubelet's message. Container runtimes append their own text to it. */
 const lacksNetwork = ({ ready, readyMessage }: KubernetesNode): boolean =>
   ready === 'false' && readyMessage.includes('container runtime network not ready');
 

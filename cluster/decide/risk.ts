@@ -42,7 +42,7 @@ function reboot(step: Step, { node }: Target, { observation }: Facts): Risk[] {
   return [{ risk: 'reboot', subject, because: `${asked.by} wants it rebooted`, askedBy: asked.by }];
 }
 
-/** Each requested repair is one question, whatever its steps. */
+/** Each requested repair is one question, however many steps it has. */
 function repair(step: Step, { node }: Target, { declaration, observation }: Facts): Risk[] {
   const asked = observation.records.repairs?.[machineAddress(declaration, node)];
   const isPart = step.kind === 'repair-machine' || (step.kind === 'drain-node' && step.before === 'repair');
@@ -52,7 +52,10 @@ function repair(step: Step, { node }: Target, { declaration, observation }: Fact
   return [{ risk: 'repair', subject, because, askedBy: asked.by }];
 }
 
-/** D-05: a shrink to one control plane. If etcd was restored without the others, it has shrunk already. */
+/**
+ * D-05: the warning for a shrink to one control plane. It is left out if etcd was restored without the other members, since etcd has
+ * shrunk already.
+ */
 const alone = 'one control plane tolerates no failure, and neither do two on the way there';
 
 /** All steps that remove one node from the cluster, or one control plane from etcd, share one question. */
@@ -77,7 +80,10 @@ function removal(step: Step, { node, because }: Target, { declaration, observati
   return [{ risk: 'worker-removal', subject, because }];
 }
 
-/** A control plane that was declared as a worker, and then removed before its etcd member was, still counts as a control plane. */
+/**
+ * A control plane that was changed into a worker, and then left the declaration before its etcd member was removed, still counts as a
+ * control plane.
+ */
 function mayVote({ etcd, records }: Observation, node: string): boolean {
   if (etcd.state === 'observed') return etcd.members.some((one) => one.node === node && one.role === 'voter');
   const membership = records.etcd.state === 'never' ? undefined : records.etcd.memberships[node];
@@ -99,8 +105,8 @@ function outage({ kind, disruption }: Step, target: Target | ContainerTarget): R
 }
 
 /**
- * Whether the image of a component changes its tag or digest; another registry alone is no upgrade. Without a container, the images on the
- * control planes are compared.
+ * Whether the image of a component changes its tag or digest; another registry alone is no upgrade. If the node has no such container, the
+ * wanted image is compared with those on the control planes.
  */
 function upgrade(step: Step, { node }: Target, facts: Facts): Risk[] {
   const component = replacedComponent(step);

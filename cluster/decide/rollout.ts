@@ -16,9 +16,9 @@ import {
 export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
-  /** How many may be replaced although others are down; 1 by default, so that a broken node does not stop the rollout. */
+  /** How many containers may be replaced even while others are down; 1 by default, so that a broken node does not stop the rollout. */
   atLeast?: 0 | 1;
-  /** Why a running container may not be replaced now. Missing and stopped ones are recreated all the same. */
+  /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
   blockReplacement?: (one: Placement) => string | undefined;
   /**
    * Why the new spec must not be deployed here yet, not even on a node where nothing runs: a stopped container is then started with its old
@@ -28,9 +28,9 @@ export interface RolloutLimits {
 }
 
 /**
- * Rolls one component out to all `placements`. Missing containers are created and stopped ones started at once. Running ones are replaced
- * on one node first (the canary), and on others once the new spec is healthy somewhere. A spec that fails is deployed to no second node:
- * stopped containers there are started with their old spec.
+ * Rolls one component out to all `placements`. Missing containers are created immediately, and stopped ones are started immediately.
+ * Running ones are replaced on one node first (the canary), and on others once the new spec is healthy somewhere. A spec that fails is not
+ * deployed to a second node: stopped containers on other nodes are started with their old spec.
  */
 export function rollOut(placements: Placement[], limits: RolloutLimits): Contribution {
   const component = placements[0]?.component;
@@ -84,7 +84,7 @@ const isMissing = ({ condition }: Placement): boolean => condition === 'absent' 
 const wouldComeUp = (one: Placement): boolean =>
   isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one));
 
-/** Runs with an outdated spec, and serves or has had enough time to. */
+/** Runs with an outdated spec, and serves or has had enough time to start. */
 export const isOutdated = (one: Placement): boolean =>
   one.drift !== undefined && (one.condition === 'healthy' || one.condition === 'failing');
 
@@ -118,7 +118,7 @@ interface Turns extends RolloutLimits {
 
 /**
  * Which of the running and outdated containers are replaced now, and why the others wait. Failing ones come first, and `blockReplacement`
- * does not apply to them. But they may recover any moment, so they are not all replaced together.
+ * does not apply to them. But failing containers may recover at any moment, so they are not all replaced together.
  */
 function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockReplacement }: Turns): {
   now: Placement[];
@@ -143,7 +143,7 @@ function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockRe
   };
 }
 
-/** Holds a placement back for a reason; nothing without one. */
+/** Holds a placement back for a reason; empty if there is no reason. */
 export const heldBy = (one: Placement, because: string | undefined): Held[] =>
   because === undefined ? [] : [holdBack(one, because)];
 

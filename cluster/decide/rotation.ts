@@ -25,9 +25,9 @@ export interface RotationFacts {
 }
 
 /**
- * What is missing before the stage is complete on every declared node: each component with a certificate, CA or key of what is rotated must
- * run with the files of this stage. What can't be observed counts as missing (C-01), unless a person excluded the node. Nodes that are
- * leaving count too, since they still talk to the others.
+ * What is missing before the stage is complete on every declared node: each component that has a certificate, CA or key affected by the
+ * rotation must run with the files of this stage. What can't be observed counts as missing (C-01), unless a person excluded the node.
+ * Nodes that are leaving count too, since they still talk to the others.
  */
 export function missingForStage(facts: RotationFacts): Missing[] {
   const { declaration, observation, rotation } = facts;
@@ -63,8 +63,8 @@ function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
 }
 
 /**
- * A plugin that is not declared any more runs as long as API servers use it, but gets no new certificate. The old CA must stay trusted
- * until then (C-01).
+ * A vault-kms that is not declared any more runs as long as API servers use it, but gets no new certificate. The old CA must stay trusted
+ * until the plugin is removed (C-01).
  */
 function leftPlugin({ declaration, observation, of }: RotationFacts, node: NodeDeclaration): Missing[] {
   const seen = observation.nodes[node.name];
@@ -74,7 +74,7 @@ function leftPlugin({ declaration, observation, of }: RotationFacts, node: NodeD
   return [{ node: node.name, component: 'vault-kms', because }];
 }
 
-/** Whether a file holds a certificate, a CA or a key of what is rotated. */
+/** Whether a file holds a certificate, a CA or a key that is affected by rotating `of`. */
 function concerns(file: FileSpec, of: Rotatable): boolean {
   switch (file.content) {
     case 'authority':
@@ -91,7 +91,7 @@ function concerns(file: FileSpec, of: Rotatable): boolean {
   }
 }
 
-/** Webhooks of users, and Secrets with their certificates. */
+/** What is still missing in users' objects: their webhooks, and the Secrets with the webhooks' certificates. */
 function missingInResources({ observation: { kubernetes }, of }: RotationFacts): Missing[] {
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return [];
   const { outdated, refused, unknown } = kubernetes.resources;

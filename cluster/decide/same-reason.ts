@@ -40,7 +40,7 @@ export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
     );
 }
 
-/** Makes texts equal that differ only in names of nodes and in numbers. */
+/** Normalises a text by masking node names and numbers, so that texts that differ only in these become equal. */
 function withoutNodes({ declaration }: Facts): (text: string) => string {
   const names = new Set(declaration.nodes.map(({ name }) => name));
   return (text) =>

@@ -1,12 +1,12 @@
 import { isSignedByControllerManager } from '../certificates/signing-request.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 
-/** Most requests in one round; the others follow later. One activity can sign this many within its time. */
+/** Most requests in one round; the others follow later. One activity can sign this many within its timeout. */
 const largestStep = 100;
 
 /**
- * Signs approved CertificateSigningRequests. kube-controller-manager can't, since the CA's key is in Vault; where the declaration gives it
- * another CA to sign with, it does.
+ * Signs approved CertificateSigningRequests. kube-controller-manager can't, since the CA's key is in Vault. But if the declaration gives
+ * kube-controller-manager another CA for a signer, those requests are left to it.
  */
 export const signingRequests: PhaseRule = ({ declaration, observation: { kubernetes } }) => {
   if (kubernetes.state !== 'observed') return nothing;

@@ -8,8 +8,8 @@ import { missingControlPlanes, nothing, usableNode, type Facts, type PhaseRule }
 import { isHealthy } from './placement.ts';
 
 /**
- * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane's on a worker. Not etcd,
- * whose members are removed by rules of their own.
+ * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker.
+ * etcd is left out: its members are removed by rules of their own.
  */
 export const unexpectedComponents: PhaseRule = (facts) => ({
   ...nothing,
@@ -32,8 +32,8 @@ function ofDeclared(facts: Facts): Step[] {
 const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 /**
- * The API server and its companions on a control plane that has left are stopped once the declared ones serve, while its etcd member may
- * still wait for its turn. Everything else there is removed with the node.
+ * The API server, controller-manager and scheduler of a control plane that has left are stopped once the declared API servers serve, even
+ * if the node's etcd member is not removed yet. Everything else there is removed with the node.
  */
 function ofLeaving(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
@@ -61,7 +61,7 @@ function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component)
   return component !== 'etcd-rivers' || seen.containers['kube-apiserver'] === undefined;
 }
 
-/** A-01 for an API server that is stopped for good: all declared ones serve, and no client is sent to this one any more. */
+/** A-01 for an API server that is stopped for good: all declared API servers serve, and no client is sent to this one any more. */
 function mayGo(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;

@@ -22,8 +22,9 @@ interface Upgrading {
 }
 
 /**
- * Drains nodes before their kubelet is upgraded, where that is declared: one node until the new version is proven, then a few at a time,
- * and none beside a node that is not healthy. Nodes are uncordoned once their kubelet is as declared.
+ * Drains nodes before their kubelet is upgraded, if the declaration asks for that: one node until the new version is proven, then
+ * `max_concurrent_drains` at a time. Each unhealthy kubelet counts against that limit. Nodes are uncordoned once their kubelet is as
+ * declared.
  */
 export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgrading): Contribution {
   const { declaration, observation } = facts;
@@ -64,8 +65,8 @@ function drained(facts: Facts, placements: Placement[]): Contribution {
 }
 
 /**
- * Declared nodes that are still drained although nothing needs that any more: their upgrade, reboot or repair is done, or the node had left
- * and was declared again.
+ * Declared nodes that are still drained without need: their upgrade, reboot or repair is done, or the node had left and was declared
+ * again.
  */
 function uncordoned(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;

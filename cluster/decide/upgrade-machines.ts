@@ -15,8 +15,8 @@ interface Upgrade {
 }
 
 /**
- * Refuses an upgrade that the nodes' machines don't support. Kubelets are upgraded last, when API servers can't go back any more, so this
- * has to be known before.
+ * Refuses an upgrade that the nodes' machines don't support. Kubelets are upgraded last, when the API servers can't be downgraded any
+ * more, so the check comes before the upgrade begins.
  */
 export function judgeMachines(upgrade: Upgrade): Problem[] {
   return [...judgeRuntimes(upgrade), ...judgeCgroups(upgrade)];
@@ -45,7 +45,10 @@ function hasKubelet(components: NodeView['components']): boolean {
   );
 }
 
-/** Nodes report their cgroup version only while their kubelet accepts both. */
+/**
+ * Refuses cgroup version 1 where the new kubelet needs version 2. A node reports its cgroup version only while its kubelet accepts both
+ * versions.
+ */
 function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {
     const node = cgroupVersion === '1' ? nodeNamed(wished, name) : undefined;

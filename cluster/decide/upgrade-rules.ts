@@ -43,9 +43,9 @@ function upgraded(accepted: Declaration, wished: Declaration): { steps: PathStep
 }
 
 /**
- * Refuses a minor upgrade while the previous one is not complete (S-01 to S-03, S-05), which only the running cluster shows. It has to be
- * refused before the declaration is accepted, since there is no way back. Nodes that are leaving count while they can be observed, since
- * they write to the same etcd; those with a voter, or perhaps one, must be observable.
+ * Refuses a minor upgrade while the previous one is not complete (S-01 to S-03, S-05), which only the running cluster shows. The upgrade
+ * has to be refused before the declaration is accepted, since there is no way back. Nodes that are leaving count while they can be
+ * observed, since they write to the same etcd; leaving nodes that have or may have an etcd voter must be observable.
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
@@ -73,8 +73,9 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Drops the downgrade problem for a version that nothing has run yet, such as one that does not exist or was never approved. Every control
- * plane must be observable, since API servers and etcd are upgraded first, and nothing may run a newer version than the wished one.
+ * Drops the downgrade problem for a version that nothing has run yet, such as a version that does not exist or was never approved. Every
+ * control plane must be observable, since API servers and etcd are upgraded first, and nothing may run a newer version than `wished`
+ * declares.
  */
 export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');
@@ -91,8 +92,8 @@ export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Drops the problem of a skipped Kubernetes minor if every API server already runs the wished minor, or the one before. The accepted
- * declaration is then older than the running cluster (`way-back.ts`), and has to be corrected.
+ * Drops the problem of a skipped Kubernetes minor if every API server already runs the minor of `wished`, or the minor before it. The
+ * accepted declaration is then older than the running cluster (`way-back.ts`), and has to be corrected.
  */
 export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
@@ -108,8 +109,8 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
 
 /**
  * Drops the problem of an etcd downgrade by one minor if the older etcd can read the data of all members (S-04): because etcd was told to
- * downgrade, or because the upgrade was never completed. etcd changes its data for the newer minor only once its last member runs that.
- * While one member serves with the older minor, even a member that crashes with the newer one can go back.
+ * downgrade, or because the upgrade was never completed. etcd converts its data to the newer minor only once all members run that minor.
+ * While one member serves with the older minor, even a member that crashes with the newer one can be downgraded.
  */
 export function withoutPreparedEtcd(
   problems: Problem[],

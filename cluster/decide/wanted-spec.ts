@@ -13,7 +13,7 @@ interface Wanted {
 
 /**
  * The spec that a component should have on a node, from the declaration and from recorded memberships and keys. Undefined for etcd on a
- * node without a membership, and for a plugin that is still in use but not declared any more.
+ * node without a membership, and for a vault-kms that is still in use but not declared any more.
  */
 export function wantedSpec(
   { declaration, observation, node }: Wanted,

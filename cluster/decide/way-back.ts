@@ -9,13 +9,13 @@ import { isOlderMinor } from './version-skew.ts';
 /**
  * S-04: no API server is replaced by one of an older minor, which may not be able to read the stored objects. `apply` refuses downgrades,
  * but the accepted declaration can still be older than the running cluster: after a restore of the management etcd from an old backup, or
- * when release 0.1.0 stored a file without a version, which it took for 1.34.4.
+ * when release 0.1.0 stored a file without a version, which counts as 1.34.4.
  */
 export function whyNoWayBack(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;
   const wanted = versionOfImage(images['kube-apiserver']);
   const all = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));
-  // One with the wanted spec has the wanted image: only the label of another is read.
+  // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
   for (const { node, component, container } of all.filter((one) => !hasWantedSpec(one))) {
     const is = versionOfImage(imageOf(facts, container));
     if (is === undefined || !isOlderMinor(wanted, is)) continue;

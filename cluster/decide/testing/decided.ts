@@ -2,10 +2,10 @@ import { decide } from '../decide.ts';
 import type { Facts } from '../facts.ts';
 import { brief } from './situations.ts';
 
-/** What is to be done now, a line for each step. */
+/** The planned steps, one line each. */
 export const steps = (facts: Facts): string[] => brief(decide(facts), facts);
 
-/** What is in the way and what is waited for, in words. */
+/** The reasons of the plan's blockers and waits, one line each. */
 export function says(facts: Facts): string {
   const { blockers, waits } = decide(facts);
   return [...blockers, ...waits].map(({ because }) => because).join('\n');

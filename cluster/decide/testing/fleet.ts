@@ -13,7 +13,10 @@ import type { Facts } from '../facts.ts';
 /** For `encryption`: Secrets whose data keys Vault wraps. */
 export const byVault = '{provider: kms, vault: {address: "https://10.0.0.5:8200"}}';
 
-/** A declaration of cp-1… and worker-1…; `options` is YAML below the key of that name, `encryption` that of `secrets_encryption`. */
+/**
+ * A declaration of cp-1… and worker-1…; `options` is YAML below the key of that name, and `encryption` is the value of
+ * `secrets_encryption`.
+ */
 export function declare({ controlPlanes: masters = 3, workers = 3, options = '', encryption = '' } = {}): Declaration {
   const line = (name: string, octet: number, more = '') =>
     `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${more}}`;
@@ -35,7 +38,7 @@ ${encryption === '' ? '' : `secrets_encryption: ${encryption}`}
 
 const kubernetesVersion = `v${defaultKubernetesVersion}`;
 
-/** Everything runs as declared, for an hour, and was observed. */
+/** Everything has been running as declared for an hour, and was observed. */
 export function converged(declaration: Declaration = declare()): Facts {
   const masters = controlPlanes(declaration);
   const memberships = Object.fromEntries(
@@ -156,7 +159,7 @@ function registered(declaration: Declaration, node: NodeDeclaration, index: numb
   };
 }
 
-/** The node as it is seen; it must be within reach. */
+/** The observed node; throws if it is unreachable. */
 export function seen({ observation }: Facts, name: string): ObservedNode {
   const node = observation.nodes[name];
   if (node?.state !== 'observed') throw new Error(`${name} is not observed`);

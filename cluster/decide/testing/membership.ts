@@ -8,7 +8,10 @@ import type { Facts } from '../facts.ts';
 import { converged, declare } from './fleet.ts';
 import type { Change } from './situations.ts';
 
-/** A fleet of `from` control planes, steady for an hour and all on record, for which `to` are declared now (names from `leaves` go first). Everything runs as it is to run. */
+/**
+ * A fleet with `from` control planes, all recorded and stable for an hour, whose declaration now has `to` control planes. Those named in
+ * `leaves` are removed first. Every container has its wanted spec.
+ */
 export function resized({ from, to, leaves = [] }: { from: number; to: number; leaves?: string[] }): Facts {
   const all = declare({ controlPlanes: 5, workers: 2 });
   const names = controlPlaneNames(all);
@@ -54,7 +57,7 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
     departed.map(({ name }) => [name, { since: observation.at, at: observation.at, refused: [] }]),
   );
   for (const node of kubernetes.nodes) if (departed.some(({ name }) => name === node.name)) node.schedulable = 'no';
-  // The proxies, which come first, follow the declaration: here they have done so.
+  // The proxies are updated before the membership changes; here they already match the declaration.
   return { ...facts, declaration, compare: () => undefined };
 }
 

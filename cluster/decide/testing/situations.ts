@@ -7,7 +7,7 @@ import { endpointsIn } from '../../resources/endpoint-slice.ts';
 import type { Facts } from '../facts.ts';
 import { seen } from './fleet.ts';
 
-/** Changes to what is seen, for tests: each works on the facts it is given and returns them. */
+/** A change of the observed facts, for tests. It modifies the facts that it is given, and returns them. */
 export type Change = (facts: Facts) => Facts;
 
 export const all =
@@ -27,7 +27,7 @@ export const unreachable =
     return facts;
   };
 
-/** A container of this component on each of these nodes looks otherwise. */
+/** Overrides fields of this component's container on each of these nodes. */
 export const looks =
   (component: Component, names: string[], change: Partial<ContainerObservation>): Change =>
   (facts) => {
@@ -74,7 +74,7 @@ export const dying = (component: Component, ...names: string[]): Change =>
     lastLog: ['Error: unknown flag: --no-such-flag'],
   });
 
-/** Made from another spec than the one that is wanted. */
+/** The containers were created from an outdated spec. */
 export const outdated =
   (component: Component, ...names: string[]): Change =>
   (facts) => {
