@@ -45,8 +45,8 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 }
 
 /**
- * I-18, when adding: one voter more than wanted while a member is replaced, never two. But if all voters are leaving, a new one is added
- * first: until then no declared control plane can serve, nor can a leaving one be withdrawn.
+ * I-18, when adding: while a member is replaced there may be one voter more than wanted, never two. But if all voters are leaving, a new
+ * member is added first: until then no declared control plane can serve, so no leaving control plane can be withdrawn from the endpoints.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));
@@ -85,21 +85,27 @@ export interface PromoteLearner {
   staying?: readonly string[];
   /** Whether the data directory on its node belongs to this membership. */
   directory: 'matches' | 'differs' | 'unknown';
-  /** Seconds since it was first seen caught up, without a break. */
+  /** Seconds for which the learner has been seen caught up without a break. */
   caughtUpSeconds: number;
 }
 
-/** etcd itself accepts 90 % of the leader's index: with index 10 million, a million missing entries. */
+/**
+ * Largest lag of a learner, in raft entries. etcd itself accepts a learner at 90 % of the leader's index: at index 10 million, that is a
+ * million missing entries.
+ */
 const largestLag = 1_000n;
 
-/** The two indexes are read a moment apart, so a young cluster, with a small index, needs some tolerance. */
+/**
+ * Lag in raft entries that is always accepted. The indexes of leader and learner are read a moment apart, so a young cluster, with a small
+ * index, needs some tolerance.
+ */
 const noise = 10n;
 const caughtUpPauseSeconds = 2;
 
 /**
- * Whether a learner may become a voter (I-07): it was started, has the right data directory, and was seen caught up twice within two
- * seconds; and the present voters are a quorum of the grown cluster without it. A single voter is the exception: a cluster of two needs
- * both.
+ * Whether a learner may become a voter (I-07): it was started, has the right data directory, and has been caught up for two seconds; and
+ * the present voters in sync are a quorum of the grown cluster even without the learner. A single voter is the exception: a cluster of two
+ * needs both members.
  */
 export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds }: PromoteLearner): Verdict {
   const learner = memberById(etcd, memberId);
@@ -130,7 +136,7 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
   );
 }
 
-/** Largest accepted lag of a learner: 1000 entries and 1 % of the leader's index, but always at least 10 entries. */
+/** Largest accepted lag of a learner: 1000 entries or 1 % of the leader's index, whichever is less, but at least 10 entries. */
 export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMember): Verdict {
   const leader = leaderOf(etcd);
   const label = memberLabel(learner);

@@ -1,6 +1,6 @@
 /** One member's view of the cluster. */
 export interface MemberListView {
-  /** Name of the node whose view it is. */
+  /** Name of the node whose member reported this view. */
   from: string;
   clusterId: string;
   members: { id: string; name: string; peerUrls: string[]; role: 'voter' | 'learner' }[];

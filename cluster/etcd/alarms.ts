@@ -12,8 +12,9 @@ export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdic
 
 /**
  * I-15: no membership change during an alarm, nor while the members that stay run different versions, since the upgrade should end first.
- * Other members may differ: a learner already has the new version, and a leaving member never gets it. With two voters neither can be
- * restarted (A-06), so waiting for the upgrade would never end. `staying`: nodes of declared control planes; absent: all members stay.
+ * The other members may run another version: a learner already has the new version, and a leaving member never gets it. Two voters may
+ * differ, too: neither can be restarted (A-06), so the upgrade would never end. `staying`: nodes of declared control planes; absent: all
+ * members stay.
  */
 export function isUndisturbed({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);

@@ -50,7 +50,7 @@ export interface TakenBackup {
   counted?: CountedKeys;
 }
 
-/** Most snapshots in the record: the largest `retention` that can be declared. */
+/** Maximum number of snapshots in the record: the largest `retention` that can be declared. */
 const mostListed = 10_000;
 
 /** The record with a new backup. Pure. */
@@ -63,7 +63,7 @@ export function withBackup(before: BackupRecord, taken: TakenBackup): BackupReco
   return { ...rest, ...(undeleted !== undefined && { undeleted }) };
 }
 
-/** The record with a new drill. It keeps when a drill last passed. Pure. */
+/** The record with a new drill. The time of the last passed drill is kept. Pure. */
 export function withDrill(before: BackupRecord, drill: Drill): BackupRecord {
   const last = before.drill;
   const passedAt = last?.outcome === 'passed' ? last.at : last?.passedAt;

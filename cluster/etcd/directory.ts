@@ -50,7 +50,7 @@ function mayWipeUnread(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | '
   return refused('W-03', 'it cannot be read whose directory it is: a person has to decide whether it is deleted');
 }
 
-/** The exception from W-01: a person has ordered the destruction of the whole cluster, and the member does not run any more. */
+/** The exception to W-01: a person has ordered the destruction of the whole cluster, and the member does not run any more. */
 export function mayGiveUp({
   cluster,
   container = 'absent',

@@ -4,7 +4,7 @@ import type { Verdict } from './verdict.ts';
 
 export type ObservedEtcd = Extract<EtcdObservation, { state: 'observed' }>;
 
-/** Votes that a decision needs among `voters`. */
+/** Number of votes that are a majority of `voters`. */
 export function quorum(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
@@ -45,7 +45,7 @@ interface AtLeast {
   needed: number;
   /** The beginning of the sentence, e.g. `after removing cp-2`. */
   when: string;
-  /** What happens below `needed`, e.g. `writes would stop`. */
+  /** What happens with fewer than `needed` voters in sync, e.g. `writes would stop`. */
   otherwise: string;
 }
 
@@ -89,7 +89,7 @@ export function stableSeconds(etcd: ObservedEtcd): number {
   return Math.floor(Math.min(...since));
 }
 
-/** Seconds for which a member has been in sync, or out of it. */
+/** Seconds for which a member has been in the state `sync`; 0 if it is in the other state. */
 export function steadyFor(etcd: ObservedEtcd, memberId: string, sync: 'synced' | 'not'): number {
   const member = memberById(etcd, memberId);
   const is = member?.sync === 'synced' ? 'synced' : 'not';

@@ -18,9 +18,9 @@ export interface RemoveHealthyVoter {
 }
 
 /**
- * Whether a voter in sync may be removed: the rest is a quorum (I-02, I-08) that tolerates one more failure (I-03), except on the way to
- * fewer than three declared members; the voter does not lead (I-08), is not the last one (I-10), and no other change is under way (I-04,
- * I-15).
+ * Whether a voter in sync may be removed: the remaining voters are a quorum (I-02, I-08), and tolerate one more failure (I-03) unless the
+ * cluster shrinks to fewer than three members; the voter is not the leader (I-08), is not the last one (I-10), and no other change is
+ * under way (I-04, I-15).
  */
 export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
   const { etcd, memberId, wantedSize, staying, stableSeconds } = removal;
@@ -59,7 +59,7 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
 }
 
 /**
- * I-18, when removing: more voters than wanted are needed first, so that a replaced member is removed only after its successor was added.
+ * I-18, when removing: there have to be more voters than wanted, so that a replaced member is removed only after its successor was added.
  */
 function isSizeSurplus(voters: number, wanted: number): Verdict {
   if (voters > wanted) return allowed;
@@ -77,7 +77,7 @@ function doesNotLead(etcd: ObservedEtcd, memberId: string): Verdict {
 /** Why a member that is down is removed; being slow is no reason (I-09). */
 export type FailureCause = 'not-declared' | 'directory-lost' | 'corrupt' | 'approved';
 
-/** A member with corrupt data is removed whatever else is true of it: its own alarm must not block its removal (I-15). */
+/** A member with corrupt data is removed as `corrupt`, whatever other cause applies: its own alarm must not block its removal (I-15). */
 export function failureCause(
   member: Pick<EtcdMember, 'alarms'> | undefined,
   otherwise: 'not-declared' | 'directory-lost',
@@ -97,7 +97,7 @@ export interface RemoveFailedVoter {
 
 /**
  * Whether a failed voter may be removed (I-09): the others are a quorum that can commit the removal (I-01), the grace time is over, and
- * there is a reason besides being down. The others need not be stable (I-04), since the removal is what makes them so.
+ * there is a reason besides being down. The others need not be stable (I-04), since they only become stable through the removal.
  */
 export function mayRemoveFailedVoter({
   etcd,
@@ -141,7 +141,7 @@ export function mayRemoveLearner({ etcd, memberId, recorded }: RemoveLearner): V
   return allOf(isOurs(member, recorded), hasQuorum(etcd));
 }
 
-/** Its id is on record, or the addition was interrupted before the id was recorded. */
+/** Whether we added this learner: its id is on record, or our addition was interrupted before the id was recorded. */
 function isOurs(member: EtcdMember, recorded: Membership | undefined): Verdict {
   if (recorded?.memberId === member.id) return allowed;
   if (recorded?.state === 'first-start' && recorded.memberId === undefined && member.name === '') return allowed;

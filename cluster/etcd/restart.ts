@@ -8,7 +8,7 @@ import { noCorruption } from './alarms.ts';
 export interface RestartVoter {
   etcd: EtcdObservation;
   memberId: string;
-  /** Set when the outage is accepted: in a cluster of one or two voters no voter can be restarted without one. */
+  /** Set when the outage is accepted: in a cluster of one or two voters no voter can be restarted without an outage. */
   outage?: 'accepted';
 }
 

@@ -5,9 +5,9 @@ import type { Verdict } from './verdict.ts';
 export interface RestoreFacts {
   /** Voters in sync and all voters; undefined while the cluster can't be observed. */
   voters: { synced: number; total: number } | undefined;
-  /** While it can't be observed: nodes on which etcd runs. */
+  /** Nodes on which etcd runs; only used while the cluster can't be observed. */
   running?: readonly string[];
-  /** Decimal revisions: of the snapshot, and the newest one known of the cluster. */
+  /** Revisions, decimal: the snapshot's, and the cluster's newest known one. */
   snapshotRevision: string | undefined;
   currentRevision: string | undefined;
   /** Whether a person has accepted the loss of all writes after the snapshot. */

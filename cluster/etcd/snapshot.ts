@@ -34,12 +34,12 @@ export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
   );
 }
 
-/** W-10, by the size of a file. */
+/** W-10: checks by the size of a file that it ends in a checksum. */
 export function endsInChecksum(size: number): Verdict {
   return size % page === checksumBytes ? allowed : refused('W-10', `${size} bytes: there is no checksum at its end`);
 }
 
-/** W-10, by the content of a file. */
+/** W-10: checks that the checksum matches the content of the file. */
 export function checksumFits(checksum: SnapshotFacts['checksum']): Verdict {
   if (checksum === 'matches') return allowed;
   return checksum === 'unknown'

@@ -1,7 +1,10 @@
 import type { EtcdMember } from '../observation.ts';
 import type { ObservedEtcd } from './quorum.ts';
 
-/** Members for the tables: `synced` ones come first and the first leads; then those that are down, then those that can't be observed. */
+/**
+ * Members for table-driven tests: `synced` members come first, and the first is the leader; then those that are down, then those that
+ * can't be observed.
+ */
 export function etcdWith(counts: {
   synced: number;
   down?: number;

@@ -12,7 +12,7 @@ export interface EtcdUser {
 const registry = '/registry/';
 const ours = ['root', 'kube-apiserver', 'etcd-rivers'];
 
-/** @throws CkeError InvalidRequest for a prefix that would open Kubernetes' keys, or for a role of ours */
+/** @throws CkeError InvalidRequest for a prefix that would give access to Kubernetes' keys, or for one of our own roles */
 export function demandHarmless({ role, prefix }: EtcdUser): void {
   if (prefix === '' || registry.startsWith(prefix) || prefix.startsWith(registry))
     throw refused(
