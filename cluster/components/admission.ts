@@ -8,7 +8,10 @@ import { blockYaml } from './yaml-text.ts';
 const path = '/etc/kubernetes/apiserver/admission.yml';
 const flag = 'admission-control-config-file';
 
-/** Flags for the Pod Security Standard of namespaces without such labels. A configuration of the user replaces ours. */
+/**
+ * Flags that set the Pod Security Standard for namespaces without Pod Security labels. The user's own admission configuration replaces
+ * ours.
+ */
 export function admissionArgs(declaration: Declaration): string[] {
   return podSecurityOf(declaration) ? [`--${flag}=${path}`] : [];
 }
@@ -21,7 +24,7 @@ export function admissionFiles(declaration: Declaration): FileSpec[] {
     apiVersion: 'pod-security.admission.config.k8s.io/v1',
     kind: 'PodSecurityConfiguration',
     defaults: { ...levels },
-    // Pods that serve the nodes run there, and need the network and files of their node.
+    // System pods run in kube-system, and need the host network and host paths.
     exemptions: { namespaces: ['kube-system'] },
   };
   const text = blockYaml({

@@ -10,7 +10,7 @@ export const publishedPrograms =
     ' ',
   );
 
-/** The published plug-ins that a node's CNI configuration names. Without them none of its pods starts. */
+/** The published plug-ins that a node's CNI configuration names. Without them no pod starts on the node. */
 export function declaredCniPrograms({ declaration, node }: Omit<CniInput, 'podCidr'>): string[] {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;
   const named = file === undefined ? [] : typesIn(JSON.parse(file.content));
@@ -32,8 +32,8 @@ interface CniInput {
 }
 
 /**
- * The CNI configuration of a node with its pod CIDR filled in for `$POD_CIDR`. Undefined when none is declared, or when it
- * names the pod CIDR and the node has none yet.
+ * The CNI configuration of a node with its pod CIDR filled in for `$POD_CIDR`. Undefined when none is declared, or when it uses
+ * `$POD_CIDR` and the node has no pod CIDR yet.
  */
 export function cniConfiguration({ declaration, node, podCidr }: CniInput): { path: string; text: string } | undefined {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;

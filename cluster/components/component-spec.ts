@@ -29,7 +29,7 @@ export const definitions: Record<Component, ComponentDefinition> = {
 };
 
 /**
- * What a component's container on a node must be. Free of secrets; equal declarations give equal specs.
+ * The wanted spec of a component's container on a node. Free of secrets; equal declarations give equal specs.
  * @throws RangeError for etcd on a node without a membership, and for vault-kms without an address of Vault
  */
 export function componentSpec({ component, ...place }: ComponentPlace & { component: Component }): ComponentSpec {

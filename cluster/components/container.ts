@@ -8,7 +8,7 @@ export interface ContainerParts {
   args: string[];
   /** Where the user's `extra_args` go; when absent, to the end of the command line. */
   extraArgs?: 'into its configuration';
-  /** Our environment variables; one of the user with the same name replaces ours. */
+  /** Our environment variables; a user's variable with the same name replaces ours. */
   env?: Record<string, string>;
   mounts: BindMount[];
   tmpfs?: string[];

@@ -10,7 +10,7 @@ import type { ComponentSpec } from './spec.ts';
 export interface ComponentDefinition {
   /** @throws RangeError for etcd without a membership, and for vault-kms without an address of Vault: there is no such container then */
   parts(place: ComponentPlace): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
-  /** The health port. Components without one count as healthy while they run; etcd and API servers are asked in other ways. */
+  /** The health port. Components without one count as healthy while they run; etcd and API servers are checked in other ways. */
   healthPort: 'none' | ((place: Pick<ComponentPlace, 'declaration' | 'node'>) => HealthPort);
 }
 
@@ -29,11 +29,11 @@ export interface HealthPort {
   port: number;
   /** Path that answers 200 while the component serves. */
   path: string;
-  /** Who reaches the port: the node's network, or only programs of the node. */
+  /** From where the port can be reached: the network, or only the node itself. */
   from: 'network' | 'node';
 }
 
-/** Who reaches a port that listens on this address. */
+/** From where a port that listens on this address can be reached. */
 export function reachOf(address: Json | undefined): HealthPort['from'] {
   return typeof address === 'string' && /^(127\.|localhost|\[?::1\b)/u.test(address) ? 'node' : 'network';
 }

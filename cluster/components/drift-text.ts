@@ -3,7 +3,7 @@ export function quoted(text: string): string {
   return text === '' ? '""' : shorten(text, 60);
 }
 
-/** The text, cut to so many characters with an ellipsis. */
+/** The text, cut to `most` characters with an ellipsis. */
 export function shorten(text: string, most: number): string {
   return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 }
@@ -37,7 +37,7 @@ export function listDrift(
   return [`${field}: ${list([...changes, ...added.map((entry) => `${quoted(entry)} added`)])}`];
 }
 
-/** The entries of `these` without those of `those`; repeated entries count each. */
+/** The entries of `these` without those of `those`; each repetition counts separately. */
 function without(these: string[], those: string[]): string[] {
   const rest = [...those];
   return these.filter((entry) => {

@@ -3,12 +3,12 @@ import { list, listDrift, quoted, shorten } from './drift-text.ts';
 import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
-/** Longest explanation of a drift: it is shown in step titles, in the history, and on one line of a terminal. */
+/** Longest explanation of a drift, in characters: it is shown in step titles, in the history, and on one line of a terminal. */
 const longest = 160;
 
 /**
  * Why a container with this label differs from the wanted spec: the changed fields, from → to, in at most 160 characters; undefined when
- * nothing differs. Lifetimes and renewal times of certificates are ignored: a change of them needs no new container.
+ * nothing differs. Lifetimes and renewal times of certificates are ignored: changing them needs no new container.
  */
 export function explainDrift(wanted: ComponentSpec, labelJson: string | undefined): string | undefined {
   if (labelJson === undefined) return 'it does not say which specification it was made from';
@@ -20,7 +20,7 @@ export function explainDrift(wanted: ComponentSpec, labelJson: string | undefine
   return shorten(differences.length === 0 ? 'its specification has another form' : differences.join('; '), longest);
 }
 
-/** The spec in a container's label; undefined for a text that is not as this program writes it. */
+/** The spec in a container's label; undefined for a text in a format that this program does not write. */
 export function parseSpec(text: string): ComponentSpec | undefined {
   try {
     const parsed: unknown = JSON.parse(text);

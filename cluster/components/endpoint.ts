@@ -19,7 +19,7 @@ export const ports = {
   scheduler: 10259,
   kubeletHealth: 10248,
   proxyHealth: 10249,
-  /** Listens on all addresses: its image has no flag for one. */
+  /** vault-kms listens on all addresses: its image has no flag for the bind address. */
   kmsHealth: 10270,
 } as const;
 

@@ -2,7 +2,7 @@ import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts
 import { etcdVolume, initialCluster, peerUrl, type EtcdMembershipSpec } from './etcd.ts';
 import type { ContainerSpec } from './spec.ts';
 
-/** Name of the container that makes a data directory of a snapshot; it is removed when it has ended. */
+/** Name of the container that creates a data directory from a snapshot; it is removed once it has exited. */
 export const etcdRestoreName = 'cke-etcd-restore';
 
 interface RestoreInput {
@@ -18,8 +18,8 @@ export function restorePaths(declaration: Pick<Declaration, 'options'>, director
 }
 
 /**
- * Clients of the old cluster may have seen revisions that the snapshot doesn't have. The restore skips these and marks them compacted, so
- * that clients refill their caches.
+ * Clients of the old cluster may have seen revisions that the snapshot doesn't have. The restore skips these revisions and marks them
+ * compacted, so that clients refill their caches.
  */
 const pastAllKnown = ['--bump-revision=1000000000', '--mark-compacted'];
 

@@ -8,8 +8,8 @@ import { proxyConfiguration, proxyContainer } from './haproxy.ts';
 const directory = '/etc/rivers/etcd-rivers';
 
 /**
- * etcd-rivers: 127.0.0.1:12379 leads to an etcd voter that can read through a quorum. Its health checks use a client certificate without an
- * etcd user: no worker may hold one that reads Kubernetes' keys.
+ * etcd-rivers: 127.0.0.1:12379 leads to an etcd voter that can read through a quorum. Its health checks use a client certificate that
+ * belongs to no etcd user: no worker may hold a certificate that can read Kubernetes' keys.
  */
 export const etcdRivers: ComponentDefinition = {
   healthPort: 'none',

@@ -6,8 +6,8 @@ import { anyAddress, endpoint, ports } from './endpoint.ts';
 import { authorityFile, certificatePair } from './files.ts';
 
 /**
- * How a member is started (W-04 to W-06). `first`: joins or founds a cluster with an empty data directory. `settled`: every later start,
- * which fails on an empty directory.
+ * How a member is started (W-04 to W-06). `first`: joins or bootstraps a cluster with an empty data directory. `settled`: every later
+ * start, which fails on an empty directory.
  */
 export type EtcdMembershipSpec =
   | { start: 'settled'; directory: string }
@@ -20,12 +20,12 @@ export type EtcdMembershipSpec =
       members: { name: string; address: string }[];
     };
 
-/** The host directory below which a node's memberships have theirs. */
+/** The host directory that contains the data directories of a node's memberships. */
 export function etcdVolume({ options }: Pick<Declaration, 'options'>): string {
   return `/var/lib/${options.etcd.volume_name}`;
 }
 
-/** The host directory of one membership. Each membership gets a new one, so that no member ever starts on another member's data. */
+/** The host directory of one membership. Each membership gets a new directory, so that no member ever starts on another member's data. */
 export function etcdDataDirectory(declaration: Pick<Declaration, 'options'>, directory: string): string {
   return `${etcdVolume(declaration)}/${directory}`;
 }
@@ -90,7 +90,8 @@ const corruptionArgs = [
 const settledCluster = '--initial-cluster=settled=';
 
 /**
- * Whether a container with this spec (as text) ends with an error when its data directory is empty, instead of founding a cluster (W-06).
+ * Whether a container with this spec (as text) exits with an error when its data directory is empty, instead of bootstrapping a cluster
+ * (W-06).
  */
 export const isSettledSpec = (spec: string): boolean => spec.includes(settledCluster);
 
@@ -107,7 +108,7 @@ function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpe
   ];
 }
 
-/** How etcd is told of the members that found a cluster, or are in it. */
+/** The value of `--initial-cluster`: the members that bootstrap a cluster, or are already in it. */
 export function initialCluster(members: { name: string; address: string }[]): string {
   return members.map(({ name, address }) => `${name}=${peerUrl(address)}`).join(',');
 }

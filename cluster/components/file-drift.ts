@@ -21,7 +21,7 @@ function contentDrift(made: FileSpec, wanted: FileSpec): string | undefined {
   if (made.content === 'text' && wanted.content === 'text' && made.text !== wanted.text) {
     return textDrift(made.text, wanted.text);
   }
-  // A key is left out: its certificate, in the same set, shows the change.
+  // Private keys are skipped: the key's certificate, in the same file set, shows the change.
   if ('certificate' in made && 'certificate' in wanted && wanted.content !== 'private-key') {
     const difference = fieldDrift(made.certificate, wanted.certificate, ['lifetimeHours', 'renewBeforeHours']);
     if (difference !== undefined) return difference;
@@ -45,7 +45,7 @@ function valueText(value: unknown): string {
   return quoted(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
-/** Lines that differ, `key: value` lines of one key paired: our files are YAML in block style, or HAProxy's. */
+/** The lines that differ, with `key: value` lines of the same key paired. Our files are block-style YAML or HAProxy configurations. */
 function textDrift(made: string, wanted: string): string {
   const [change = ''] = listDrift('', contentLines(made), contentLines(wanted), nameOfLine);
   const text = change.replace(/^: /, '');

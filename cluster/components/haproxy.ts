@@ -25,14 +25,14 @@ export const proxyContainer = (configuration: string): ContainerParts => ({
 });
 
 /**
- * A TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its check; while none does, to any that
- * accepts it. `extra_args` are the flags of CKE's rivers, whose meaning they keep.
+ * A TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its check; while no upstream passes, to
+ * any upstream that accepts the connection. `extra_args` are the flags of CKE's rivers, and keep their meaning.
  *
- * A failed check never ends a connection: a busy upstream fails checks and still serves. What ends connections is that the upstream
- * closes them, or that its kernel acknowledges nothing any more (`tcp-ut`): a machine without power is left after 5 s.
+ * A failed check never ends a connection: a busy upstream fails checks and still serves. A connection ends when the upstream closes it, or
+ * when the upstream's kernel stops acknowledging packets (`tcp-ut`): connections to a machine without power are closed after 5 s.
  *
- * The certificate of each upstream is verified by checks only: clients verify for themselves. In the foreground HAProxy says on standard
- * error which upstreams go down and come up; a log target would say it twice.
+ * Only the checks verify an upstream's certificate; clients do their own verification. In the foreground HAProxy logs to standard error
+ * which upstreams go down and come up; a log target would log each event twice.
  */
 export function proxyConfiguration(proxy: ProxyConfiguration): string {
   const { name, listen, upstreams, upstreamPort, check } = proxy;
@@ -41,11 +41,11 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
   const at = ({ address }: NodeDeclaration) => `${endpoint(address, upstreamPort)} tcp-ut ${settings.silence}`;
   return [
     'global',
-    // By default HAProxy derives maxconn from the limit on open files, and reserves memory for all of them.
+    // By default HAProxy derives maxconn from the limit on open files, and reserves memory for that many connections.
     '  maxconn 4096',
     '  nbthread 2',
     `  hard-stop-after ${settings.shutdown}`,
-    // Keys are read as root before these take effect.
+    // Keys are read as root before `uid` and `gid` take effect.
     '  uid 65534',
     '  gid 65534',
     '  ssl-load-extra-del-ext',
@@ -74,11 +74,11 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     '  option httpchk',
     `  http-check send meth GET uri ${check.path} ver HTTP/1.1 hdr Host localhost`,
     `  http-check expect rstatus ^(${check.status})$`,
-    // HAProxy gives a check's TLS handshake no more than `inter`: four in a row have to fail.
+    // HAProxy limits a check's TLS handshake to `inter`, so an upstream is down only after four failed checks in a row.
     `  default-server check check-ssl verify required ca-file ${check.authority} verifyhost ${check.host}${client(check)}` +
       ` inter ${settings.interval} fastinter 250ms fall 4 rise 1`,
     ...upstreams.map((node) => `  server ${node.name} ${at(node)}`),
-    // For when no check passes. Names of nodes have no underscore.
+    // Backup servers, used when no check passes. Their names can't collide with node names, which have no underscore.
     ...upstreams.map((node) => `  server ${node.name}_unchecked ${at(node)} no-check backup`),
     '',
   ].join('\n');

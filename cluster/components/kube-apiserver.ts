@@ -75,16 +75,21 @@ function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclarati
   ];
 }
 
-/** Seconds for which a stopping API server still serves while it reports not ready, so that clients move to others (A-01). */
+/**
+ * Flags that make a stopping API server serve for a few more seconds while it reports not ready, so that clients move to other API servers
+ * (A-01).
+ */
 function drainArgs(declaration: Declaration): string[] {
   const seconds = drainSeconds(declaration);
   return [endWatches, ...(seconds === 0 ? [] : [`--shutdown-delay-duration=${seconds}s`])];
 }
 
-/** Pods keep watches open through the Service. Without this flag an API server that stops would wait for them until its deadline. */
+/**
+ * Pods keep watches open through the Service. Without this flag an API server that stops would wait for those watches until its deadline.
+ */
 const endWatches = '--shutdown-watch-termination-grace-period=5s';
 
-/** Seconds before a stopping API server ends. The only API server ends at once: no other could take over. */
+/** Seconds that a stopping API server keeps serving. The only API server of a cluster exits at once: no other could take over. */
 function drainSeconds(declaration: Declaration): number {
   return controlPlanes(declaration).length === 1 ? 0 : declaration.update_strategy.api_server_drain_seconds;
 }

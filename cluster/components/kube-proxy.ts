@@ -26,7 +26,8 @@ export const kubeProxy: ComponentDefinition = {
         args: [`--config=${configuration}`],
         mounts: [fileRoot('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
         tmpfs: ['/run'],
-        // `iptables` of the published image is a wrapper: at its first call it replaces the links to itself by links to the variant of the host.
+        // In the published image `iptables` is a wrapper. At its first call it repoints its own symlinks to the iptables variant that the
+        // host uses.
         root_filesystem: 'writable',
         privilege: 'privileged',
       },

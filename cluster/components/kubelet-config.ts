@@ -13,13 +13,13 @@ export const kubeletPaths = {
   kubeconfig: '/etc/kubernetes/kubelet/kubeconfig',
   authority: '/etc/kubernetes/kubelet/ca.crt',
   pair: '/etc/kubernetes/pki/kubelet',
-  /** Its home directory, below which it looks for logins of registries as Docker does. */
+  /** The kubelet's home directory, in which it looks for registry logins as Docker does. */
   home: '/etc/kubernetes/kubelet/registries',
 } as const;
 
 /**
- * Text of the KubeletConfiguration, made as `configText` says. The cgroup driver is the user's or, where the runtime
- * tells it, the runtime's.
+ * Text of the KubeletConfiguration, merged by `configText`. The cgroup driver is the user's or, if the container runtime reports its
+ * driver, the runtime's.
  */
 export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration): string {
   const { config, boot_taints, cri_endpoint } = options;
@@ -42,7 +42,7 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
         x509: { clientCAFile: kubeletPaths.authority },
       },
       authorization: { mode: 'Webhook' },
-      // Pods ask the cache of their node.
+      // Pods query the DNS cache of their own node.
       clusterDNS: [node.address],
       containerRuntimeEndpoint: runtimeUrl(cri_endpoint),
       ...(taints.length > 0 && { registerWithTaints: taints }),
@@ -52,13 +52,13 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
   });
 }
 
-/** Marks the line `resolvConf` in a kubelet's configuration when the node's own file was chosen, and not the user's. */
+/** Marks the line `resolvConf` in a kubelet's configuration when the path was detected on the node, not declared by the user. */
 export const foundOnNode = '# found on the node';
 
 /**
- * The kubelet's files on a node whose resolvers are listed at `resolvConf`; a declared value wins, and is written into the file even if it is
- * a flag: checks of the file know no flags. The spec is the same on all nodes, so that no kubelet is recreated where /etc/resolv.conf
- * lists them.
+ * The kubelet's files for a node whose resolvers are listed in the file `resolvConf`. A declared value wins. It is written into the
+ * configuration file even if it is declared as a flag, because the file check does not see flags. The path is not part of the spec, which
+ * is the same on all nodes, so no kubelet is recreated on a node whose /etc/resolv.conf lists the resolvers.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,

@@ -10,8 +10,8 @@ import type { PrivateRegistry } from '../declaration/private-registries.ts';
 import type { BindMount, FileSpec } from './spec.ts';
 
 /**
- * The kubelet of a node, in a container that shares what it manages with the host. The manager sets the node's labels and taints
- * (cluster/node-attributes): a kubelet could only add them when it registers the node.
+ * The kubelet of a node, in a container that shares with the host the paths that the kubelet manages. The manager sets the node's labels
+ * and taints (cluster/node-attributes): a kubelet could only add them when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
   healthPort({ declaration, node }) {
@@ -54,7 +54,7 @@ export const kubelet: ComponentDefinition = {
   },
 };
 
-/** With these registry logins, pods need no pull secrets for private registries, not even those of cluster DNS. */
+/** With these registry logins, pods need no pull secrets for private registries, not even the pods of cluster DNS. */
 function loginFiles(registries: PrivateRegistry[]): FileSpec[] {
   if (registries.length === 0) return [];
   return [{ path: `${paths.home}/.docker/config.json`, mode: '0600', content: 'registry-logins', registries }];

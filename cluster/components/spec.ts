@@ -54,16 +54,22 @@ export type FileContent =
   | { content: 'authority'; authority: Authority; issuers?: string[] }
   /** kubeconfig for `server`, with the CA and a client certificate of `certificate` embedded. */
   | { content: 'kubeconfig'; cluster: string; server: string; certificate: CertificateRequest; issuers?: string[] }
-  /** What signs (one key) and verifies service-account tokens, the same on all control planes: pairs by name. */
+  /**
+   * Keys for service-account tokens, the same on all control planes: one private key signs, the public keys verify. `keys` names the key
+   * pairs.
+   */
   | { content: 'service-account'; part: 'public' | 'private'; keys?: string[]; insteadOf?: string }
   /** Docker's config.json with the registry logins that the kubelet passes to containerd. */
   | { content: 'registry-logins'; registries: PrivateRegistry[] }
-  /** Kubernetes EncryptionConfiguration with the keys of these names, or with those that Vault has held from the beginning. */
+  /**
+   * Kubernetes EncryptionConfiguration with the keys that `ciphers` names; without `ciphers`, with the keys that Vault had when the
+   * cluster was created.
+   */
   | { content: 'encryption-configuration'; ciphers?: Cipher[] };
 
 /**
- * What one component must be on one node: pure, secret-free data whose canonical JSON is compared for drift, and stored in
- * the container's label. `root` is the host directory below which all its files lie; the set is switched atomically.
+ * The wanted state of one component on one node: pure, secret-free data whose canonical JSON is compared for drift, and stored in the
+ * container's label. `root` is the host directory below which all its files lie; the set is switched atomically.
  */
 export interface ComponentSpec {
   component: Component;

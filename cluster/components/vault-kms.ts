@@ -19,21 +19,21 @@ export const kmsEndpoint = `unix://${kmsSocketDirectory}/vault-kms.sock`;
 export const kmsSocketMount = (access: BindMount['access']): BindMount =>
   bind(kmsSocketDirectory, { access, source_kind: 'created' });
 
-/** Places in Vault that `cke-client init --kms-from` makes: the name of the transit key, and of the role that the plugin logs in by. */
+/** Names in Vault that `cke-client init --kms-from` creates: the transit key, and the role with which the plugin logs in. */
 export const transitKeyName = 'secrets';
 export const kmsRoleName = 'vault-kms';
 export const transitMountOf = (cluster: string): string => `cke/${cluster}/transit`;
 export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vault-kms`;
 
 /**
- * vault-kubernetes-kms, which has Vault wrap and unwrap the API server's data keys. It logs in by a client certificate: of all that it knows,
- * the only way that puts no secret on its command line or into its environment. It reads the pair at each login. Its health port listens
- * on every address of the node, and only once it is logged in. Docker's bridge would hide the port, but lose Vault where Docker's
- * rules for address translation are missing, and an API server that starts needs Vault.
+ * vault-kubernetes-kms, which has Vault wrap and unwrap the API server's data keys. It logs in with a client certificate, the only one of
+ * its login methods that puts no secret on its command line or into its environment. It reads certificate and key at each login. Its
+ * health port listens on every address of the node, and only once the plugin is logged in. Docker's bridge network would hide the port,
+ * but there the plugin could not reach Vault when Docker's NAT rules are missing, and a starting API server needs Vault.
  */
 export const vaultKms: ComponentDefinition = {
-  // `/metrics` and not `/live`, which asks Vault and fails while Vault is down. Asked from the node itself, so that a firewall can close
-  // the port.
+  // `/metrics` and not `/live`, which asks Vault and fails while Vault is down. The check runs on the node itself, so that a firewall can
+  // close the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),
   parts({ declaration }) {
     const { name, secrets_encryption } = declaration;

@@ -12,8 +12,8 @@ export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
 }
 
 /**
- * The component's file set, and the folders of the links that lead into it. A container that has both sees renewed certificates, as it does
- * with all of `root`. Links of other components in these folders lead nowhere.
+ * Mounts of the component's file set, and of the folders with the symlinks into that set. With both mounted, a container sees renewed
+ * certificates, just as if all of `root` were mounted. Symlinks of other components in these folders dangle.
  */
 function ownFiles({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

@@ -31,7 +31,7 @@ function scalar(value: Json): string {
   return isPlain(value) ? value : JSON.stringify(value);
 }
 
-/** Texts that every YAML reader takes as the string they are; all others are quoted. */
+/** Texts that every YAML reader reads as a plain string; all others are quoted. */
 function isPlain(text: string): boolean {
   if (!/^[A-Za-z/][A-Za-z0-9_./@-]*( [A-Za-z0-9_./@-]+)*$/.test(text)) return false;
   return !/^(true|false|yes|no|on|off|null|y|n)$/i.test(text);

@@ -9,7 +9,7 @@ export interface Target {
   because: string;
 }
 
-/** A container that is to be replaced or started: the id makes a call that arrives late harmless. */
+/** A container that is to be replaced or started: the id keeps a call that arrives late from touching a newer container. */
 export interface ContainerTarget extends Target {
   /** Id of the present container; absent when there is none. */
   containerId?: string;
@@ -21,6 +21,6 @@ export interface StepBase {
   disruption: Disruption;
   /** The reason for which the policy may demand an approval; decide() adds it. */
   risk?: ApprovalReason;
-  /** Fingerprints of the approvals that allow it, where it needed any. */
+  /** Fingerprints of the approvals that allow the step, if it needed any. */
   approvals?: string[];
 }

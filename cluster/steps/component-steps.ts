@@ -3,7 +3,7 @@ import type { Phase } from '../plan.ts';
 import type { ContainerTarget, StepBase, Target } from './base.ts';
 import { nodesAndReasons, nodesIn, onEachNode } from './definition.ts';
 
-/** Checks what a node lacks, pulls the images, and creates the file container. Changes nothing of the user's. */
+/** Checks what a node lacks, pulls the images, and creates the file container. Changes nothing that belongs to the user. */
 export interface PrepareNodes extends StepBase {
   kind: 'prepare-nodes';
   targets: Target[];
@@ -23,7 +23,7 @@ export interface RenewCertificates extends StepBase {
   targets: ContainerTarget[];
 }
 
-/** Starts a stopped container that has the wanted spec. */
+/** Starts a stopped container as it is, without replacing it. */
 export interface StartComponent extends StepBase {
   kind: 'start-component';
   component: Component;

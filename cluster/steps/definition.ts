@@ -5,7 +5,7 @@ import type { Draft, Effects } from '../decide/predict.ts';
 import type { Phase } from '../plan.ts';
 import type { StepBase, Target } from './base.ts';
 
-/** A part of a step that succeeds or fails by itself: one node's share, or the whole step. */
+/** A part of a step that succeeds or fails by itself: the work on one node, or the whole step. */
 export interface Unit {
   title: string;
   node?: string;
@@ -20,7 +20,7 @@ export interface StepDefinition<S extends StepBase> {
   title(step: S): string;
   /** The units that run side by side, each a sequence of activities. */
   units(step: S, mandate: Mandate): Unit[];
-  /** Changes the observation to what it is after a step that succeeds, for the forecast of `plan`. */
+  /** Applies the result of a successful step to the observation, for the forecast of `plan`. */
   after(step: S, draft: Draft, effects: Effects): void;
 }
 

@@ -2,8 +2,8 @@ import type { StepBase, Target } from './base.ts';
 import { asAWhole } from './definition.ts';
 
 /**
- * Changes of etcd's members. Each activity below has one irreversible effect, checks its rules on fresh facts, and can be repeated. What
- * has to wait (a learner that catches up, the next change) is a step of its own in a later round.
+ * Changes of etcd's members. Each activity below has one irreversible effect, checks its rules on fresh facts, and can be repeated. Work
+ * that has to wait (for a learner to catch up, or for the pause before the next change) is a step of its own in a later round.
  */
 
 /** Adds a learner with a data directory of its own, and starts it (I-05). Continues an interrupted attempt. */
@@ -91,7 +91,7 @@ export const membershipSteps = {
       if (manner === 'healthy-voter') await activities.moveLeaderAway(removal);
       await activities.removeMember(removal);
       await activities.recordRemoval(removal);
-      // The process of a removed member ends by itself, and Docker would restart it again and again, which would delay every observation.
+      // The process of a removed member exits by itself, and Docker would restart it again and again, which would delay every observation.
       if (manner === 'healthy-voter') await activities.stopRemovedMember(removal);
     },
     after: ({ target, memberId }, seen, { removedMember }) => removedMember(seen, memberId, target.node),
@@ -100,7 +100,7 @@ export const membershipSteps = {
   'retire-etcd-member': asAWhole<RetireEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `clean up after the removed etcd member on ${target.node}: ${target.because}`,
-    // Only after the removal: a member that still counts keeps its process and its data (W-08).
+    // Only after the removal: a member that is still in the member list keeps its process and its data (W-08).
     async run({ target: { node } }, mandate, activities) {
       const place = { ...mandate, node };
       await activities.recordRemoval(place);

@@ -3,7 +3,7 @@ import type { DrainPurpose } from '../observation.ts';
 import type { StepBase, Target } from './base.ts';
 import { nodesAndReasons, onEachNode } from './definition.ts';
 
-/** Cordons a node and asks its pods once to leave. Pods that may not leave yet are asked again in the next round. */
+/** Cordons a node and tries once to evict its pods. Pods that can't be evicted yet are tried again in the next round. */
 export interface DrainNode extends StepBase {
   kind: 'drain-node';
   before: DrainPurpose;
@@ -16,7 +16,7 @@ export interface UncordonNode extends StepBase {
   targets: Target[];
 }
 
-/** Removes everything of ours from a node that has left, its Node object, and its records. */
+/** Removes our containers and files from a node that has left, and deletes its Node object and its records. */
 export interface RemoveNode extends StepBase {
   kind: 'remove-node';
   targets: Target[];

@@ -37,13 +37,13 @@ export interface UpdateEtcdEndpoints extends StepBase, Endpoints {
   because: string;
 }
 
-/** Gives approved CertificateSigningRequests their certificates. */
+/** Issues certificates for approved CertificateSigningRequests. */
 export interface SignRequests extends StepBase {
   kind: 'sign-requests';
   requests: ApprovedRequest[];
 }
 
-/** Objects per activity, so that it ends in time even when an API server is slow. */
+/** Objects per activity, so that the activity ends in time even when an API server is slow. */
 const largestPart = 100;
 
 const phase = 'kubernetes-objects';

@@ -34,7 +34,10 @@ export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definition
 /** One line per step for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
 export const describeStep = (step: Step): string => stepDefinitionOf(step).title(step);
 
-/** Kinds of steps that repeat the same request on purpose, and have limits of their own. */
+/**
+ * Kinds of steps that repeat the same request on purpose, so the operation's limit on repetitions does not apply: they have limits of
+ * their own.
+ */
 export const asksAgain: ReadonlySet<Step['kind']> = new Set([
   'drain-node',
   'check-boot',
