@@ -25,7 +25,7 @@ const addonSchema = placed(
   (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: unknown }] : []),
 );
 
-/** `addons`: manifests of others, by name. */
+/** `addons`: third-party manifests, by name. */
 export const addonsSchema = placed(z.array(addonSchema).max(50), (addons) => repeated(addons, 'name', twice));
 
 const twice: Finding = {

@@ -1,7 +1,7 @@
 import type { Mapping, Report } from './mapping.ts';
 import { flagOf } from './extra-args.ts';
 
-/** Admission plug-ins of the API server. Each key is the first minor of Kubernetes with exactly this list. */
+/** Admission plug-ins of the API server. Each constant is named after the first minor of Kubernetes with exactly that list. */
 export const admissionPluginsIn1_33 = [
   'AlwaysAdmit',
   'AlwaysDeny',

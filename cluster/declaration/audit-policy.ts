@@ -1,7 +1,7 @@
 import { parseDocument } from 'yaml';
 import type { Finding } from './problem.ts';
 
-/** What is wrong with the text of an audit policy; the empty text is none. */
+/** What is wrong with the text of an audit policy; an empty text means no policy, and is accepted. */
 export function auditPolicyFinding(text: string): Finding | undefined {
   if (text === '') return undefined;
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });

@@ -123,9 +123,9 @@ function versionProblems(accepted: Declaration, wished: Declaration): Problem[] 
 }
 
 /**
- * Taking back a Kubernetes version that never ran would also take back the etcd version that comes with it, perhaps unnoticed; the hint
- * says how to keep it. Since etcd 3.6 members can convert their data for the previous minor, if all are told to before the first one is
- * replaced (S-04).
+ * The hint for an etcd downgrade. Reverting a Kubernetes version that never ran would also revert the etcd version that comes with it,
+ * perhaps unnoticed; the hint says how to keep the running etcd. Since etcd 3.6 members can convert their data for the previous minor, if
+ * the downgrade is enabled before the first member is replaced (S-04).
  */
 function etcdWayBack(accepted: Declaration, wished: Declaration): string {
   const stay = `an older etcd may not read the data of a newer one. To keep what runs: images: {etcd: "${accepted.images.etcd}"}`;
@@ -153,7 +153,7 @@ function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[
 const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
 
 /**
- * A majority of the present control planes must stay (D-04), unless the declaration allows to replace them one after the other. Then the
+ * A majority of the present control planes must stay (D-04), unless the declaration allows replacing them one after the other. Then the
  * membership rules alone protect the quorum.
  */
 export function majorityProblems(accepted: Declaration, wished: Declaration): Problem[] {

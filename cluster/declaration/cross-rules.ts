@@ -16,7 +16,7 @@ export interface Parts {
   poolNames: string[];
 }
 
-/** A node as written: any of it may be wrong. */
+/** A node as written: any field may be invalid. */
 export interface RawNode {
   index: number;
   address: string | undefined;
@@ -26,7 +26,7 @@ export interface RawNode {
   controlPlane: boolean | 'unclear';
 }
 
-/** Rules between fields. They check the valid fields even if others are not, so that all problems are reported at once. */
+/** Rules between fields. They check the valid fields even if other fields are invalid, so that all problems are reported at once. */
 export function crossProblems(root: Record<string, unknown>): Problem[] {
   const parts = {
     fields: validFields(root),

@@ -2,7 +2,7 @@ import { defaultsOf, firstDefaults } from './defaults.ts';
 import { flagOf } from './extra-args.ts';
 import { isMapping, type Mapping } from './mapping.ts';
 
-/** Adds the generation of defaults to a document that names none (`inForce`), and fills in the `options` of its generation. */
+/** Sets `defaults` to the generation `inForce` if the document names no generation, and fills in that generation's default `options`. */
 export function withDefaults(document: Mapping, inForce = firstDefaults): Mapping {
   const generation = document['defaults'] ?? inForce;
   // Anything but a number is refused by the schema.
@@ -10,7 +10,7 @@ export function withDefaults(document: Mapping, inForce = firstDefaults): Mappin
   return { ...document, defaults: generation, options: completed(document['options'], options) };
 }
 
-/** What the file says, with the defaults for what it leaves out. */
+/** The declared value, with defaults for the fields that it leaves out. */
 function completed(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined) return defaults;
   if (!isMapping(declared) || !isMapping(defaults)) return declared;

@@ -17,7 +17,7 @@ export interface Defaults {
   administrators: 'system:masters' | typeof boundAdministrators;
 }
 
-/** The group that a ClusterRoleBinding of the same name makes administrators. */
+/** The group that a ClusterRoleBinding of the same name binds to cluster-admin. */
 export const boundAdministrators = 'cke:administrators';
 
 /** Capabilities by Docker's names. */
@@ -33,7 +33,7 @@ interface DefaultSettings extends Partial<
   config?: ConfigDocument;
 }
 
-/** Cipher suites of TLS 1.2 with authenticated encryption. All suites of TLS 1.3 have it. */
+/** Cipher suites of TLS 1.2 with authenticated encryption. All suites of TLS 1.3 have authenticated encryption anyway. */
 const aeadCipherSuites = [
   'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256',
   'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
@@ -69,7 +69,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
         audit_log_policy: auditPolicy,
       },
       'kube-controller-manager': { extra_args: [onLoopback, tlsCipherSuites] },
-      // Profiling is off by the configuration file, too. Audits of a node read the flag only.
+      // The configuration file disables profiling, too, but security audits of a node read only the flag.
       'kube-scheduler': { extra_args: [onLoopback, '--profiling=false', tlsCipherSuites] },
       'kube-proxy': {
         config: {
@@ -93,12 +93,12 @@ const generations: readonly [Defaults, ...Defaults[]] = [
     visibleFiles: 'of its own',
     // kubelet and kube-proxy are privileged: they set up mounts, cgroups and the kernel's network.
     capabilities: {
-      // HAProxy becomes another user when it has read its keys.
+      // HAProxy switches to another user once it has read its keys.
       rivers: ['SETGID', 'SETUID'],
       'etcd-rivers': ['SETGID', 'SETUID'],
       etcd: [],
       'vault-kms': [],
-      // The published program has it as a file capability: the kernel refuses to execute it without.
+      // The published binary has this file capability: the kernel refuses to execute it in a container that lacks the capability.
       'kube-apiserver': ['NET_BIND_SERVICE'],
       'kube-controller-manager': [],
       'kube-scheduler': [],
@@ -108,7 +108,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
   },
 ];
 
-/** The defaults of clusters that were accepted before generations existed, and have none on record. */
+/** The generation of defaults for clusters that were accepted before generations existed, and have none on record. */
 export const firstDefaults = 1;
 
 /** The newest generation: the highest value of `defaults:`, and the default for new clusters. */

@@ -34,7 +34,7 @@ export function settingDifferences(before: Declaration, after: Declaration): str
   return differences(withoutNodes(before), withoutNodes(after), '');
 }
 
-/** Also without the state of CA rotations, which nobody declares. */
+/** The declaration without its nodes, and without the state of CA rotations, which nobody declares. */
 function withoutNodes({ nodes: _nodes, trust: _trust, pools, ...rest }: Declaration): unknown {
   return { ...rest, pools: byName(pools) };
 }

@@ -22,7 +22,7 @@ function drop(mapping: Mapping, names: string[]): void {
   for (const name of names) if (mapping[name] === '') delete mapping[name];
 }
 
-/** Removes a mapping without any set field. */
+/** Removes a mapping whose `fields` are all empty texts. */
 function dropHollow(around: Mapping, name: string, fields: string[]): void {
   const inner = around[name];
   if (isMapping(inner) && fields.every((field) => inner[field] === '')) delete around[name];

@@ -1,5 +1,5 @@
 import type { Declaration } from './declaration.ts';
 
-/** Whether the declaration has Vault wrap the keys of Secrets, by vault-kms on the control planes. */
+/** Whether the declared provider is `kms`: Vault wraps the data keys of Secrets, through vault-kms on the control planes. */
 export const wrapsByVault = ({ secrets_encryption }: Pick<Declaration, 'secrets_encryption'>): boolean =>
   secrets_encryption?.provider === 'kms';

@@ -29,7 +29,7 @@ export function extraArgFinding(component: ServiceName, text: string): Finding |
   return component === 'rivers' || component === 'etcd-rivers' ? riversFinding(flag) : undefined;
 }
 
-/** Entries that set a flag which an earlier entry has set: their index and that of the first. */
+/** Entries that set a flag which an earlier entry has set: each with its own index and the index of the earlier entry. */
 export function repeatedFlags(extraArgs: readonly string[]): { index: number; first: number; name: string }[] {
   const seen = new Map<string, number>();
   return extraArgs.flatMap((text, index) => {
@@ -42,7 +42,7 @@ export function repeatedFlags(extraArgs: readonly string[]): { index: number; fi
   });
 }
 
-/** Heartbeat and election timeout of etcd in milliseconds, and what is wrong with the pair. Rule D-13. */
+/** What is wrong with etcd's heartbeat interval and election timeout, both in milliseconds. Rule D-13. */
 export function electionFinding(extraArgs: readonly string[]): Finding | undefined {
   const heartbeat = Number(flagValue(extraArgs, 'heartbeat-interval') ?? 100);
   const election = Number(flagValue(extraArgs, 'election-timeout') ?? 1000);

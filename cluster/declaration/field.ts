@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { Finding, PathStep } from './problem.ts';
 
-/** What a rule says about a part of a value: where in it, and what. */
+/** A finding about a part of a value, with the path of that part. */
 export interface PlacedFinding {
   at: PathStep[];
   finding: Finding;
 }
 
-/** An object that refuses unknown keys, with the known ones for suggestions. */
+/** An object schema that refuses unknown keys. Its error lists the known keys, for suggestions. */
 export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   return z.strictObject(shape, {
     error: (issue) => (issue.code === 'unrecognized_keys' ? Object.keys(shape).join(' ') : undefined),

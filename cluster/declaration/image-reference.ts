@@ -16,7 +16,7 @@ const component = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 const digestPattern = /^sha256:[0-9a-f]{64}$/;
 
-/** Reads a reference by the grammar of the distribution project; undefined when it does not follow it. */
+/** Reads a reference by the grammar of the distribution project; undefined when the text does not follow that grammar. */
 export function parseImageReference(text: string): ImageReference | undefined {
   const [named = '', digest, ...more] = text.split('@');
   if (more.length > 0 || (digest !== undefined && !digestPattern.test(digest)) || text.length > 512) return undefined;

@@ -50,7 +50,7 @@ export const imagesSchema = strict({
   ),
 });
 
-/** `private_registries`: who asks for a login, and where in Vault it is. */
+/** `private_registries`: the registries that need a login, and where each login is in Vault. */
 export const privateRegistriesSchema = placed(
   z
     .array(

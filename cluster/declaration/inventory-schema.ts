@@ -30,7 +30,10 @@ const oneSource: Finding = {
   hint: 'one inventory lists the machines of a cluster',
 };
 
-/** `nodes` of a template: as in cluster.yaml, but without the fields of a single machine. (CKE's templates have an empty address.) */
+/**
+ * `nodes` of a template: as in cluster.yaml, but without the fields that identify a single machine. (CKE's templates have an empty
+ * address.)
+ */
 export const nodeTemplateSchema = nodeSchema.omit({ address: true, hostname: true, ssh: true }).extend({
   address: checked(z.string(), (text) => (text === '' ? undefined : noAddress)).exactOptional(),
   ssh: strict({ port: sshPort.exactOptional() }).exactOptional(),
@@ -55,7 +58,7 @@ function serverFinding(text: string): Finding | undefined {
   };
 }
 
-/** Without TLS, an attacker on the way could add machines to the cluster. */
+/** Without TLS, an attacker on the network path could add machines to the cluster. */
 function plainFinding(text: string): Finding | undefined {
   if (/^https:/i.test(text)) return undefined;
   return {

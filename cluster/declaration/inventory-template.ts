@@ -64,7 +64,7 @@ export function openTemplate(accepted: AcceptedText): InventoryTemplate | undefi
   return parsed.success && opening.outcome === 'opened' ? templateOf(parsed.data, opening.declaration) : undefined;
 }
 
-/** The cluster.yaml of a template with these nodes, one a line. */
+/** The cluster.yaml that is generated from a template and these nodes, with one node per line. */
 export function generatedText(template: string, nodes: readonly NodeEntry[]): string {
   const reading = readYaml(template);
   const { inventory: _inventory, nodes: _nodes, ...rest } = reading.outcome === 'read' ? reading.value : {};
@@ -72,7 +72,7 @@ export function generatedText(template: string, nodes: readonly NodeEntry[]): st
   return `${settings}nodes:\n${nodes.map((node) => `  - ${JSON.stringify(node)}\n`).join('')}`;
 }
 
-/** The entries of `nodes` as a declaration has them. */
+/** The entries of `nodes` as they are written in a declaration's text, with canonical addresses. */
 export function nodeEntries(text: string): NodeEntry[] {
   const reading = readYaml(text);
   const nodes = reading.outcome === 'read' ? fromOlderForm(reading.value).root['nodes'] : [];

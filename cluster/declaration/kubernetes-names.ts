@@ -13,7 +13,7 @@ export function isDnsSubdomain(text: string): boolean {
   return text.length <= 253 && text.split('.').every((part) => label.test(part));
 }
 
-/** What keeps a text from being a name that a node can have (RFC 1123 subdomain, each label at most 63 characters). */
+/** Why a text is not a valid node name (RFC 1123 subdomain, each label at most 63 characters). */
 export function hostNameFinding(text: string): Finding | undefined {
   const reason = hostNameReason(text);
   return reason === undefined

@@ -19,7 +19,7 @@ export type S3Target = NonNullable<z.output<typeof etcdBackupSchema>['s3']>;
 
 type ApprovalsInput = z.output<typeof approvalsSchema>;
 
-/** Risks of steps that wait for approval. `approval-policy` always does, so that no declaration names it. */
+/** Risks of steps that wait for approval. `approval-policy` always needs approval, so declarations don't list it. */
 export type ApprovalReason = ApprovalsInput['required_for'][number] | 'approval-policy';
 
 export interface ApprovalPolicy extends Omit<ApprovalsInput, 'required_for'> {

@@ -20,8 +20,8 @@ export interface Minor {
   /** Last day of upstream support: `2027-02-28`. */
   supportedUntil: string;
   /**
-   * Tags of the images that belong to this minor. Existing clusters take them over when the manager is upgraded, so that only patches may
-   * change in a row. Clusters that release 0.1.0 accepted have no etcd tag of their own on record.
+   * Tags of the images that belong to this minor. Existing clusters adopt these tags when the manager is upgraded, so a later release may
+   * only change their patch versions for this minor. Clusters that release 0.1.0 accepted have no etcd tag of their own on record.
    */
   etcd: string;
   coredns: string;
@@ -104,7 +104,10 @@ export const defaultKubernetesVersion = minors[newestMinor].tested;
 /** The first minor whose kubelet refuses container runtimes that don't report their cgroup driver, as announced by upstream. */
 export const endOfOldRuntimes = '1.38';
 
-/** The version of an accepted text that names none, and has none stored beside it: release 0.1.0 stored no versions, and built this one. */
+/**
+ * The version of an accepted text that names no version and has no version stored with it. Release 0.1.0 stored no versions, and built
+ * this version.
+ */
 export const versionBeforeStored = '1.34.4';
 
 /** A minor newer than this release follows the rules of the newest known one, except for changes that upstream has announced. */

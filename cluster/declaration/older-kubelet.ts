@@ -1,7 +1,7 @@
 import { isMapping, rename } from './mapping.ts';
 import type { Mapping, Report } from './mapping.ts';
 
-/** Fields of options.kubelet that are fields of its configuration document today. */
+/** Old fields of options.kubelet that have moved into the kubelet's configuration document. */
 const moved: [older: string, today: string, convert: (value: unknown) => unknown][] = [
   ['domain', 'clusterDomain', (value) => value],
   ['allow_swap', 'failSwapOn', (value) => (typeof value === 'boolean' ? !value : value)],

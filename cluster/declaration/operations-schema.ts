@@ -44,8 +44,8 @@ export const reconcileSchema = strict({
 });
 
 /**
- * The longest lifetime is ten years, as in CKE. The shortest, a bit more than a minute, leaves time to renew all certificates in turn; it
- * is for tests, and causes a warning.
+ * The longest lifetime is ten years, as in CKE. The shortest, a bit more than a minute, leaves time to renew all certificates one after
+ * the other; it is for tests, and causes a warning.
  */
 export const certificatesSchema = placed(
   strict({

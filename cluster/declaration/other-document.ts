@@ -12,7 +12,7 @@ const otherDocument: Problem = {
   hint: 'name another file; cke-client new writes a first one',
 };
 
-/** One problem for a README or a script instead of one per line; undefined for a declaration with YAML mistakes. */
+/** Reports a README or a script as one problem, instead of one problem per line; undefined for a declaration with YAML mistakes. */
 export function otherText(source: string | Uint8Array, problems: readonly Problem[]): Problem | undefined {
   const [first] = problems;
   if (first?.code !== 'yaml-syntax' || problems.some(({ code }) => code === 'too-deep')) return undefined;
@@ -20,7 +20,7 @@ export function otherText(source: string | Uint8Array, problems: readonly Proble
   return /^\W*(nodes|service_subnet)["']?\s*:/mu.test(text) ? undefined : otherDocument;
 }
 
-/** One problem for YAML of another kind, such as a Kubernetes manifest, instead of one per field. */
+/** Reports YAML of another kind, such as a Kubernetes manifest, as one problem, instead of one problem per field. */
 export function otherMapping(root: Mapping): Problem | undefined {
   if ('nodes' in root || 'service_subnet' in root) return undefined;
   const unknown = Object.keys(root).filter((key) => !(key in declarationSchema.shape));

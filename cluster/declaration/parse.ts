@@ -42,7 +42,10 @@ export interface AcceptedText extends Partial<InForce> {
 export type DeclarationOpening =
   { outcome: 'opened'; declaration: Declaration } | { outcome: 'refused'; problems: Problem[] };
 
-/** zod's own switch, whose type says @internal: test/unit/accepted-declarations.test.ts fails if an update of zod takes it away. */
+/**
+ * Makes zod skip all checks. zod's types mark this option @internal: test/unit/accepted-declarations.test.ts fails if an update of zod
+ * removes it.
+ */
 export const withoutRules: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
 
 /**

@@ -4,7 +4,7 @@ import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { nearest } from './suggestion.ts';
 
-/** The pool of each node is declared. */
+/** Reports nodes whose pool is not declared. */
 export function poolProblems({ nodes, poolNames }: Pick<Parts, 'nodes' | 'poolNames'>): Problem[] {
   return nodes.flatMap(({ index, pool }) => {
     if (pool === undefined || poolNames.includes(pool)) return [];

@@ -19,7 +19,7 @@ export function sorted(problems: Problem[]): Problem[] {
   return problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0));
 }
 
-/** At most a hundred problems, and one that counts the rest. */
+/** At most a hundred problems, and one more that says how many were left out. */
 export function limited(problems: Problem[]): Problem[] {
   if (problems.length <= MOST_PROBLEMS) return problems;
   const rest = problems.length - MOST_PROBLEMS;
@@ -28,7 +28,7 @@ export function limited(problems: Problem[]): Problem[] {
   return [...problems.slice(0, MOST_PROBLEMS), problemAt([], undefined, finding)];
 }
 
-/** Drops problems that repeat an earlier one at the same path, or that report a known secret field as unknown. */
+/** Drops problems that repeat an earlier one at the same path, and `secret-literal` problems at a path that `secrets` already reports. */
 export function withoutRepetition(problems: Problem[], secrets: Problem[]): Problem[] {
   const secretPaths = new Set(secrets.map(({ path }) => path));
   const seen = new Set<string>();

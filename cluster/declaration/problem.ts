@@ -14,7 +14,10 @@ export interface Problem {
   line?: number;
 }
 
-/** What a rule reports about a value, without the value's path, which the caller knows. `got` replaces the printed value. */
+/**
+ * What a rule reports about a value, without the value's path, which the caller knows. If `got` is set, it is printed instead of the
+ * value.
+ */
 export interface Finding {
   code: string;
   want: string;
@@ -48,7 +51,7 @@ export function shown(value: unknown, steps: readonly PathStep[] = []): string {
   return printable(JSON.stringify(value), LONGEST);
 }
 
-/** Text with everything but printable ASCII and common letters escaped, cut to a length. */
+/** Text with everything but printable ASCII escaped, cut to `longest` characters. */
 export function printable(text: string, longest: number): string {
   const escaped = text.replace(/[^\x20-\x7e]/gu, (character) => {
     const code = character.codePointAt(0) ?? 0;

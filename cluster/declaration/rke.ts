@@ -23,7 +23,7 @@ const fields: [rke: string, today: string][] = [
   ['private_registries', 'private_registries, with the login in Vault'],
 ];
 
-/** One problem for a whole cluster.yml of RKE instead of one per field; undefined for any other document. */
+/** Reports a cluster.yml of RKE as one problem, instead of one problem per field; undefined for any other document. */
 export function rkeProblem(root: Mapping): Problem | undefined {
   const nodes = Array.isArray(root['nodes']) ? root['nodes'].filter(isMapping) : [];
   if ('service_subnet' in root || !nodes.some(({ role }) => isRole(role))) return undefined;

@@ -15,7 +15,10 @@ export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem
   ]);
 }
 
-/** A problem for each secret in a YAML comment, unless its line, or the one before, is in `found`: the lines with secrets in values. */
+/**
+ * A problem for each secret in a YAML comment, unless that line or the line before it is in `found`, the list of lines with secrets in
+ * values.
+ */
 export function secretsInComments(text: string, found: readonly (number | undefined)[]): Problem[] {
   return text.split('\n').flatMap((content, index) => {
     const comment = /(?:^|\s)#(.*)$/.exec(content)?.[1];

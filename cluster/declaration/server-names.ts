@@ -16,7 +16,7 @@ function reason(text: string): string {
   return /[A-Z]/.test(text) ? 'write it in lower case' : 'letters, digits, hyphens and dots, 253 characters at most';
 }
 
-/** Names that an earlier entry has already. */
+/** Reports names that repeat an earlier entry. */
 export function repeatedNames(names: readonly string[]): PlacedFinding[] {
   return names.flatMap((name, index) => {
     const first = names.indexOf(name);

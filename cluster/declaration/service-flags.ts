@@ -31,7 +31,7 @@ const managed = {
   rivers: ['upstreams', 'listen'],
   'etcd-rivers': ['upstreams', 'listen'],
   'kube-api': [
-    // An API server takes it only without --enable-admission-plugins.
+    // An API server refuses this flag together with --enable-admission-plugins, which we set.
     'admission-control',
     'advertise-address',
     'allow-privileged',
@@ -144,7 +144,7 @@ const forbidden: Record<ServiceName, Record<string, string[]>> = {
   kubelet: { 'anonymous-auth': ['true'], 'authorization-mode': ['AlwaysAllow'], 'register-node': ['false'] },
 };
 
-/** Flags that may stand several times. */
+/** Flags that may be given several times. */
 const repeatable = new Set([
   'tls-sni-cert-key',
   'oidc-required-claim',
@@ -158,7 +158,7 @@ export const riversFlags = ['check-interval', 'dial-timeout', 'dial-keep-alive',
 
 export type FlagStanding = 'free' | 'managed' | 'forbidden';
 
-/** Whether a user may set a flag of a component to a value. The name is without dashes in front. */
+/** Whether a user may set a flag of a component to a value. `name` has no leading dashes. */
 export function flagStanding(component: ServiceName, name: string, value: string): FlagStanding {
   const risky = forbidden[component][name];
   if (risky !== undefined && (risky.length === 0 || risky.includes(value))) return 'forbidden';

@@ -44,7 +44,7 @@ function longestZeros(groups: string[]): { start: number; length: number } {
   return best;
 }
 
-/** Reads a CIDR. Returns undefined when it is none; host bits are cleared. */
+/** Reads a CIDR. Returns undefined when the text is not a CIDR; host bits are cleared. */
 export function parseSubnet(cidr: string): Subnet | undefined {
   const [address = '', length = '', ...rest] = cidr.split('/');
   const number = addressNumber(address);

@@ -7,13 +7,16 @@ import { minorOf } from './versions.ts';
 export interface VersionsInForce {
   /** Exact version of Kubernetes. */
   kubernetesVersion: string;
-  /** Tag of the etcd image that belongs to it, e.g. `v3.7.4`. Older releases stored none; then it is this release's. */
+  /**
+   * Tag of the etcd image that belongs to this Kubernetes version, e.g. `v3.7.4`. Older releases stored no tag; then this release's
+   * default applies.
+   */
   etcd?: string;
 }
 
 /**
  * Adds the cluster's versions to a document that names none. etcd stays at its minor until `kubernetes_version` changes, even if this
- * release pairs them differently: data that a newer etcd has written may be unreadable for the older one.
+ * release pairs that Kubernetes version with another etcd minor: data that a newer etcd has written may be unreadable for the older one.
  */
 export function withVersions(document: Mapping, { kubernetesVersion, etcd }: VersionsInForce): Mapping {
   const versioned =

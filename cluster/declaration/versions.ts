@@ -16,7 +16,7 @@ export function minorOf({ major, minor }: Version): string {
   return `${major}.${minor}`;
 }
 
-/** Rows of a table by minor (`1.34`) up to the minor of a version, the newest first; none for an unknown version. */
+/** The rows of a table that is keyed by minor (`1.34`), up to the minor of `version`, the newest first; empty for an unknown version. */
 export function minorsUpTo<Row>(
   table: Readonly<Record<string, Row>>,
   version: Version | undefined,

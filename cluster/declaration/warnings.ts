@@ -124,7 +124,7 @@ function namesMaster(pool: Pool | undefined): boolean {
   return pool !== undefined && (MASTER in pool.labels || pool.taints.some(({ key }) => key === MASTER));
 }
 
-/** Shorter lifetimes expire when the manager is down for a night, or for a weekend. */
+/** With fewer hours than these, certificates expire when the manager is down for a night or a weekend. */
 const shortHours = { lifetime_hours: 24, renew_before_hours: 8 };
 
 function hastyCertificates({ certificates }: Declaration): Problem[] {
@@ -147,12 +147,12 @@ function retiredAddons({ addons }: Declaration): Problem[] {
   );
 }
 
-/** Code of the warning that a template of an inventory does not get. */
+/** Code of the warning about settings that need an inventory. Inventory templates don't get this warning. */
 export const needsInventory = 'needs-inventory';
 
 const unset = constraintsSchema.parse({});
 
-/** Settings that only count where an inventory chooses the machines. */
+/** Settings that only have an effect where an inventory chooses the machines. */
 function settingsOfInventories({ control_plane_tolerations, sabakan, constraints }: Declaration): Problem[] {
   const settings: { at: PathStep[]; value: unknown; isSet: boolean }[] = [
     {

@@ -24,7 +24,7 @@ export function webhookFinding(text: string): Finding | undefined {
     : undefined;
 }
 
-/** What is wrong with the address of a webhook that gets notifications, which also has to be https. */
+/** What is wrong with an address that also has to be https, such as that of a notification webhook or of Vault. */
 export function encryptedFinding(text: string): Finding | undefined {
   return (
     webhookFinding(text) ??

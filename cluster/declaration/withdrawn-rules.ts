@@ -40,7 +40,9 @@ export function withdrawnProblems({ fields: { kubernetes_version, options, pools
   );
 }
 
-/** The newest first, because a gate is first locked and removed later. */
+/**
+ * The minors up to the declared one, the newest first: a gate is first locked and later removed, and the removal is what gets reported.
+ */
 type Past = [name: string, minor: Minor][];
 
 function entryFindings(past: Past, component: KubernetesComponent, entry: string): Finding[] {

@@ -37,7 +37,8 @@ export function readYaml(source: string | Uint8Array): YamlReading {
   if (second !== undefined)
     return refused(otherMapping(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
   const syntax = syntaxProblems(document, lines, decoded);
-  // An invisible character causes errors in the lines below it, too. So only problems up to the first one are reported.
+  // An invisible character causes errors in the lines below it, too. So syntax errors are only reported for the lines above the first
+  // invisible character.
   const unseen = syntax.length === 0 ? [] : invisibleCharacters(decoded);
   const told = syntax.filter(({ line = 0 }) => line < (unseen[0]?.line ?? Infinity));
   const problems = [...unseen, ...told, ...structureProblems(document, lines)];

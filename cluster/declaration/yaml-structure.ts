@@ -5,7 +5,7 @@ import type { PathStep, Problem } from './problem.ts';
 
 export const MAX_DEPTH = 20;
 const MAX_EXPANSION = 10;
-/** Documents with fewer nodes are never refused for their expansion. */
+/** Documents that expand to at most this many YAML nodes are never refused for their aliases. */
 const HARMLESS_NODES = 1000;
 const forbiddenKeys = new Set(['__proto__', 'constructor', 'prototype']);
 
@@ -41,7 +41,7 @@ interface Position {
   line: number;
 }
 
-/** YAML 1.1 reads 0600 as octal, YAML 1.2 as 600. Neither is certainly meant. */
+/** YAML 1.1 reads 0600 as octal, YAML 1.2 as 600. Nobody can tell which is meant. */
 function ambiguousNumber(source: string | undefined, type: string | undefined): boolean {
   return type === 'PLAIN' && source !== undefined && /^[-+]?0[0-9]+$/.test(source);
 }
@@ -60,7 +60,7 @@ function keyProblems(map: YAMLMap, { path, lines }: { path: () => PathStep[]; li
   });
 }
 
-/** How often aliases multiply the document. Rule D-14. */
+/** Refuses a document that aliases expand too much, an alias bomb. Rule D-14. */
 function expansionProblems(document: Document.Parsed): Problem[] {
   const sizes = new Map<Node, number>();
   const open = new Set<Node>();

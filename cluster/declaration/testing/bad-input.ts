@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { refused } from './minimal.ts';
 
 export interface BadInput {
-  /** A number of its own, for the name of its test. */
+  /** The number of the case, for the name of its test. */
   number: string;
   /** The operator's words. */
   words: string;
   source: string | Uint8Array;
   code: string;
   path?: string;
-  /** What got, want and hint, one after the other, must say. */
+  /** Must match got, want and hint, joined in this order. */
   says?: RegExp;
 }
 
@@ -17,7 +17,10 @@ export function bad(number: string, words: string, rest: Omit<BadInput, 'number'
   return { number, words, ...rest };
 }
 
-/** One test per bad input: it is refused with this code at this path, in this sense, and nothing in the answer is too long or empty. */
+/**
+ * One test per bad input: it is refused with this code at this path, with a text that matches `says`, and no part of any problem is too
+ * long or empty.
+ */
 export function judge(cases: BadInput[]): void {
   test.each(cases)('$number: $words', ({ source, code, path, says }) => {
     const problems = refused(source);

@@ -2,7 +2,7 @@ import type { Declaration } from '../declaration.ts';
 import { parseDeclaration } from '../parse.ts';
 import type { Problem } from '../problem.ts';
 
-/** A small valid document, with these lines in the place of the fields of the same name. */
+/** A small valid document, in which these lines replace the fields of the same name. */
 export function document(fields: Record<string, string> = {}): string {
   const base: Record<string, string> = {
     name: 'name: demo',
@@ -18,7 +18,7 @@ export function nodes(...entries: string[]): { nodes: string } {
   return { nodes: `nodes:\n${entries.map((entry) => `  - {${entry}}`).join('\n')}` };
 }
 
-/** One control plane and a worker that has these fields (or others in the place of its own). */
+/** One control plane, and a worker with exactly these fields. */
 export function worker(fields: string): { nodes: string } {
   return nodes('address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true', fields);
 }
@@ -30,7 +30,7 @@ export function fleet(controlPlanes: number, workers = 0): { nodes: string } {
   return nodes(...Array.from({ length: controlPlanes + workers }, (_, index) => line(index)));
 }
 
-/** Secrets that Vault wraps the keys of. */
+/** The provider `kms`: Vault wraps the data keys of Secrets. */
 export const withKms = {
   secrets_encryption:
     'secrets_encryption: {provider: kms, vault: {address: "https://10.0.0.5:8200", ca: "-----BEGIN CERTIFICATE-----\\nMIIB\\n-----END CERTIFICATE-----"}}',
