@@ -11,7 +11,7 @@ import { signature } from './trust.ts';
  */
 export const kubeletClientUser = 'kube-apiserver-kubelet-client';
 
-/** The only name that an API server accepts of an aggregating proxy (`--requestheader-allowed-names`). */
+/** The only name that an API server accepts from an aggregating proxy (`--requestheader-allowed-names`). */
 export const frontProxyUser = 'front-proxy-client';
 
 /** The only common name with which Vault lets vault-kms log in. */
@@ -24,7 +24,7 @@ export const adminDefaults = { user: 'cke:user:admin', groups: ['system:masters'
 export type NodeCertificateKind =
   'etcd-server' | 'etcd-peer' | 'apiserver' | 'controller-manager' | 'scheduler' | 'kubelet';
 
-/** No certificate outlives its CA. */
+/** Longest lifetime, in hours (ten years): no certificate outlives its CA. */
 const longestHours = 87_600;
 
 type Facts = Pick<Declaration, 'certificates' | 'service_subnet' | 'options' | 'trust'>;
@@ -63,7 +63,7 @@ function identityRequest(entry: CatalogueEntry): CertificateRequest {
       });
     case 'apiserver':
       return nodeCertificate(entry, { authority: 'kubernetes', commonName: 'kubernetes', usages: ['server'] });
-    // Clients of the API that also serve their own health port and metrics. (CKE lent them the API server's key.)
+    // Clients of the API that also serve their own health port and metrics. (CKE gave them the API server's key.)
     case 'controller-manager':
       return nodeCertificate(entry, { ...systemUser('system:kube-controller-manager'), usages: ['client', 'server'] });
     case 'scheduler':
@@ -163,7 +163,7 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
   };
 }
 
-/** An application's own etcd user. Its common name is the user's name (C-04), so the names of our two users are refused. */
+/** An application's own etcd user. Its common name is the user's name (C-04), so the names that we use ourselves are refused. */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
   const ours = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
@@ -183,7 +183,10 @@ function adminCertificate(entry: Extract<CatalogueEntry, { kind: 'admin' }>): Ce
   return { ...clientCertificate(identity), kind: 'admin', ...shortLifetime(ttlHours) };
 }
 
-/** Names that begin with `system:node:` would borrow a component's identity, and Vault would read a `*` as a wildcard. */
+/**
+ * Names that begin with `system:` are refused, except `system:masters`: a name such as `system:node:…` would impersonate a component. A
+ * `*` is refused because Vault would read it as a wildcard.
+ */
 function demandSubjectName(name: string): void {
   const reserved = name.startsWith('system:') && name !== 'system:masters';
   if (!reserved && /^[A-Za-z0-9][A-Za-z0-9:._@/-]{0,63}$/.test(name)) return;

@@ -9,8 +9,8 @@ export const authorities = [
 ] as const;
 
 /**
- * The CA of vault-kms alone. Vault verifies its certificates when the plugin logs in. It exists only where Vault is prepared for the
- * provider `kms`.
+ * The CA that issues certificates for vault-kms only. Vault verifies them when the plugin logs in. This CA exists only where Vault is
+ * prepared for the provider `kms`.
  */
 export const pluginAuthority = 'vault-kms' as const;
 

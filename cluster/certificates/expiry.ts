@@ -3,7 +3,7 @@ import type { CertificateKind, IssuedCertificate } from './certificate.ts';
 
 const hour = 3_600_000;
 
-/** Vault's clock and ours may differ by this much. */
+/** Milliseconds by which Vault's clock and ours may differ. */
 const slack = 5 * 60_000;
 
 /** A person's order to issue new certificates: all, or only those of a kind, of a node, or both. */
@@ -15,11 +15,11 @@ export interface ReissueOrder {
   by: string;
   /** RFC 3339. */
   at: string;
-  /** Same id: same order, written again by a retry. */
+  /** Identifies the order, so that a retry does not write it twice. */
   id: string;
 }
 
-/** The generation of a certificate that is issued now: 1, plus one for each rotation that covers it. */
+/** The generation of a certificate that is issued now: the highest generation among the orders that cover it, or 1 without any. */
 export function wantedGeneration(
   rotations: readonly ReissueOrder[],
   { kind, node }: { kind: CertificateKind; node: string },
@@ -29,7 +29,7 @@ export function wantedGeneration(
 }
 
 export interface Renewal {
-  /** What one node holds for one component. */
+  /** The certificates that one node holds for one component. */
   certificates: readonly IssuedCertificate[];
   node: string;
   /** Time of the observation, RFC 3339. */

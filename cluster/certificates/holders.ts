@@ -1,7 +1,7 @@
 import type { Component } from '../components/component.ts';
 import type { CertificateKind } from './certificate.ts';
 
-/** Who holds a certificate of a kind: a component on the nodes, this program, people, or what runs in the cluster. */
+/** Who holds a certificate of a kind: a component on the nodes, this program, people, or applications and webhooks in the cluster. */
 export type Holder = Component | 'worker' | 'people' | 'applications' | 'webhooks';
 
 export interface Holding {
@@ -13,7 +13,7 @@ export interface Holding {
 
 const pki = '/etc/kubernetes/pki';
 
-/** Where certificates land. Only root can read the keys; every component reads them as root. */
+/** Where each kind of certificate is kept. Only root can read the keys; every component reads them as root. */
 export const holdings: Record<CertificateKind, Holding> = {
   'etcd-server': on('etcd', '/etc/etcd/pki/server'),
   'etcd-peer': on('etcd', '/etc/etcd/pki/peer'),

@@ -26,11 +26,11 @@ export interface ApprovedRequest {
 }
 
 interface Signer {
-  /** What the certificate is good for. */
+  /** What the certificate may be used for. */
   usage: 'client' | 'server';
   /** The part of kube-controller-manager's flags that names this signer: `--cluster-signing-…-cert-file`. */
   flag: string;
-  /** The signer's rules, in the order in which they are checked: what is wrong, as a sentence. */
+  /** The signer's rules, in the order in which they are checked. Each returns what is wrong, as a sentence. */
   rules: ((request: SigningRequest) => string | undefined)[];
 }
 
@@ -56,7 +56,7 @@ const signers: ReadonlyMap<string, Signer> = new Map([
 /** Whether this program signs requests for this signer. Other signers have controllers of their own. */
 export const isBuiltInSigner = (name: string): boolean => signers.has(name);
 
-/** What the signer's certificates are good for. */
+/** What the signer's certificates may be used for. */
 export const usageOf = ({ signer }: SigningRequest): 'client' | 'server' => signers.get(signer)?.usage ?? 'client';
 
 /** The first rule of the signer that the request breaks, as a sentence; undefined when it may be signed. */
@@ -66,7 +66,7 @@ export function whyNotSigned(request: SigningRequest): string | undefined {
   return signer.rules.map((rule) => rule(request)).find((because) => because !== undefined);
 }
 
-/** The shortest lifetime that the API accepts. The certificate begins five minutes in the past. */
+/** The shortest lifetime that the API accepts. The certificate's validity begins five minutes in the past. */
 const shortestSeconds = 600;
 
 /** The requested lifetime, but no longer than that of the cluster's own certificates. */
@@ -78,7 +78,10 @@ export function secondsToLive(
   return Math.min(longest, Math.max(shortestSeconds, expirationSeconds ?? longest));
 }
 
-/** Whether the declaration gives kube-controller-manager a CA for this signer. Then it signs, and this program doesn't. */
+/**
+ * Whether the declaration gives kube-controller-manager a CA for this signer. Then kube-controller-manager signs, and this program
+ * doesn't.
+ */
 export function isSignedByControllerManager({ options }: Declaration, signer: string): boolean {
   const flags = options['kube-controller-manager'].extra_args.map((entry) => flagOf(entry)?.name);
   const own = `cluster-signing-${signers.get(signer)?.flag}-cert-file`;

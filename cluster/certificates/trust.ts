@@ -1,17 +1,17 @@
 import { authorities, pluginAuthority } from './certificate.ts';
 
-/** The key pair that signs service-account tokens: no CA, rotated in the same stages. */
+/** The key pair that signs service-account tokens. It is not a CA, but is rotated in the same stages. */
 export const tokenSigner = 'service-account-signer';
 
-/** What can be rotated; the CA of the plugin only where one runs (`demandRotatable`). */
+/** What can be rotated; the CA of vault-kms only with the provider `kms` (`demandRotatable`). */
 export const rotatables = [...authorities, tokenSigner, pluginAuthority] as const;
 
 export type Rotatable = (typeof rotatables)[number];
 
 /**
- * The stages of a rotation, each entered only when the one before is seen complete everywhere (rules C-01, C-06):
- * `trust-both` verifiers learn the new issuer beside the old one; `reissue` every leaf comes from the new one; `overlap` what
- * was signed before is left to expire (tokens only); `drop-old` verifiers forget the old one.
+ * The stages of a rotation. Each begins only when the previous stage is observed to be complete everywhere (rules C-01, C-06).
+ * `trust-both`: verifiers trust the new issuer in addition to the old one. `reissue`: the new issuer reissues every leaf certificate.
+ * `overlap` (tokens only): tokens that the old key signed are left to expire. `drop-old`: verifiers stop trusting the old issuer.
  */
 export const rotationStages = ['trust-both', 'reissue', 'overlap', 'drop-old'] as const;
 
@@ -37,8 +37,8 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * After a rollback: the issuer that was dropped. Certificates of the old issuer record it, so that those from before the rotation can be
-   * told from those issued after the rollback.
+   * After a rollback: the issuer that was dropped. Certificates that the old issuer signs after the rollback record this name, which
+   * distinguishes them from certificates from before the rotation.
    */
   insteadOf?: string;
 }
@@ -65,7 +65,7 @@ export function signingIssuer(trust: ClusterTrust | undefined, of: Rotatable): s
   return signature(trust, of).issuer;
 }
 
-/** The issuer that signs, and the one that a rollback dropped for it; empty when no rotation has named any. */
+/** The issuer that signs, and the issuer that a rollback dropped in its favour; empty when no rotation has named any. */
 export function signature(trust: ClusterTrust | undefined, of: Rotatable): { issuer?: string; insteadOf?: string } {
   const one = trust?.[of];
   if (one === undefined) return {};

@@ -20,7 +20,7 @@ export interface CertificateView {
   notBefore: string;
   notAfter: string;
   generation: number;
-  /** When it is renewed by itself. */
+  /** When it is renewed automatically. */
   renewsAt: string;
   state: ReturnType<typeof expiryStateOf>;
 }

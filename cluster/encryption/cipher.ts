@@ -1,6 +1,6 @@
 import { hasText, kmsVersionsOf } from './kms-value.ts';
 
-/** How a cluster's Secrets can be kept in etcd; `none` leaves them in clear. */
+/** How a cluster's Secrets can be kept in etcd; `none` leaves them unencrypted. */
 export const encryptionProviders = ['secretbox', 'aescbc', 'kms', 'none'] as const;
 
 export type EncryptionProvider = (typeof encryptionProviders)[number];
@@ -35,7 +35,7 @@ export function isCipher(text: string): text is Cipher {
   return text === 'identity' || /^((secretbox|aescbc) \S+|kms v\d+)$/.test(text);
 }
 
-/** The plugin's name for API servers. It is part of every value that is written through it, whatever the key. */
+/** The plugin's name for API servers. It is part of every value that is written through the plugin, whatever the key version. */
 export const kmsPluginName = 'vault';
 
 /** The cipher as an API server is given it: with `kms`, all versions of the transit key are the same provider. */
@@ -61,7 +61,8 @@ export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
 }
 
 /**
- * Both versions in the value have to match: without either key version the value would be unreadable, or would count as outdated for ever.
+ * Both key versions in the value have to match. If the version that wrapped the data key were dropped, the value would be unreadable; with
+ * another version in its key id, it would count as outdated for ever.
  */
 function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);
@@ -71,7 +72,7 @@ function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
 
 /**
  * Whether a value names this key version although an older version wrapped its data key, because the key was rotated in between. The API
- * server takes such a value for current, and would not rewrite it.
+ * server considers such a value current, and would not rewrite it.
  */
 export function isTorn(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);

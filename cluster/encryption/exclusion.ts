@@ -11,8 +11,8 @@ interface Looked {
 }
 
 /**
- * Questions for people while a change of the key waits for API servers that can't be observed: one per node. Before the old key is dropped
- * every declared node is waited for, whatever they answer.
+ * Questions for approval while a key change waits for API servers that can't be observed: one question per node. From the stage
+ * `rewriting` on, before the old key is dropped, the change waits for every declared control plane, whatever was answered.
  */
 export function exclusionQuestions(looked: Looked): PendingApproval[] {
   const { encryption } = looked.observation.records;

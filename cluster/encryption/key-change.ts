@@ -1,9 +1,9 @@
 import { kmsServerCipher, kmsVersion, type Cipher } from './cipher.ts';
 
 /**
- * The stages of a change of the key, or provider, for Secrets (C-05). Each begins only when the one before is complete everywhere: `adding`
- * all API servers learn to read with the new key, `leading` they write with it, `rewriting` every stored Secret is rewritten, `dropping`
- * they forget the old key.
+ * The stages of a change of the key, or provider, for Secrets (C-05). Each begins only when the previous stage is complete everywhere.
+ * `adding`: all API servers can read with the new key. `leading`: they write with the new key. `rewriting`: every stored Secret is
+ * rewritten. `dropping`: the API servers drop the old key.
  */
 export const keyChangeStages = ['adding', 'leading', 'rewriting', 'dropping'] as const;
 
@@ -15,7 +15,7 @@ export interface KeyChange {
   /** Who asked for it, and when, RFC 3339. */
   by: string;
   since: string;
-  /** How many Secrets are written with the new key, of all; absent until they are counted. */
+  /** How many Secrets are written with the new key (`done`), out of all Secrets (`of`); absent until they are counted. */
   progress?: { done: number; of: number };
 }
 
@@ -23,15 +23,15 @@ export interface KeyChange {
 export interface EncryptionRecord {
   /** Number in the name of the last key; names are never reused. */
   generation: number;
-  /** The ciphers in use while no change is under way, the one that encrypts first. */
+  /** The ciphers in use while no change is under way. The first one encrypts. */
   settled: Cipher[];
   change?: KeyChange;
 }
 
 /**
- * The ciphers that every API server should have now, the one that encrypts first. Servers in neighbouring stages can read each other's
- * Secrets (C-05). Unencrypted Secrets are always readable, so `none` comes last. With `kms` a new key version changes nothing in an API
- * server's configuration.
+ * The ciphers that every API server should have now; the first one encrypts. Servers in neighbouring stages can read each other's Secrets
+ * (C-05). Unencrypted Secrets are always readable, so `identity` is appended if it is missing. With `kms` a new key version changes
+ * nothing in an API server's configuration.
  */
 export function ciphersOf(record: EncryptionRecord): Cipher[] {
   return readingClear(wanted(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)));

@@ -1,10 +1,13 @@
-/** A field of a protobuf message: bytes for what has a length, else the number itself. */
+/** A field of a protobuf message: a number for a varint, bytes for every other type. */
 export interface Field {
   number: number;
   value: Uint8Array | bigint;
 }
 
-/** The fields of a protobuf message, in their order; undefined when the bytes are none. Groups, which nobody writes any more, are not read. */
+/**
+ * The fields of a protobuf message, in their order; undefined when the bytes are not a valid message. Groups, which nobody writes any
+ * more, are not read.
+ */
 export function readFields(bytes: Uint8Array): Field[] | undefined {
   const fields: Field[] = [];
   for (let at = 0; at < bytes.length;) {
@@ -21,7 +24,7 @@ export function readFields(bytes: Uint8Array): Field[] | undefined {
 
 interface Read<T> {
   value: T;
-  /** Index of the byte after it. */
+  /** Index of the first byte after the value. */
   next: number;
 }
 

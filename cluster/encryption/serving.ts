@@ -17,8 +17,8 @@ interface ServingInput {
 export type Serving = { state: 'complete' } | { state: 'open'; because: string };
 
 /**
- * C-05, A-05: a stage is complete when every control plane was observed with the right ciphers, and no API server runs anywhere else. What
- * can't be observed is not complete.
+ * C-05, A-05: a stage is complete when every control plane was observed with the right ciphers, and no API server runs anywhere else. A
+ * control plane that can't be observed keeps the stage open.
  */
 export function allServeWith({ declaration, observation, ciphers, without }: ServingInput): Serving {
   const declared = controlPlaneNames(declaration);
@@ -51,7 +51,10 @@ function whyNotServing({ nodes }: Observation, node: string, wanted: string): Re
   return { node, because: `the API server on ${node} does not serve yet` };
 }
 
-/** A former control plane. Nodes that never were one are ignored when they can't be observed. */
+/**
+ * Why an API server may still run on a node that is not a declared control plane. A node that can't be observed counts only if it was a
+ * control plane.
+ */
 function whyStillRunning(
   node: string,
   seen: Observation['nodes'][string] | undefined,
