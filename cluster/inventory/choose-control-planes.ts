@@ -1,7 +1,7 @@
 import { stateTaintKey } from './node-of-machine.ts';
 import type { Machine } from './machine.ts';
 
-/** Facts about machines that are not in the inventory. */
+/** Facts about machines that the inventory does not provide. */
 export interface Candidacy {
   /** Taint keys of each machine's Node object, by address; machines without a Node object are missing. */
   nodeTaints: Readonly<Record<string, readonly string[]>>;
@@ -17,7 +17,7 @@ const ageSteps = [250, 500, 1000];
 
 /**
  * The best machine for a new control plane, by CKE's rules: no taints that are not tolerated, spares first, then the rack with the fewest
- * control planes, then the latest retirement. Undefined when no machine qualifies.
+ * control planes, then the machine that retires last. Undefined when no machine qualifies.
  */
 export function bestControlPlane(
   candidates: readonly Machine[],

@@ -14,15 +14,18 @@ export interface InventoryChange {
   machines: number;
   /** Why the declaration changes, one sentence each. */
   reasons: string[];
-  /** The accepted revision; absent when none was, as in a plan. */
+  /** The accepted revision; absent when no revision was accepted, as in a plan. */
   revision?: number;
   /** Node removals that wait for approval. `fingerprint` identifies exactly these nodes. */
   withheld?: WithheldRemovals & { fingerprint: string };
-  /** Machines added to the repair queue, and the number of those for which it had no room; absent when nothing has to be repaired. */
+  /**
+   * Machines added to the repair queue, and the number of machines that did not fit into the queue; absent when nothing has to be
+   * repaired.
+   */
   repairs?: { added: string[]; tooMany: number };
 }
 
-/** Whether nobody has to act on it. */
+/** Whether nobody has to act on the result of the run. */
 export function isCalm(run: InventoryRun): boolean {
   return (run.outcome === 'changed' || run.outcome === 'unchanged') && run.withheld === undefined;
 }

@@ -18,9 +18,9 @@ export interface Machine {
   address: string;
   /** Kubernetes node name; the address when absent. */
   hostname?: string;
-  /** Which node template is for it, such as `compute`. */
+  /** Selects the machine's node template, such as `compute`. */
   role?: string;
-  /** Selects the procedure in `repair`, such as `r640`; sabakan's type of its BMC. */
+  /** Selects the procedure in `repair`, such as `r640`; in sabakan, the type of the machine's BMC. */
   type?: string;
   state: MachineState;
   /** Seconds since it entered this state. */

@@ -5,7 +5,7 @@ import { isFor, roleLabel, type FleetTemplate, type NodeTemplate } from './fleet
 import type { Machine } from './machine.ts';
 import { nodeOfMachine, type NodeEntry } from './node-of-machine.ts';
 
-/** Seconds after which a retired worker is removed: until then sabakan may take the state back. */
+/** Seconds after which a retired worker is removed: until then sabakan may revert the state. */
 const retiredSeconds = 300;
 
 export interface FleetFacts extends Candidacy {
@@ -73,7 +73,7 @@ export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): 
   };
 }
 
-/** An inventory that lists only a small part of the cluster's machines is broken: it must not remove the others. */
+/** An inventory that lists only a small part of the cluster's machines is broken: the nodes that it omits must not be removed. */
 function incompleteAnswer({ machines, nodes }: FleetFacts): InventoryRefusal | undefined {
   const listed = new Set(machines.map(({ address }) => address));
   const found = nodes.filter(({ address }) => listed.has(address)).length;
@@ -148,7 +148,7 @@ function minority(before: number, staying: number): InventoryRefusal {
 }
 
 interface WorkerContext {
-  /** Addresses. */
+  /** Addresses of the control planes. */
   controlPlanes: ReadonlySet<string>;
   approved: readonly string[];
 }
@@ -195,7 +195,7 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
 const workerTemplate = (machine: Machine | undefined, { workers }: FleetTemplate): NodeTemplate | undefined =>
   machine && workers.find((one) => isFor(one, machine));
 
-/** One run asks several times for the nodes of thousands of machines. */
+/** Cached, because one run asks several times for the nodes of thousands of machines. */
 const workersOf = memoByIdentity((template: NodeTemplate) =>
   memoByIdentity((machine: Machine) => nodeOfMachine(machine, template, 'worker')),
 );
@@ -205,7 +205,7 @@ function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry
   return machine && template && workersOf(template)(machine);
 }
 
-/** The workers to remove, with the reasons, by address. Of retired machines only the first: the next run removes the next one. */
+/** The workers to remove, with the reasons, by address. Only the first retired machine is included: the next run removes the next one. */
 function leavingWorkers(
   workers: readonly NodeEntry[],
   byAddress: ReadonlyMap<string, Machine>,

@@ -24,8 +24,8 @@ interface AttributeInput {
 }
 
 /**
- * Changes that give a Node object the declared labels, annotations and taints, and remove those that were declared before. Attributes of
- * others stay. Undefined when neither the object nor the record has to change.
+ * Changes that give a Node object the declared labels, annotations and taints, and remove those that are not declared any more. Attributes
+ * that others have set stay. Undefined when neither the object nor the record has to change.
  */
 export function attributeChanges({ declaration, node, live, owned }: AttributeInput): AttributeChanges | undefined {
   const wanted = wantedAttributes(declaration, node);

@@ -5,7 +5,7 @@ import type { OwnedAttributes } from '../observation.ts';
 /** Label and taint of control planes: CKE's. */
 export const masterKey = 'cke.cybozu.com/master';
 
-/** What Kubernetes' own tools show as the role of a node. */
+/** The label that Kubernetes' own tools show as the role of a node. */
 export const controlPlaneRole = 'node-role.kubernetes.io/control-plane';
 
 /** Kubernetes tells the taints of a node apart by key and effect. */

@@ -26,7 +26,9 @@ export interface Demands {
   peers: string[];
   /** Ports that the manager and users of the cluster connect to. */
   publicPorts: number[];
-  /** Ports at which the manager checks components that have just started. It waits a minute for each that does not answer. */
+  /**
+   * Ports at which the manager checks components that have just started. The manager waits a minute for each port that does not answer.
+   */
   healthPorts: number[];
 }
 
@@ -35,20 +37,20 @@ export interface KernelSetting {
   /** Path below /proc/sys. */
   name: string;
   wanted?: string;
-  /** The kernel module that brings the setting. */
+  /** The kernel module that provides the setting. */
   module?: string;
 }
 
 const conntrack: KernelSetting = { name: 'net/netfilter/nf_conntrack_count', module: 'nf_conntrack' };
 
-/** Without it a Service gets no answer from a pod on the same bridge as the client. */
+/** Without this setting, a client of a Service gets no answer from a pod on the same bridge. */
 const bridgeNetfilter: KernelSetting = {
   name: 'net/bridge/bridge-nf-call-iptables',
   wanted: '1',
   module: 'br_netfilter',
 };
 
-/** What a node has to have, by its components and its kubelet's settings. */
+/** The requirements on a node, which follow from its components and its kubelet's settings. */
 export function demandsOf(declaration: Declaration, node: NodeDeclaration): Demands {
   const { kubelet } = optionsOf(declaration, node);
   const components = componentsOf(declaration, node);
@@ -80,7 +82,7 @@ export function demandsOf(declaration: Declaration, node: NodeDeclaration): Dema
 
 /**
  * Requirements for `nodes prepare`. Network add-ons may put pods on a bridge: Flannel does not start without br_netfilter, which Docker
- * does not load since 27.3. `apply` does not demand it, since other add-ons work without.
+ * does not load since 27.3. `apply` does not require the module, since other add-ons work without it.
  */
 export function demandsWithAddons(declaration: Declaration, node: NodeDeclaration): Demands {
   const demands = demandsOf(declaration, node);

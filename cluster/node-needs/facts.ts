@@ -25,7 +25,7 @@ export interface NodeFacts {
   /** Names in /etc/cni/net.d. */
   cniFiles: string[];
   containerd: ContainerdFacts;
-  /** Addresses of its zone `trusted`, and ports that are open in any zone. */
+  /** Addresses in firewalld's zone `trusted`, and ports that are open in any zone. */
   firewalld: 'off' | { trusted: string[]; open: number[] };
 }
 
@@ -58,6 +58,6 @@ export interface ContainerdFacts {
   cniDirectory: string | undefined;
   /** The programs in containerd's CNI directory. */
   cniPrograms: string[];
-  /** Whether the file was changed after containerd had started. */
+  /** Whether config.toml was changed after containerd had started. */
   configuration: 'in force' | 'newer than the process';
 }

@@ -5,7 +5,7 @@ import { commands, shellWord, type Lack } from './lack.ts';
 
 /**
  * RHEL and its relatives enable firewalld, which lets in nothing but SSH: etcd members could not reach each other. Closed health ports
- * alone are no obstacle.
+ * alone are not reported.
  */
 export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: Demands): Lack[] {
   if (firewalld === 'off') return [];

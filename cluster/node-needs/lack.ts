@@ -6,8 +6,8 @@ export interface Lack {
 }
 
 /**
- * `commands` can be run as root by a program, in this order, and repeated. `person` is a sentence with a command, for anything that may
- * cost data, a reboot or a decision. `commands on a drained node` restart all containers of the node.
+ * `commands`: a program can run them as root, in this order, and repeat them. `person`: a sentence with a command, for anything that may
+ * cost data, a reboot or a decision. `commands on a drained node`: commands that restart all containers of the node.
  */
 export type Cure =
   { by: 'commands' | 'commands on a drained node'; commands: readonly string[] } | { by: 'person'; advice: string };
@@ -25,7 +25,7 @@ export function cureText(cure: Cure): string {
   return cure.by === 'person' ? cure.advice : cure.commands.join(' && ');
 }
 
-/** The fix as lines: one command a line, behind the prompt of root. */
+/** The fix as lines: one command per line, after a root prompt. */
 export function cureLines(cure: Cure): string[] {
   return cure.by === 'person' ? [cure.advice] : cure.commands.map((command) => `# ${command}`);
 }

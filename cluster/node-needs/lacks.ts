@@ -16,7 +16,7 @@ export function lacksOf(facts: NodeFacts, demands: Demands): Lack[] {
   return [
     ...clockLacks(facts),
     ...sizeLacks(facts),
-    // Docker runs its containers by containerd.
+    // The runtime comes before Docker, which runs its containers through containerd.
     ...runtimeLacks(facts, demands),
     ...dockerLacks(facts),
     ...kernelLacks(facts, demands),
@@ -59,7 +59,7 @@ function portLacks({ listening, running }: NodeFacts, { ports }: Demands): Lack[
     }));
 }
 
-/** Container runtimes take the first configuration by name. */
+/** Container runtimes use the CNI configuration whose file name sorts first. */
 function networkLacks({ cniFiles }: NodeFacts, { cni }: Demands): Lack[] {
   if (cni === undefined) return [];
   return cniFiles

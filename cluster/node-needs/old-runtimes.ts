@@ -5,7 +5,7 @@ import type { Observation } from '../observation.ts';
 import { advice, cureLines, type Cure } from './lack.ts';
 import { systemCalled, upgradeContainerd } from './packages.ts';
 
-/** What a node's kubelet has told of its machine: `containerd://1.7.24`, `Debian GNU/Linux 13 (trixie)`. */
+/** What a node's kubelet reports about its machine: `containerd://1.7.24`, `Debian GNU/Linux 13 (trixie)`. */
 export interface TellingNode {
   name: string;
   runtime?: string;
@@ -23,7 +23,7 @@ export interface OldRuntime {
   cure: Cure;
 }
 
-/** The runtimes that tell kubelet their cgroup driver. */
+/** The runtimes that report their cgroup driver to the kubelet. */
 export const newRuntimes = 'containerd 2 or CRI-O 1.28, or newer';
 
 /** Whether a container runtime does not report its cgroup driver to the kubelet, by its name and version: `containerd://1.7.24`. */

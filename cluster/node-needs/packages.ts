@@ -21,7 +21,10 @@ export function isKnown(system: System): boolean {
 /** Waits for dpkg's lock for ten minutes: a new server installs its first updates by itself. */
 const aptInstall = 'apt-get install --yes --option DPkg::Lock::Timeout=600';
 
-/** Docker with its containerd: Debian's and Ubuntu's own packages, elsewhere Docker's, since RHEL has none. */
+/**
+ * Installs Docker with its containerd: from the distribution's packages on Debian and Ubuntu, and from Docker's own packages elsewhere,
+ * since RHEL has none.
+ */
 export function installDocker(system: System): Cure {
   switch (familyOf(system)) {
     case 'apt':
@@ -44,7 +47,7 @@ function dockerByDnf({ id }: System): string[] {
     `gpgkey=${url}/gpg`,
   ];
   return [
-    // Skipped when a mirror already provides it. dnf downloads everything itself, because it knows the proxy.
+    // Skipped when a mirror already provides docker-ce. dnf downloads everything itself, because it knows the proxy.
     `dnf list docker-ce >/dev/null 2>&1 || printf '%s\\n' ${lines.map(shellWord).join(' ')} >/etc/yum.repos.d/docker-ce.repo`,
     'dnf install --assumeyes docker-ce docker-ce-cli containerd.io',
   ];
@@ -85,7 +88,7 @@ function dockerRepositoryForApt({ id, like }: System): string {
   );
 }
 
-/** The ids of a system by the name that it has for people, such as `Debian GNU/Linux 13 (trixie)`; unknown ones have none. */
+/** The os-release ids of a system, from its display name such as `Debian GNU/Linux 13 (trixie)`; empty for an unknown system. */
 export function systemCalled(name: string): System {
   const found = names.find(([pattern]) => pattern.test(name));
   return found?.[1] ?? { id: '', like: [] };
@@ -99,7 +102,7 @@ const names: [RegExp, System][] = [
   [/^(Red Hat Enterprise|CentOS|Rocky|AlmaLinux|Oracle) /, { id: 'rhel', like: ['fedora'] }],
 ];
 
-/** Waits until the clock is right, two minutes at most. */
+/** Installs chrony, and waits up to two minutes until the clock is synchronised. */
 export function keepTime(system: System): Cure {
   const wait = 'chronyc waitsync 12 0.1';
   switch (familyOf(system)) {

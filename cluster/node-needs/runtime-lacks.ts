@@ -7,7 +7,7 @@ import { upgradeContainerd } from './packages.ts';
 const configuration = '/etc/containerd/config.toml';
 const restart = 'systemctl restart containerd';
 
-/** Where network add-ons put their programs, and we ours. */
+/** Where network add-ons and this program install CNI programs. */
 const cniDirectory = '/opt/cni/bin';
 
 /** Why the kubelet could not start pods: there is no CRI socket, or containerd runs without its CRI plugin. */
@@ -19,7 +19,7 @@ export function runtimeLacks(facts: NodeFacts, demands: Demands): Lack[] {
   return known === 'containerd' ? [...versionLacks(facts, demands), ...containerdLacks(facts, demands)] : [];
 }
 
-/** An upgrade restarts all containers on a node, also the etcd member of a control plane. */
+/** An upgrade of containerd restarts all containers on a node, including the etcd member of a control plane. */
 function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: Demands): Lack[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
@@ -44,7 +44,7 @@ function containerdLacks({ containerd }: NodeFacts, { cni }: Demands): Lack[] {
   return [{ what: `${configuration} was changed after containerd had started`, cure: commands(restart) }];
 }
 
-/** The CRI plugin by its short name and by those of containerd 1 and 2. */
+/** Names of the CRI plugin: the short name, and the full names in containerd 1 and 2. */
 const criPlugins = /^(cri|io\.containerd\.grpc\.v1\.cri|io\.containerd\.cri\.v1\.(images|runtime))$/;
 
 function pluginLacks(disabled: string): Lack[] {
@@ -65,14 +65,15 @@ const editOfShipped = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/d
 
 function editOfList(names: string[]): string {
   const either = names.map((name) => name.replaceAll('.', String.raw`\.`)).join('|');
-  // In a list on one line, or as a line of a longer list; \x27 is the single quote.
+  // Matches the entry in a list on one line, or as a line of a longer list; \x27 is the single quote.
   const entry = String.raw`["\x27](${either})["\x27],?\s*`;
   return `-E -i.before-cke 's/^(\\s*disabled_plugins\\s*=.*)${entry}/\\1/; s/^\\s*${entry}$//'`;
 }
 
 /**
- * Debian's containerd looks for CNI plug-ins in a directory of its own, which is only right if it has all that the declared network needs.
- * A link serves every version of its configuration, and packages that install plug-ins there.
+ * Debian's containerd looks for CNI plug-ins in a directory of its own, which is acceptable only if the directory has all plug-ins that
+ * the declared network needs. The fix is a symlink, which works with every version of containerd's configuration, and with packages that
+ * install plug-ins into that directory.
  */
 function directoryLacks({ cniDirectory: seen, cniPrograms }: NodeFacts['containerd'], cni: Demands['cni']): Lack[] {
   if (seen === undefined || seen === cniDirectory) return [];

@@ -2,14 +2,14 @@ import { ports } from '../components/endpoint.ts';
 import { endpointSlice, type BareService, type Endpoints } from './endpoint-slice.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
-/** The Service by which pods reach the API. API servers leave its addresses to us (`--endpoint-reconciler-type=none`). */
+/** The Service by which pods reach the API. We maintain its endpoints, not the API servers (`--endpoint-reconciler-type=none`). */
 export const apiService: BareService = {
   namespace: 'default',
   name: 'kubernetes',
   port: { name: 'https', port: ports.apiServer },
 };
 
-/** The Endpoints object default/kubernetes, with the label against mirroring, since we write the slice, too. */
+/** The Endpoints object default/kubernetes, with the label that disables mirroring, since we write the EndpointSlice ourselves. */
 export function apiEndpointsObject({ ready, notReady }: Endpoints): KubernetesObject {
   return {
     apiVersion: 'v1',

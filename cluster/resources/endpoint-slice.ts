@@ -28,7 +28,7 @@ export interface BareService {
 
 const managedBy = 'cke.cybozu.com';
 
-/** What kube-proxy and cluster DNS read about a Service that has no selector. */
+/** The EndpointSlice of a Service without a selector, which kube-proxy and cluster DNS read. */
 export function endpointSlice(
   { namespace, name, port }: BareService,
   { ready, notReady, draining = [] }: Endpoints,

@@ -54,7 +54,7 @@ function keysOf(token: string): Record<string, unknown> {
   return isMapping(keys) ? keys : {};
 }
 
-/** A missing key has its default, which the API server has filled in. */
+/** A key that the item lacks matches any value: the API server has filled in its default. */
 function hasKeys(item: unknown, keys: Record<string, unknown>): boolean {
   return (
     isMapping(item) && Object.entries(keys).every(([key, value]) => item[key] === undefined || item[key] === value)

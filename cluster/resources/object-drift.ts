@@ -5,7 +5,7 @@ import type { KubernetesObject } from './kubernetes-object.ts';
 /** Our name in the managed fields of objects. */
 export const fieldManager = 'cke';
 
-/** Whether an entry of managed fields is what we have applied. */
+/** Whether an entry of `managedFields` comes from our server-side apply. */
 export const isApplied = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
@@ -23,15 +23,16 @@ interface Difference {
 const root: ObjectField = { text: '', tokens: [] };
 
 /**
- * Why a live object is not what we want, or undefined when it is: a field that we set has another value (with the name of its writer), or a
- * field that we once set is not wanted any more. Fields of others are ignored, also entries that they add to a list with keys.
+ * Why a live object is not what we want, or undefined when it is: a field that we set has another value (with the name of its writer), or
+ * a field that we once set is not wanted any more. Fields of other managers are ignored, including entries that they add to a list with
+ * keys.
  */
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';
   const managers = managersOf(live);
   const ours = managers.find(isApplied)?.fieldsV1;
   if (ours === undefined) return 'it was made by somebody else';
-  // Managed fields don't include what names the object, and the items of a list don't repeat their kind.
+  // Managed fields don't include the fields that identify the object, and the items in a list response don't repeat their kind.
   const { apiVersion: _version, kind: _kind, ...fields } = wanted;
   const found = difference(fields, { live, ours }, root) ?? superfluous(fields, ours, root);
   if (found === undefined) return undefined;

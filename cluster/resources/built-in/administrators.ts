@@ -4,7 +4,8 @@ import type { KubernetesObject } from '../kubernetes-object.ts';
 import { builtIn } from './labels.ts';
 
 /**
- * Makes the group of our kubeconfigs administrators, if the cluster's defaults have such a group. Without this binding it has no rights.
+ * Binds the group in our kubeconfigs to cluster-admin, if the cluster's defaults use such a group. Without this binding the group has no
+ * rights.
  */
 export function administratorsBinding({ defaults }: Pick<Declaration, 'defaults'>): KubernetesObject[] {
   if (defaultsOf(defaults).administrators !== boundAdministrators) return [];

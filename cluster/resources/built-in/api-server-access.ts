@@ -4,7 +4,7 @@ import { bootstrapping } from './labels.ts';
 
 const kubeletAccess = 'system:kube-apiserver-to-kubelet';
 
-/** What an API server may do at kubelets: logs, exec, metrics. */
+/** What an API server may access on kubelets: logs, exec, metrics. */
 const apiserverToKubelet: KubernetesObject = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRole',
@@ -29,7 +29,7 @@ const apiserverBinding: KubernetesObject = {
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: kubeletClientUser }],
 };
 
-/** The rights that API servers need at kubelets. */
+/** The rights that API servers need on kubelets. */
 export function apiServerAccess(): KubernetesObject[] {
   return [apiserverToKubelet, apiserverBinding];
 }

@@ -9,7 +9,7 @@ import { nodeDns } from './node-dns.ts';
 /** What the built-in objects are made from. */
 export interface BuiltInInput {
   declaration: Declaration;
-  /** Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`; none: the node's own. */
+  /** Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`; empty: the node's own resolvers. */
   upstreams: readonly string[];
 }
 
@@ -25,7 +25,7 @@ export function builtInObjects(input: BuiltInInput): KubernetesObject[] {
   return [...objects.filter((one) => !runsPods(one)), ...objects.filter(runsPods)];
 }
 
-/** Whether an object makes pods. */
+/** Whether an object creates pods. */
 export function runsPods({ kind }: Pick<KubernetesObject, 'kind'>): boolean {
   return kind === 'Deployment' || kind === 'DaemonSet';
 }

@@ -4,10 +4,10 @@ import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsPorts } from './corefile.ts';
 import { builtIn, corednsSelector, dnsNames } from './labels.ts';
 
-/** User and group of the image: nobody in particular. */
+/** User and group id of the image: an unprivileged user. */
 const user = 65532;
 
-/** How long a pod stays on a node that does not answer any more, in seconds: DNS has to recover sooner than after the usual 300. */
+/** Seconds that a pod stays on a node that does not answer any more. DNS has to recover sooner than after the default 300 s. */
 const absenceSeconds = 30;
 
 /** CoreDNS. Its replicas never share a node, and are spread over zones if nodes have them. */
@@ -87,14 +87,14 @@ function coredns(image: string): Json {
     },
     securityContext: {
       allowPrivilegeEscalation: false,
-      // The binary carries this file capability: the kernel refuses to execute it in a container that may not have it.
+      // The binary carries this file capability: the kernel refuses to execute it in a container that lacks the capability.
       capabilities: { add: ['NET_BIND_SERVICE'], drop: ['ALL'] },
       readOnlyRootFilesystem: true,
       runAsGroup: user,
       runAsNonRoot: true,
       runAsUser: user,
     },
-    // The last lines of its log become its status, which an operator reads when no name resolves.
+    // The last log lines become the termination message, which an operator reads when no name resolves.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [{ name: 'config', mountPath: '/etc/coredns', readOnly: true }],
   };

@@ -5,8 +5,9 @@ import type { BuiltInInput } from './built-in-objects.ts';
 export const corednsPorts = { dns: 1053, metrics: 9153, health: 8080, ready: 8181 } as const;
 
 /**
- * Configuration of CoreDNS: it answers for the cluster's domain and names of addresses, and for other names only when there are upstreams,
- * since nodes ask for those themselves. Negative answers are not logged: search paths cause several for every query.
+ * Configuration of CoreDNS: it answers for the cluster's domain and reverse lookups. It forwards other names only when upstreams are
+ * declared, since the nodes' DNS caches resolve those names themselves. Negative answers are not logged: search paths cause several for
+ * every query.
  */
 export function corefile({ declaration, upstreams }: BuiltInInput): string {
   const reverse = 'in-addr.arpa ip6.arpa';

@@ -12,7 +12,7 @@ export interface DnsHealth {
 export interface PodCounts {
   ready: number;
   wanted: number;
-  /** The pod that best explains why names don't resolve, everywhere or on a Ready node. Absent when they do. */
+  /** The pod that best explains why names don't resolve, everywhere or on a Ready node. Absent when names resolve. */
   idle?: IdlePod;
 }
 
@@ -30,7 +30,7 @@ export interface IdlePod {
   because: string;
 }
 
-/** Read from the status of the live Deployment and DaemonSet; a missing one serves nothing. */
+/** Read from the status of the live Deployment and DaemonSet; a missing workload counts as zero pods. */
 export function dnsHealth(live: ReadonlyMap<string, unknown>): DnsHealth {
   const deployment = live.get(`Deployment/kube-system/${dnsNames.app}`);
   const daemonSet = live.get(`DaemonSet/kube-system/${dnsNames.cache}`);

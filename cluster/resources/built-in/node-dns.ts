@@ -10,7 +10,7 @@ const name = dnsNames.cache;
 const namespace = 'kube-system';
 const selector = { 'cke.cybozu.com/appname': name } as const;
 
-/** The DNS cache of each node, on port 53 of its address: kubelets tell pods to ask there. */
+/** The DNS cache of each node, on port 53 of its address: kubelets configure it as the pods' resolver. */
 export function nodeDns(input: BuiltInInput): KubernetesObject[] {
   return [
     {
@@ -87,7 +87,10 @@ function containers({ images, dns_exporter }: Declaration): Json[] {
   ];
 }
 
-/** The exporters of both pods share a port, too. It is not declared, or the scheduler would not place the new pod beside the old one. */
+/**
+ * The exporters of a node's old and new pod share a port, too. The port is not declared in the pod spec; otherwise the scheduler would not
+ * place the new pod beside the old one.
+ */
 const exporter = (image: string): Json => ({
   name: 'exporter',
   image,

@@ -11,7 +11,7 @@ export const unboundPaths = {
   control: '/run/unbound/control.sock',
 } as const;
 
-/** Private addresses. Only they and the declared pods may ask. */
+/** Private address ranges. Only they and the declared pod subnet may query the cache. */
 const privateRanges = [
   '127.0.0.0/8',
   '10.0.0.0/8',
@@ -25,8 +25,8 @@ const privateRanges = [
 ];
 
 /**
- * Configuration of the DNS cache of every node: it asks cluster DNS for the cluster's domain and names of addresses, and the upstreams for
- * all others. When they don't answer within half a second, it serves expired entries, for up to a day.
+ * Configuration of the DNS cache of every node: it asks cluster DNS for the cluster's domain and reverse lookups, and the upstreams for
+ * all other names. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
  */
 export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   const clusterDns = declaration.cluster_dns_address;

@@ -4,8 +4,8 @@ import { unboundPaths as paths } from './unbound-conf.ts';
 export const nodeAddressVariable = 'NODE_ADDRESS';
 
 /**
- * Starts Unbound on the address of its node only, beside other resolvers, such as the distribution's on 127.0.0.53. Without declared
- * upstreams it asks the node's own DNS servers, except this cache itself; if none is left, the root servers.
+ * Starts Unbound on the address of its node only, so that it can run alongside other resolvers, such as the distribution's on 127.0.0.53.
+ * Without declared upstreams it asks the node's own DNS servers, except this cache itself; if no server is left, it asks the root servers.
  */
 export const startUnbound = `own=$${nodeAddressVariable}
 printf 'server:\\n  interface: %s\\n  access-control: %s allow\\n' "$own" "$own" >${paths.own}
@@ -22,8 +22,8 @@ exec unbound -d -p -c ${paths.running}
 `;
 
 /**
- * Makes Unbound load a changed ConfigMap without a restart of the pod; it keeps its cache if the release can. A configuration with which it
- * would not start is not loaded.
+ * Makes Unbound load a changed ConfigMap without a restart of the pod; Unbound keeps its cache if its version supports that. A
+ * configuration with which Unbound would not start is not loaded.
  */
 export const reloadUnbound = `control() { unbound-control -q -c ${paths.running} "$@"; }
 while sleep 2; do

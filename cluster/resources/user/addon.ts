@@ -4,12 +4,12 @@ import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
 /**
- * Annotation on every object of an add-on: its name. It is removed from definitions of people, which would otherwise be deleted with the
- * add-on.
+ * Annotation on every object of an add-on, with the add-on's name. It is stripped from objects that people define; otherwise those objects
+ * would be deleted with the add-on.
  */
 export const addonAnnotation = 'cke.cybozu.com/addon';
 
-/** Annotation beside it: what the add-on's objects were made from, and their number. */
+/** A second annotation on every object of an add-on: what the add-on's objects were generated from, and their number. */
 export const addonPinAnnotation = 'cke.cybozu.com/addon-pin';
 
 /** The add-on that an object belongs to; undefined for one that a person has defined. */
@@ -21,7 +21,7 @@ export function addonPinOf({ metadata }: Pick<KubernetesObject, 'metadata'>): st
   return metadata.annotations?.[addonPinAnnotation];
 }
 
-/** The object as part of an add-on, with the images that are wanted instead. */
+/** The object as part of an add-on: annotated, and with its images replaced as declared. */
 export function ofAddon(
   object: KubernetesObject,
   { name, images, pin }: Pick<Addon, 'name' | 'images'> & { pin: string },

@@ -18,13 +18,13 @@ export interface AppliedResource {
   kept?: true;
   /** The cluster removes the object when it has done its work. */
   passing?: true;
-  /** How often the same definition was applied again over changes of others, each time within an hour. */
+  /** How often the same definition was applied again to revert changes by others, each time within an hour of the time before. */
   contested?: Attempts;
-  /** Names of the issuers that its webhooks were told to trust, or `first`. */
+  /** Names of the issuers that its webhooks were told to trust, or `first` if the CA was never rotated. */
   trusts?: string;
   /** The certificate that a Secret was given, and the name of its issuer, if one was named. */
   certificate?: IssuedCertificate & { issuer?: string };
-  /** Who deleted the definition that was applied; absent when nobody is on record. */
+  /** Who deleted the definition that was applied; absent when that was not recorded. */
   deletedBy?: string;
 }
 
@@ -42,8 +42,8 @@ export interface ResourceRefusal extends Attempts {
 }
 
 /**
- * Whether the next attempt has to wait. A refusal may end without a change of the object (a webhook starts, a namespace is created), so it
- * is tried again, less and less often.
+ * Whether the next attempt has to wait. A refusal may end without a change of the object (a webhook starts, a namespace is created), so
+ * the object is retried with exponential backoff, from 5 s up to 10 minutes.
  */
 export function isResting({ at, attempts }: Attempts, now: string): boolean {
   const seconds = Math.min(5 * 2 ** (attempts - 1), 600);

@@ -43,7 +43,8 @@ export function definitionOf(object: KubernetesObject): KubernetesObject {
 }
 
 /**
- * Removes the rules of an aggregated ClusterRole. A controller writes them, and a definition, mostly an empty list, would conflict with it.
+ * Removes the rules of an aggregated ClusterRole. A controller writes them, and the rules in a definition, usually an empty list, would
+ * conflict with that controller.
  */
 function withoutGathered(object: KubernetesObject): KubernetesObject {
   if (object.kind !== 'ClusterRole' || object['aggregationRule'] === undefined) return object;

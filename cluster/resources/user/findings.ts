@@ -12,7 +12,7 @@ export interface ResourceFindings {
   outdated: ResourceFinding[];
   /** Not defined any more. */
   unwanted: (ResourceFinding & Pick<AppliedResource, 'deletedBy'> & { revision: string; fate: 'delete' | 'keep' })[];
-  /** Objects that an API server refused, and that are not tried again yet. */
+  /** Objects that an API server refused, and that are waiting for their next attempt. */
   refused: ResourceFinding[];
   /** Kinds that could not be listed. */
   unknown: { kind: string; because: string }[];
@@ -44,7 +44,7 @@ interface Looked {
   unknown: ReadonlyMap<string, string>;
 }
 
-/** Compares definitions with records of what was applied, and these with the live objects. Pure. */
+/** Compares definitions with the records of what was applied, and those records with the live objects. Pure. */
 export function findingsOf(looked: Looked): ResourceFindings {
   const { defined, applied, at } = looked;
   const outdated: ResourceFinding[] = [];
@@ -82,7 +82,10 @@ function holdingOf(known: AppliedResource | undefined): Pick<ResourceFinding, 'h
   return known?.trusts !== undefined || known?.certificate ? { holds: 'kubernetes-webhook' } : {};
 }
 
-/** Set when somebody else writes the same fields again and again, so that such an object does not delay others. */
+/**
+ * Set when somebody else overwrites our fields again and again. Such an object is then applied with a backoff, so that it does not delay
+ * other objects.
+ */
 function contestOf(known: AppliedResource | undefined, { because, rival }: Reason): (Attempts & Finding) | undefined {
   if (rival === undefined || known?.contested === undefined) return undefined;
   return {
@@ -98,7 +101,10 @@ interface Reason extends Finding {
   rival?: true;
 }
 
-/** Why an object has to be applied, as a sentence; undefined when it is as it was defined, has done its work, or can't be seen. */
+/**
+ * Why an object has to be applied, as a sentence; undefined when it matches its definition, is a finished Job that the cluster has
+ * removed, or can't be observed.
+ */
 function whyApply(
   { declaration, at, applied, live, unknown }: Looked,
   key: ResourceKey,

@@ -47,7 +47,7 @@ export function inRankOrder(keys: readonly ResourceKey[]): ResourceKey[] {
 /** Whether the object creates pods: it waits until the cluster has nodes to spread them over. */
 export const isWorkload = (key: ResourceKey): boolean => rankOf(key) === workloadRank;
 
-/** Whether deleting it also deletes what others have created in it, so that a person is asked. */
+/** Whether deleting the object also deletes what others have created in it, so that the deletion needs approval. */
 export function takesMoreAlong(key: ResourceKey): boolean {
   const { group, kind } = nameOf(key);
   return isKubernetesOwn(group) && ['CustomResourceDefinition', 'Namespace', 'PersistentVolumeClaim'].includes(kind);

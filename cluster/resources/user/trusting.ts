@@ -2,14 +2,14 @@ import { isObject, overlay } from '../../components/component-config.ts';
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
-/** Annotation of an object whose servers have certificates of our CA for webhooks. */
+/** Annotation of an object whose servers have certificates from our webhook CA. That CA is injected into the object. */
 const injectAnnotation = 'cke.cybozu.com/inject-cacert';
 
 type JsonObject = { [field: string]: Json };
 
 type Trusting = (object: KubernetesObject, caBundle: string) => KubernetesObject;
 
-/** Kinds that name servers for API servers to call, and where each has the CA to trust. */
+/** Kinds that name servers which API servers call, each with the function that sets its `caBundle`. */
 const places: Readonly<Record<string, Trusting>> = {
   ValidatingWebhookConfiguration: webhooksTrusting,
   MutatingWebhookConfiguration: webhooksTrusting,
@@ -17,7 +17,7 @@ const places: Readonly<Record<string, Trusting>> = {
   CustomResourceDefinition: conversionTrusting,
 };
 
-/** Whether the object gets our CA as the one to trust. */
+/** Whether our webhook CA is injected into the object. */
 export const wantsAuthority = ({ kind, metadata }: KubernetesObject): boolean =>
   Object.hasOwn(places, kind) && metadata.annotations?.[injectAnnotation] === 'true';
 
