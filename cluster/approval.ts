@@ -24,7 +24,7 @@ export interface PendingApproval extends ApprovalSubject {
   nodes: string[];
   /** Who asked for the step by a command such as `cke-client reboot`; absent when a revision of the declaration caused it. */
   askedBy?: string;
-  /** Set once the question is recorded: who caused the operation that asks, and when the question expires (RFC 3339). */
+  /** Set once the question is recorded: who started the operation that asks the question, and when the question expires (RFC 3339). */
   requestedBy?: string;
   expiresAt?: string;
 }
@@ -54,7 +54,7 @@ export const unasked: ApprovalFacts = {
 /** Kind of the question that a campaign asks before it rotates a CA. */
 export const rotationKind = 'rotate-ca';
 
-/** Kind of the question whether the key of Secrets changes without a control plane that can't be seen. */
+/** Kind of the question whether a change of the key for Secrets may go on without a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that a fingerprint is the hash of. */

@@ -4,7 +4,7 @@ import type { ClusterRecords } from './observation.ts';
 /** What happens to etcd's data: moved into the trash of its node, or deleted at once. */
 export type DataFate = 'trash' | 'purge';
 
-/** A person's order to destroy a whole cluster. It is kept in the management etcd; no operation begins while it stands. */
+/** A person's order to destroy a whole cluster. It is kept in the management etcd; no operation begins while the order exists. */
 export interface Destruction {
   by: string;
   /** RFC 3339. */
@@ -14,7 +14,7 @@ export interface Destruction {
   revision: number;
   /** Fencing epoch of the destruction. Earlier operations have a lower one, and no operation can take a higher one. */
   epoch: number;
-  /** RFC 3339; absent while it goes on. */
+  /** RFC 3339; absent while the destruction is running. */
   finishedAt?: string;
   /** Set at the end: nodes that could not be cleaned. The next order cleans only these. */
   left?: LeftNode[];
@@ -35,7 +35,7 @@ export interface Condemned {
   controlPlanes: string[];
 }
 
-/** The nodes to clean: declared ones and recorded former ones, or only those that an earlier destruction has left. Pure. */
+/** The nodes to clean: declared ones and recorded former ones, or only those that an earlier destruction could not clean. Pure. */
 export function condemned(
   { nodes }: Pick<Declaration, 'nodes'>,
   records: Pick<ClusterRecords, 'etcd' | 'nodes'>,

@@ -67,7 +67,7 @@ export class CkeError extends Error {
   }
 }
 
-/** The message with its code, by which docs/errors.md explains it, and its got, want and fix lines, as a terminal shows it. */
+/** The error as a terminal shows it: the message with its code (see docs/errors.md), then the got, want and fix lines. */
 export function describeComplaint({ code, message, got, want, fix }: Complaint): string {
   const [title = '', ...rest] = message.split('\n');
   const lines = [`${title} (${code})`, ...rest];

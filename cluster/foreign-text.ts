@@ -1,11 +1,11 @@
 /**
- * Text written by others: log lines, names, error messages, answers of servers. There is one function per kind of output that escapes it,
- * so that a terminal obeys no control codes in it, and the Web UI makes no links of it.
+ * Text written by others: log lines, names, error messages, answers of servers. Each kind of output has a function that escapes such text,
+ * so that a terminal obeys no control codes in it, and the Web UI turns none of it into links.
  */
 
 /**
- * Control characters (C0, DEL and C1), halves of surrogate pairs, and characters that change the direction or the line of writing. Newlines
- * and tabs are not among them.
+ * Control characters (C0, DEL and C1), halves of surrogate pairs, and characters that change the writing direction or break the line.
+ * Newlines and tabs are not among them.
  */
 const commanding = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
 
@@ -45,7 +45,7 @@ export function joinMarkdown(pieces: Markdown[], between: ' ' | '\n' | '\n\n'): 
 /** Underscores inside a word need no escape. Two dashes do: the Web UI would show one long dash. */
 const markup = /[\\`*<>[\]&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|(?<=-)-|-(?=-)/gu;
 
-/** What begins a heading, a list or a line. */
+/** Characters that would begin a heading, a list or a horizontal rule. */
 const beginning = /^(?:[#+=-]|\d+(?=[.)](?:\s|$)))/u;
 
 function escapedMarkdown(text: string): string {

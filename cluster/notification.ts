@@ -6,7 +6,10 @@ import type { OperationReport } from './plan.ts';
 /** A notification, sent once. */
 export interface Story {
   event: NotificationEvent;
-  /** What it is about, without changing numbers. A story whose keys were all sent before is not sent again. */
+  /**
+   * Identify what the story is about, and contain no numbers that change over time. A story whose keys were all sent before is not sent
+   * again.
+   */
   keys: string[];
   /** The first line. */
   title: string;

@@ -105,11 +105,11 @@ export interface EtcdMember {
   because?: string;
   leader: 'leader' | 'follower' | 'unknown';
   version?: string;
-  /** The oldest version of etcd that can read its data; only read for people. */
+  /** The oldest version of etcd that can read its data; only read where an upgrade or downgrade is judged. */
   dataVersion?: string;
   /** Applied raft index of the member. */
   appliedIndex?: string;
-  /** Seconds for which it has been in sync, or out of it, without an observed break and with the same voters. */
+  /** Seconds for which it has been in sync, or out of sync, without an observed break and with the same voters. */
   sinceSeconds?: number;
   alarms: string[];
 }
@@ -156,7 +156,7 @@ export interface KubernetesNode {
   system?: string;
 }
 
-/** What the management etcd knows about a cluster, beside its declarations. */
+/** What the management etcd knows about a cluster, besides its declarations. */
 export interface ClusterRecords {
   etcd: EtcdRecord;
   /** Node attributes that we set and therefore may remove, by node name. */
@@ -185,7 +185,7 @@ export interface ClusterRecords {
   takenUp?: Partial<Record<Component, Record<string, TakenUp>>>;
 }
 
-/** Certificates newer than those in the container's label, with which it was started. */
+/** Certificates that a container has reloaded since its start. They are newer than those in its label. */
 export interface TakenUp {
   containerId: string;
   certificates: IssuedCertificate[];
@@ -202,12 +202,12 @@ export interface NodeLease {
   at: string;
 }
 
-/** Attempts that were given up: how many, why the last one was, and when the next may begin (RFC 3339). */
+/** Attempts that were given up: how many, why the last one was given up, and when the next may begin (RFC 3339). */
 export interface Postponement {
   times: number;
   because: string;
   until: string;
-  /** Set when the next attempt will hardly do better, unless a person has acted. */
+  /** Set when the next attempt is unlikely to succeed unless a person acts. */
   needs?: 'person';
 }
 
@@ -215,9 +215,12 @@ export interface RebootRecord {
   /** Who asked for it, e.g. `alice@bastion`, and when (RFC 3339). The oldest request comes first. */
   by: string;
   at: string;
-  /** Set once the machine was told to reboot: when, its boot id before, and when it was last checked. */
+  /** Set once the machine was told to reboot: when, its boot id before the reboot, and when it was last checked. */
   begun?: { at: string; bootId: string; askedAt?: string };
-  /** `told` keeps the value of `begun` when the machine got the reboot command and seemed not to reboot. */
+  /**
+   * `told` keeps the time and boot id from `begun` when the machine got the reboot command and seemed not to reboot. If the machine has
+   * another boot id later, it is not rebooted again.
+   */
   postponed?: Postponement & { told?: { at: string; bootId: string } };
 }
 
@@ -268,7 +271,7 @@ export interface DrainRecord {
   asked?: number;
 }
 
-/** The bootstrap of a cluster's etcd: `started` from the creation of the token until every member was in sync. */
+/** The bootstrap of a cluster's etcd: the state is `started` from the creation of the token until every member is in sync. */
 export type EtcdRecord =
   | { state: 'never' }
   | {

@@ -15,17 +15,17 @@ export interface Blocker {
   because: string;
   /** What would help: the literal command where there is one. */
   fix?: string;
-  /** On how many more nodes it is the same; absent where it is about one. */
+  /** Number of further nodes with the same blocker; absent when the blocker is about a single node. */
   others?: number;
 }
 
-/** Something that goes on by itself and is looked at again soon. */
+/** Something that resolves without a step, and is observed again soon. */
 export interface Wait {
   on: string;
   because: string;
   /**
-   * `approval`: it goes on when a person has said yes to something else, and nobody looks again soon. `started`: a component is
-   * starting, which takes minutes on a busy machine, and the operation waits for it.
+   * `approval`: the wait ends when a person has approved something else, so the next look is not soon. `started`: a component is starting,
+   * which takes minutes on a busy machine, and the operation waits for it.
    */
   until?: 'approval' | 'started';
 }
@@ -36,7 +36,7 @@ export interface Plan {
   steps: Step[];
   blockers: Blocker[];
   waits: Wait[];
-  /** What a person may want to know, and what holds nothing up: nodes that have left and could not be cleaned. */
+  /** Information for people that blocks nothing, such as nodes that have left and could not be cleaned. */
   notes?: string[];
   /** Steps that wait for approval; they are not among `steps`. */
   pending?: PendingApproval[];
@@ -44,7 +44,7 @@ export interface Plan {
   expiring?: Expiring[];
 }
 
-/** A component whose certificate is not renewed, at most 20 of them. */
+/** A component whose certificate was not renewed in time. A plan lists at most 20. */
 export interface Expiring {
   node: string;
   component: Component;
@@ -72,7 +72,7 @@ export function resourceListText(keys: ResourceKey[]): string {
   return keys.length === 1 ? describeResource(first) : `${keys.length} resources from ${describeResource(first)} on`;
 }
 
-/** What an operation reports when it ends, and what history keeps. */
+/** The report of an operation that has ended. The history keeps it. */
 export interface OperationReport {
   outcome: 'converged' | 'waiting' | 'blocked' | 'failed' | 'paused' | 'cancelled' | 'destroyed';
   rounds: number;

@@ -3,12 +3,12 @@ import { drainSentence } from './drain.ts';
 import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts';
 
 /**
- * How far the reboot of a node is. `absent`: its machine was told to reboot, and did not come back in time; other reboots no longer wait
- * for it.
+ * The stage of a node's reboot. `absent`: its machine was told to reboot, and did not come back in time; other reboots no longer wait for
+ * it.
  */
 export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'absent';
 
-/** Seconds from the reboot of a machine until its kubelet has to be Ready, unless declared. */
+/** Seconds that a kubelet gets to become Ready after its machine was told to reboot, unless the declaration sets a limit. */
 const bootSeconds = 900;
 
 export function bootLimit({ constraints }: Pick<Declaration, 'constraints'>): number {
@@ -20,7 +20,7 @@ interface Known {
   observation: { records: Pick<ClusterRecords, 'reboots' | 'rebootPause' | 'drains'>; at: string };
 }
 
-/** The drain that the reboot of a node needs. One for other work, such as an upgrade, ends before the reboot begins. */
+/** The drain that the reboot of a node needs. A drain for other work, such as an upgrade, ends before the reboot begins. */
 function drainOf({ drains }: Pick<ClusterRecords, 'drains'>, node: string): DrainRecord | undefined {
   const drain = drains?.[node];
   return drain?.purpose === undefined || drain.purpose === 'reboot' ? drain : undefined;
@@ -63,7 +63,7 @@ export interface RebootView {
   /** When it was requested, RFC 3339. */
   at: string;
   because: string;
-  /** Set when it is tried again, but hardly with success unless a person has acted. */
+  /** Set when the reboot will be retried, but is unlikely to succeed unless a person acts. */
   needs?: 'person';
 }
 

@@ -5,7 +5,7 @@ import { drainSentence } from './drain.ts';
 import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
-/** How far the repair of a machine is. `repairing`: a command has run, and the machine is watched or gets the next step. */
+/** The stage of a machine's repair. `repairing`: a command has run, and the machine is watched or gets the next step. */
 export type RepairStage =
   'queued' | 'postponed' | 'draining' | 'repairing' | NonNullable<RepairRecord['over']>['result'];
 
@@ -75,14 +75,17 @@ export function isOutForRepair(known: Known, node: string): boolean {
 export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
   hasTurn(record) && (record.command !== undefined || repairPause === undefined);
 
-/** When the step's watch ends, RFC 3339. A command whose worker crashed may run until its time limit. */
+/**
+ * When the watch after a step's command ends, RFC 3339. If the worker crashed during the command, the command may still run until its
+ * timeout, so the timeout is added.
+ */
 function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, step: RepairStep): string {
   const seconds = step.watch_seconds + (endedAt === undefined ? step.command_timeout_seconds : 0);
   return new Date(Date.parse(endedAt ?? at) + seconds * 1000).toISOString();
 }
 
 /**
- * What becomes of a repair when the health check says at `at` (RFC 3339) that the machine is not healthy: the machine is watched further,
+ * The repair record after the health check has said at `at` (RFC 3339) that the machine is not healthy: the machine is watched further,
  * gets the next step, or the repair has failed. A step whose command was interrupted by a crash of the worker is repeated once.
  */
 export function afterUnhealthy(record: RepairRecord, operation: RepairOperation, at: string): RepairRecord {
@@ -115,7 +118,7 @@ export interface RepairView {
   needs?: 'person';
 }
 
-/** Whether a repair goes on, or has failed. */
+/** Whether a repair is unfinished, or has failed. */
 export const isOpenOrFailed = ({ stage }: RepairView): boolean => stage !== 'succeeded' && stage !== 'cancelled';
 
 /** All repairs as people see them, in the order of `repairQueue`. */

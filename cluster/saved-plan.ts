@@ -5,7 +5,7 @@ import type { Plan } from './plan.ts';
 
 /** A plan with all that is needed to tell later whether it is still the same one. */
 export interface PlanPreview extends Plan {
-  /** Revision of the declaration that it would be carried out under. */
+  /** Revision of the declaration under which the plan would be carried out. */
   revision: number;
   forecast: Forecast;
   identity: PlanIdentity;
@@ -34,7 +34,10 @@ export interface SavedPlan {
   identity: PlanIdentity;
 }
 
-/** A saved plan for an operation, which accepts its declaration and carries it out if the plan is still the same. */
+/**
+ * A saved plan as an operation receives it. If the plan is still the same, the operation accepts the plan's declaration and carries it
+ * out.
+ */
 export interface PlannedChange extends SavedPlan {
   /** Who applies it, e.g. `alice@bastion`. */
   by: string;
@@ -60,7 +63,7 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
   ];
 }
 
-/** Differences that a refusal shows. */
+/** Maximum number of differences that a refusal shows. */
 const mostShown = 20;
 
 /** Pure. @throws CkeError StalePlan, which says what differs, unless the saved plan is what would be done now */

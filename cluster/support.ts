@@ -20,7 +20,7 @@ export interface Support {
   warning?: SupportWarning;
 }
 
-/** `fix` is the edit of the declaration, where one helps. */
+/** `fix` is the change to the declaration that helps, if there is one. */
 export interface SupportWarning {
   because: string;
   fix?: string;
@@ -74,7 +74,7 @@ export function daysUntil(day: string, now: number): number {
 export function runningVersion({ nodes }: Pick<ClusterView, 'nodes'>): Version | undefined {
   const versions = nodes.flatMap(({ components, kubeletVersion = '' }) => {
     const server = components.find(({ component, state }) => component === 'kube-apiserver' && state === 'running');
-    // An image that is pinned by its digest alone has no tag; the kubelet beside it is of the same minor.
+    // An image that is pinned by its digest alone has no tag; the kubelet on the same node has the same minor.
     return server === undefined ? [] : (parseVersion(server.version ?? '') ?? parseVersion(kubeletVersion) ?? []);
   });
   return versions.toSorted(compareVersions)[0];

@@ -49,7 +49,7 @@ export interface NodeView {
   name: string;
   address: string;
   role: 'control-plane' | 'worker';
-  /** `because` includes the fix; `error` has them separately, and is absent when the node was not observed. */
+  /** `because` includes the fix; `error` has message and fix separately, and is absent when the node was not looked at. */
   reachable: 'yes' | { because: string; error?: Pick<Complaint, 'code' | 'message' | 'fix'> };
   ready: 'true' | 'false' | 'unknown';
   kubeletVersion?: string;
@@ -57,7 +57,7 @@ export interface NodeView {
   runtime?: string;
   /** The system's own name, such as `Debian GNU/Linux 13 (trixie)`. */
   system?: string;
-  /** Cgroup version, `1` or `2`; only there while a later minor of kubelet may not support it. */
+  /** Cgroup version, `1` or `2`; only present while a later minor of kubelet may not support it. */
   cgroupVersion?: string;
   components: ComponentView[];
 }

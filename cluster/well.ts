@@ -2,14 +2,14 @@ import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**
- * Whether everything observed serves; what can't be observed does not count as well. A component that serves and differs from the
- * declaration is left to reconcile, which does not change it while `in_place_update` is off.
+ * Whether everything observed serves; anything that can't be observed counts as not well. A component that serves but differs from the
+ * declaration is well: updating it is left to reconcile, which keeps an outdated kubelet while `in_place_update` is off.
  */
 export function isClusterWell({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
   return nodes.every(isNodeWell) && isEtcdWell(etcd) && kubernetes === 'observed' && (!dns || isDnsWell(dns));
 }
 
-/** Whether the reboot or the repair of a machine gets no further until a person has acted. */
+/** Whether the reboot or the repair of a machine is stuck until a person has acted. */
 export const waitsForPerson = ({ stage, needs }: { stage: string; needs?: 'person' }): boolean =>
   stage === 'failed' || needs === 'person';
 
