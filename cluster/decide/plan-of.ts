@@ -1,0 +1,82 @@
+import type { Blocker, Phase, Plan, Wait } from '../plan.ts';
+import { phaseOf, type Step } from '../steps/step.ts';
+import type { Contribution, Facts, Held } from './facts.ts';
+import { overdueCertificates } from './overdue-certificates.ts';
+import { blockersByReason, waitsByReason } from './same-reason.ts';
+
+/** The steps that may begin now. `blockers` and `waits` say why other steps were taken out. */
+interface Decided extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
+  /** What the rules have reported. */
+  found: Omit<Contribution, 'steps'>;
+}
+
+/** Writes a decision down as a plan. Held work becomes a wait while anything moves or awaits an approval, and a blocker otherwise. */
+export function planOf(facts: Facts, decided: Decided): Plan {
+  const { steps, found, pending, notes } = decided;
+  const moves = steps.length > 0 || found.waits.length > 0;
+  const asks = pending.length > 0;
+  const blockers = blockersByReason(
+    facts,
+    unique([...found.blockers, ...decided.blockers, ...(moves || asks ? [] : found.held.map(stuck))]),
+  );
+  const waits = waitsByReason(facts, [
+    ...found.waits,
+    ...decided.waits,
+    ...(moves ? found.held.map(waiting) : asks ? found.held.map(forApproval) : []),
+  ]);
+  const expiring = overdueCertificates(facts);
+  const plan = {
+    phase: phaseOfPlan({ steps, blockers, waits }),
+    steps,
+    blockers,
+    waits,
+    ...(notes.length > 0 && { notes }),
+    ...(expiring.length > 0 && { expiring }),
+  };
+  return asks ? { ...plan, phase: steps.length > 0 ? plan.phase : 'waiting', pending } : plan;
+}
+
+/** Reported as a blocker: it is held back, and nothing else in the plan can change that. */
+function stuck({ gate, node, component, because }: Held): Blocker {
+  const fix = `cke-client why ${node}`;
+  return {
+    gate,
+    code: 'NotHealthy',
+    node,
+    component,
+    because: `${component} on ${node} is held back: ${because}`,
+    fix,
+  };
+}
+
+const waiting = ({ node, component, because }: Held): Wait => ({ on: `${component} on ${node}`, because });
+
+const forApproval = (held: Held): Wait => ({ ...waiting(held), until: 'approval' });
+
+function unique(blockers: Blocker[]): Blocker[] {
+  const seen = new Set<string>();
+  return blockers.filter(({ because }) => !seen.has(because) && seen.add(because));
+}
+
+function phaseOfPlan({ steps, blockers, waits }: Pick<Plan, 'steps' | 'blockers' | 'waits'>): Phase {
+  const [first] = [...steps].sort((a, b) => order(a) - order(b));
+  if (first !== undefined) return phaseOf(first);
+  return waits.length > 0 || blockers.length > 0 ? 'waiting' : 'converged';
+}
+
+const phases: Phase[] = [
+  'prepare',
+  'proxies',
+  'etcd-bootstrap',
+  'certificates',
+  'api-servers',
+  'etcd-maintenance',
+  'components',
+  'kubernetes-objects',
+  'node-attributes',
+  'departures',
+  'repairs',
+  'reboots',
+];
+
+const order = (step: Step): number => phases.indexOf(phaseOf(step));
