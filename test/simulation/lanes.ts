@@ -11,8 +11,8 @@ interface Listeners {
 /** Schedules leave much behind that is dead at once: with more room for it the collector comes less often. */
 const youngGenerationMegabytes = 64;
 
-/** Seeds that a lane plays before it asks for more. */
-const piece = 250;
+/** Seeds that a lane plays before it asks for more. They share one `Memory`, which takes about a second to fill. */
+const piece = 1_000;
 
 /** Plays seeds on several threads at once until all are played or the signal says that it is enough. */
 export async function playOnLanes(seeds: Seeds, lanes: number, listeners: Listeners & { signal: AbortSignal }) {
