@@ -63,13 +63,14 @@ export interface Ports {
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
   /** Signals the entity of a cluster. */
   wake: (cluster: string, because: string) => Promise<void>;
+  takeLooks: WatchPorts['takeLooks'];
   /** Deletes the schedules of a destroyed cluster; none is fine. */
   endUpkeep: (cluster: string) => Promise<void>;
 }
 
 /** Creates everything that a worker registers. */
 export function createActivities(ports: Ports): Activities {
-  const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, endUpkeep } = ports;
+  const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, endUpkeep } = ports;
   const declarations = acceptedDeclarations(store.declarations);
   const credentials = ownCredentials(vault);
   const fence = createFence(store.epochs);
@@ -141,7 +142,7 @@ export function createActivities(ports: Ports): Activities {
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),
     ...asActivities(inventoryActivities({ store, look: judgingUpgrades }), { attempts: 3 }),
     ...asActivities(steps),
-    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, wake }), {
+    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, takeLooks, wake }), {
       attempts: Infinity,
     }),
   };

@@ -10,6 +10,7 @@ import { losingSupport } from '../cluster/node-needs/old-runtimes.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { subscriptionsOf } from '../cluster/notification.ts';
 import type { Plan } from '../cluster/plan.ts';
+import { countShares, isLarge, nodesOfShare, wantsFullLook } from '../cluster/shares.ts';
 import { nodesOf } from '../cluster/steps/step.ts';
 import { viewCluster } from '../cluster/view.ts';
 import { approvalFacts, obsoleteApprovals, pendingOf } from './approvals.ts';
@@ -17,9 +18,9 @@ import type { Decision, OperationActivities, Round, ViewActivities } from './con
 import { missing, type AcceptedDeclarations } from './declarations.ts';
 import { identityOf } from './plan-identity.ts';
 import { acceptPlanned, ifAccepted } from './planned-change.ts';
-import { observeCluster } from './observe/observe-cluster.ts';
+import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
-import type { QuietNodes } from './observe/quiet-nodes.ts';
+import { digestOfNode, type LookAtNode, type QuietNodes } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
 interface OperationPorts {
@@ -52,7 +53,7 @@ export function operationActivities({
             text: planned.declaration,
           })
         : await declarations.get(cluster, 'latest');
-      const lookAtNode = wantsFullLook(round) ? quiet.askAll : quiet.askChanged;
+      const lookAtNode = wantsFullLook(round) ? fullLook(quiet, round) : quiet.askChanged;
       const [seenNow, paused, records, policy] = await Promise.all([
         observeCluster(observe, declaration, { files: 'check when due', lookAtNode }),
         store.pauses.get(cluster),
@@ -76,10 +77,20 @@ export function operationActivities({
         revision,
         intervalSeconds: restSeconds(declaration, observation),
         lanes: lanesFor(declaration),
+        ...(isLarge(declaration) && { shares: countShares(declaration) }),
         observedAt: observation.at,
         ...listenersOf(declaration),
         ...(paused && { paused: { by: paused.by, because: paused.because } }),
       };
+    },
+
+    lookAtShare: async (share) => {
+      const { cluster } = share;
+      if (isAskedFor(share)) observe.nodes.mayBeCured(cluster);
+      const { declaration } = await declarations.get(cluster, 'latest');
+      const nodes = nodesOfShare(declaration, share);
+      const found = await observeWorkerNodes(observe, { declaration, nodes, lookAtNode: quiet.askAll });
+      return found.map(([node, observed]) => digestOfNode(node, observed));
     },
 
     finishOperation: async ({ cluster, requestedBy, because, report }) => {
@@ -107,10 +118,11 @@ async function recordMembers(
 }
 
 /** Whether a person asked for this operation. Then nodes that refused a login are tried again at once, since the reason may be fixed. */
-const isAskedFor = ({ requestedBy = 'nobody' }: Round): boolean => !['nobody', 'timer', 'event'].includes(requestedBy);
+const isAskedFor = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
+  !['nobody', 'timer', 'event'].includes(requestedBy);
 
-/** An operation begins with a look at all nodes, unless an event has told which ones have changed. */
-const wantsFullLook = ({ epoch, requestedBy }: Round): boolean => epoch === undefined && requestedBy !== 'event';
+const fullLook = (quiet: QuietNodes, { nodeDigests }: Round): LookAtNode =>
+  nodeDigests === undefined ? quiet.askAll : quiet.askUnconfirmed(nodeDigests);
 
 async function epochOf({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Round): Promise<number> {
   if (epoch === undefined) return epochs.acquire(cluster);

@@ -16,6 +16,7 @@ test('a CertificateSigningRequest that awaits its certificate wakes the cluster'
     nodes: {} as never,
     quiet: {} as never,
     followRequests: async ({ alarms }: { alarms: Alarms }) => alarms.raise({ key: because, because }),
+    takeLooks: async () => undefined,
     wake: async (...told) => woken.resolve(told),
   });
   const over = environment.run(() => activities.watchCluster({ cluster: 'prod', begun: 'at first' }));

@@ -1,6 +1,7 @@
 import { Context } from '@temporalio/activity';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import { departedNodes } from '../cluster/declaration/enrolled.ts';
+import { isLarge } from '../cluster/shares.ts';
 import type { WatchActivities, WatchBegun } from './contracts/operations.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import { createAlarms, type Alarms } from './alarms.ts';
@@ -18,6 +19,8 @@ export interface WatchPorts {
   quiet: QuietNodes;
   /** Raises an alarm when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
+  /** Has this worker take the looks at a cluster until the signal aborts. Never throws. */
+  takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
   /** Signals the cluster's entity. */
   wake: (cluster: string, because: string) => Promise<void>;
 }
@@ -29,6 +32,7 @@ export function watchActivities({
   nodes,
   quiet,
   followRequests,
+  takeLooks,
   wake,
 }: WatchPorts): WatchActivities {
   return {
@@ -36,11 +40,13 @@ export function watchActivities({
       const { cancellationSignal: signal, info } = Context.current();
       const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
       const follow = followNodes({ nodes, quiet, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
+      let looks: Promise<void> | undefined;
       const refresh = async () => {
         try {
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
+          if (isLarge(declaration)) looks ??= takeLooks(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. Then its watch reports when it is back.
         }
@@ -55,6 +61,7 @@ export function watchActivities({
           void refresh();
         },
       });
+      await looks;
     },
   };
 }

@@ -11,7 +11,11 @@ import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/v
 import { createVault } from '../activities/vault/vault.ts';
 
 /** The worker's connections to the outside world, according to the settings. */
-export function openPorts({ etcd, vault, credentials_directory }: Settings): Omit<Ports, 'wake' | 'endUpkeep'> {
+export function openPorts({
+  etcd,
+  vault,
+  credentials_directory,
+}: Settings): Omit<Ports, 'wake' | 'takeLooks' | 'endUpkeep'> {
   const store = createStore({
     endpoints: etcd.endpoints,
     files: etcd,

@@ -8,7 +8,7 @@ import { openPayloadKeyring } from '../activities/payloads/open.ts';
 import { loadSettings } from '../activities/settings.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { visibleText } from '../cluster/foreign-text.ts';
-import { clusterWorkflowId, taskQueue, wake } from '../workflows/contracts.ts';
+import { clusterWorkflowId, taskQueue, wake, watchQueue } from '../workflows/contracts.ts';
 import { failureConverterPath, loadWorkflowBundle } from './bundle.ts';
 import { certificateGauges, managerCertificateGauge } from './certificate-gauges.ts';
 import { drainGauges } from './drain-gauges.ts';
@@ -19,7 +19,7 @@ import { readKillAt, withKillAt } from './kill-at.ts';
 import { closePorts, openPorts } from './ports.ts';
 import { onRenewal, ownCertificates, renewedText } from './renewed-certificates.ts';
 import { deleteSchedules } from './schedules.ts';
-import { connectTemporal, createWorker } from './temporal.ts';
+import { connectTemporal, createWorker, serveQueue, type WorkerParts } from './temporal.ts';
 import { markUnencrypted } from './unencrypted.ts';
 
 /** grpc-js, which etcd3 uses, sets a TLS option that Node.js will remove. Operators can't do anything about the warning. */
@@ -51,19 +51,18 @@ async function main(): Promise<void> {
       showDrains(look);
     },
     wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
+    takeLooks: (cluster, signal) => serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, signal),
     endUpkeep: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
   const activities = killAt === undefined ? real : withKillAt(real, readKillAt(killAt));
-  const bundle = await loadWorkflowBundle();
-  const worker = await createWorker({
+  const parts: Omit<WorkerParts, 'taskQueue' | 'bundle'> = {
     connection,
     namespace,
-    taskQueue,
-    bundle,
     activities,
     dataConverter: { ...dataConverter, payloadCodecs: [markUnencrypted(codec)] },
-  });
+  };
+  const worker = await createWorker({ ...parts, taskQueue, bundle: await loadWorkflowBundle() });
   const health = await serveHealth({
     registry,
     address: settings.metrics?.address,

@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
 import { pid } from 'node:process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { DataConverter } from '@temporalio/common';
-import { NativeConnection, Worker } from '@temporalio/worker';
+import { NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { CkeError } from '../cluster/errors.ts';
 import type { Activities } from '../activities/contracts/activities.ts';
 import { temporalTls } from '../activities/pem-files.ts';
@@ -57,16 +58,35 @@ export interface WorkerParts {
   dataConverter?: DataConverter;
 }
 
+const common = {
+  identity: workerIdentity({ host: hostname(), pid }),
+  maxConcurrentActivityTaskExecutions: concurrentActivities,
+  maxHeartbeatThrottleInterval: '2 seconds',
+  defaultHeartbeatThrottleInterval: '2 seconds',
+  shutdownGraceTime: grace,
+  shutdownForceTime: '30 seconds',
+} as const;
+
 export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<Worker> {
-  return Worker.create({
-    ...parts,
-    identity: workerIdentity({ host: hostname(), pid }),
-    workflowBundle: { code: bundle.code },
-    workflowFailureErrorTypes,
-    maxConcurrentActivityTaskExecutions: concurrentActivities,
-    maxHeartbeatThrottleInterval: '2 seconds',
-    defaultHeartbeatThrottleInterval: '2 seconds',
-    shutdownGraceTime: grace,
-    shutdownForceTime: '30 seconds',
-  });
+  return Worker.create({ ...parts, ...common, workflowBundle: { code: bundle.code }, workflowFailureErrorTypes });
+}
+
+/** Milliseconds until a task queue is tried again. The SDK refuses a queue that this process has not finished leaving. */
+const queueRetryMilliseconds = 5_000;
+
+/** Runs the activities of one more task queue until the signal aborts, or the process is told to stop. Never throws. */
+export async function serveQueue(parts: Omit<WorkerParts, 'bundle'>, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      const worker = await Worker.create({ ...parts, ...common, maxConcurrentActivityTaskPolls: 2 });
+      const running = worker.run();
+      const stop = () => worker.getState() === 'RUNNING' && worker.shutdown();
+      if (signal.aborted) stop();
+      signal.addEventListener('abort', stop, { once: true });
+      return await running;
+    } catch (error) {
+      Runtime.instance().logger.warn(`can't poll the task queue ${parts.taskQueue}: ${String(error)}`);
+      await sleep(queueRetryMilliseconds, undefined, { signal }).catch(() => undefined);
+    }
+  }
 }

@@ -47,6 +47,8 @@ interface ClusterState extends ClusterStatus {
   /** Webhooks with the events they want, as of the latest operation. */
   webhooks?: ReconcileResult['webhooks'];
   told?: Told;
+  /** Into how many shares the next look at all nodes is cut, as of the latest operation. */
+  shares?: ReconcileResult['shares'];
 }
 
 /**
@@ -133,15 +135,17 @@ async function operate(state: ClusterState): Promise<void> {
   Object.assign(state, { state: 'reconciling', runningSince: new Date().toISOString() });
   showDetails(describeCluster(state));
   try {
-    const { report, intervalSeconds, observedAt, webhooks } = await wf.executeChild(reconcile, {
+    const { report, intervalSeconds, observedAt, webhooks, shares } = await wf.executeChild(reconcile, {
       workflowId: operationWorkflowId(cluster),
-      args: [{ cluster, because, requestedBy, ...(planned && { planned }) }],
+      args: [
+        { cluster, because, requestedBy, ...(planned && { planned }), ...(state.shares && { shares: state.shares }) },
+      ],
       parentClosePolicy: 'REQUEST_CANCEL',
       staticSummary: inMarkdown`reconcile ${cluster}: ${because}`,
       staticDetails: about.operation,
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });
-    Object.assign(state, { lastReport: report, intervalSeconds, webhooks });
+    Object.assign(state, { lastReport: report, intervalSeconds, webhooks, shares });
     if ((state.woken?.at ?? 0) <= Date.parse(observedAt)) delete state.woken;
   } catch (error) {
     if (wf.CancellationScope.current().consideredCancelled) throw error;
@@ -193,6 +197,7 @@ function statusOf({
   planned: _planned,
   webhooks: _webhooks,
   told: _told,
+  shares: _shares,
   ...shown
 }: ClusterState): ClusterStatus {
   return shown;

@@ -16,6 +16,9 @@ import type { PlannedChange } from '../cluster/saved-plan.ts';
 /** Names that are part of histories, and that people type: they must not change. */
 export const taskQueue = 'cke';
 
+/** Task queue of the one worker that runs the watch of a large cluster. */
+export const watchQueue = (cluster: string): string => `cke/watch/${cluster}`;
+
 export const clusterWorkflowId = (cluster: string): string => `cluster/${cluster}`;
 export const operationWorkflowId = (cluster: string): string => `cluster/${cluster}/operation`;
 export const replaceWorkflowId = (cluster: string, node: string): string => `cluster/${cluster}/replace/${node}`;

@@ -1,4 +1,4 @@
-import { proxyActivities, type ActivityFunction } from '@temporalio/workflow';
+import { proxyActivities, type ActivityFunction, type ActivityOptions } from '@temporalio/workflow';
 import type {
   ApprovalActivities,
   BackupActivities,
@@ -20,6 +20,7 @@ import type {
 import type { InventoryActivities } from '../activities/contracts/inventory.ts';
 import type { PeopleActivities } from '../activities/contracts/people.ts';
 import type { StepActivities } from '../activities/contracts/steps.ts';
+import { watchQueue } from './contracts.ts';
 import { summaryOf, type ActivityPlace } from './summaries.ts';
 
 /** Time without a heartbeat after which a worker counts as crashed. Every activity sends one every two seconds. */
@@ -44,8 +45,9 @@ type LookingActivities = OperationActivities &
   VaultUpkeepActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
+/** A new worker's first look at 5,000 nodes takes about a minute, most of it for logins. */
 const looking = proxyActivities<LookingActivities>({
-  startToCloseTimeout: '1 minute',
+  startToCloseTimeout: '5 minutes',
   heartbeatTimeout,
   retry,
 });
@@ -102,16 +104,25 @@ const backing = proxyActivities<BackupActivities & DrillActivities & RecoveryAct
 type Proxied = Record<string, ActivityFunction & { executeWithOptions(options: object, args: unknown[]): unknown }>;
 
 /** Activities with summaries for the Web UI's timeline: what each does, and where. */
-function summarised<T extends object>(choose: (name: string) => object): T {
+function summarised<T extends object>(choose: (name: string) => object, options: ActivityOptions = {}): T {
   const call = (name: string) => (input: ActivityPlace) => {
     const activity = (choose(name) as Proxied)[name];
     if (activity === undefined) throw new TypeError(`there is no activity ${name}`);
-    return activity.executeWithOptions({ summary: summaryOf(name, input) }, [input]);
+    return activity.executeWithOptions({ ...options, summary: summaryOf(name, input) }, [input]);
   };
   return new Proxy({} as T, { get: (_none, name: string) => call(name) });
 }
 
 export const lookingActivities = summarised<LookingActivities>(() => looking);
+
+/** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START when no worker does. */
+export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
+  summarised(() => looking, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
+
+/** No retries: the look that decides asks the nodes of a failed share. */
+export const shareActivities = summarised<Pick<OperationActivities, 'lookAtShare'>>(() => looking, {
+  retry: { maximumAttempts: 1 },
+});
 
 export const rotationActivities = summarised<RotationActivities & EncryptionActivities>(() => trying);
 

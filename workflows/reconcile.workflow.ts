@@ -5,6 +5,7 @@ import { asksAgain, describeStep } from '../cluster/steps/step.ts';
 import type { OperationReport, Plan } from '../cluster/plan.ts';
 import { progress, searchAttributes, type OperationProgress, type ReconcileRequest } from './contracts.ts';
 import { describeProgress } from './details.ts';
+import { lookAndDecide } from './look.ts';
 import { pauseBeforeLook } from './patience.ts';
 import { lookingActivities } from './proxies.ts';
 import { runRound, type UnitDone, type UnitFailure } from './round.ts';
@@ -16,6 +17,8 @@ const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
   cluster: string;
+  /** `Decision.shares` of the look before. */
+  shares?: number;
   /** Carried over continue-as-new. */
   carried?: { epoch: number; round: number; done: string[]; failed: UnitFailure[]; spent?: string[] };
 }
@@ -27,6 +30,7 @@ export interface ReconcileResult {
   observedAt: string;
   /** Webhooks with the events they want; absent when none is declared. */
   webhooks?: Decision['webhooks'];
+  shares?: Decision['shares'];
 }
 
 /**
@@ -47,15 +51,16 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
   wf.setHandler(progress, () => seen);
 
   let epoch = input.carried?.epoch;
+  let { shares } = input;
   let decision: Decision;
   let spent = input.carried?.spent ?? [];
   for (let waited = 0, rounds = 0; ; rounds += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
     const { requestedBy, planned } = input;
     const known = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
-    decision = await lookingActivities.observeAndDecide({ cluster, ...known, setAside, requestedBy, spent });
+    decision = await lookAndDecide({ cluster, ...known, setAside, requestedBy, spent }, shares);
     const { plan } = decision;
-    epoch = decision.epoch;
+    ({ epoch, shares } = decision);
     spent = [];
     state.round += 1;
     const { phase, blockers, waits, pending = [] } = plan;
@@ -75,7 +80,8 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     const { done, failed } = await runRound({ cluster, decision, seen, show: () => show(cluster, seen) });
     spent = servedBy(plan.steps, kindsOf(failed));
     state.failed.push(...failed, ...done.filter((unit) => isFruitless(unit, state.done)).map(fruitless));
-    if (rounds >= roundsPerRun) await continueLater(input, { ...state, epoch, spent });
+    if (rounds >= roundsPerRun)
+      await continueLater({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
   }
   return conclude({ input, decision, state });
 }
@@ -134,8 +140,8 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
       report,
     });
   }
-  const { intervalSeconds, observedAt, webhooks } = decision;
-  return { report, intervalSeconds, observedAt, ...(webhooks && { webhooks }) };
+  const { intervalSeconds, observedAt, webhooks, shares } = decision;
+  return { report, intervalSeconds, observedAt, ...(webhooks && { webhooks }), ...(shares && { shares }) };
 }
 
 /** The first step that a pause holds up, for the person who ends it. */

@@ -16,6 +16,8 @@ export interface ActivityPlace {
   /** What is rotated, and how far it is. */
   readonly of?: string;
   readonly stage?: string;
+  readonly share?: number;
+  readonly shares?: number;
 }
 
 type Phrase = (place: ActivityPlace) => string;
@@ -25,6 +27,7 @@ const component = ({ component: name = 'the component', node }: ActivityPlace): 
 /** Summaries for people who know Kubernetes, but not the names of our functions. */
 const phrases: Readonly<Record<string, Phrase>> = {
   observeAndDecide: () => 'look at nodes, etcd and Kubernetes, and decide what comes next',
+  lookAtShare: ({ share = 0, shares }) => `look at share ${share + 1} of ${shares} of the nodes`,
   finishOperation: () => 'write the result into the history',
   beginRotation: ({ of }) => `make a second issuer of ${of}, and have both trusted`,
   directRotation: ({ of }) => `do what a person wants of the rotation of ${of}`,

@@ -23,6 +23,8 @@ export interface Round {
   requestedBy?: string;
   /** Fingerprints of approvals whose steps were done since the last round. */
   spent?: string[];
+  /** Only in the first round: results of `lookAtShare`, which has just looked at these nodes. */
+  nodeDigests?: string[];
 }
 
 /** Result of a round. Small enough for a Temporal payload even with 1,000 nodes. */
@@ -34,6 +36,8 @@ export interface Decision {
   intervalSeconds: number;
   /** How many nodes a batch may change at the same time. */
   lanes: number;
+  /** Into how many shares a look at all nodes is cut; absent for a small cluster. */
+  shares?: number;
   /** RFC 3339. The decision covers everything that happened before this time. */
   observedAt: string;
   /** Webhooks with the events they want; absent when none is declared. */
@@ -45,6 +49,8 @@ export interface Decision {
 export interface OperationActivities {
   /** @throws CkeError StalePlan when a saved plan differs from what would be done now */
   observeAndDecide(input: Round): Promise<Decision>;
+  /** Looks at the worker nodes of one share (counted from 0) of a large cluster. Returns a short digest of each node's observation. */
+  lookAtShare(input: Pick<Round, 'cluster' | 'requestedBy'> & { share: number; shares: number }): Promise<string[]>;
   finishOperation(input: {
     cluster: string;
     requestedBy: string;

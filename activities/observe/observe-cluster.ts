@@ -9,6 +9,7 @@ import type {
   EtcdObservation,
   Health,
   KubernetesObservation,
+  NodeObservation,
   Observation,
 } from '../../cluster/observation.ts';
 import { knownMembersOf } from '../etcd/observe.ts';
@@ -18,7 +19,7 @@ import { probeComponent } from '../probe.ts';
 import { nodeTarget } from '../node/target.ts';
 import type { ObservePorts } from './ports.ts';
 import { observeResources } from './observe-resources.ts';
-import { observeNode, provenSeconds } from './observe-node.ts';
+import { observeNode, provenSeconds, type NodeToObserve } from './observe-node.ts';
 import type { LookAtNode } from './quiet-nodes.ts';
 
 /** Nodes that are observed at the same time. */
@@ -53,18 +54,7 @@ export async function observeCluster(
   // Kubelets that refuse cgroup version 1 were configured to accept it, or don't run there.
   const mayMind = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = mayMind ? 'asked for' : 'not asked for';
-  const ask = (node: NodeDeclaration) =>
-    observeNode({
-      declaration,
-      node,
-      records,
-      docker: ports.nodes.docker(nodeTarget(declaration, node)),
-      files: () => ports.nodes.files(declaration, node),
-      fileCheck: files,
-      cgroups,
-      authorityBundle: (authority) => ports.vault.authorityBundle({ cluster: declaration.name, authority }),
-      health: (component, container) => health(node, component, container),
-    });
+  const ask = askNode(ports, { declaration, records, fileCheck: files, cgroups }, health);
   const look = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => ask(node));
   // Awaited together, since an unhandled rejection would end this process, for example when Vault is sealed.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
@@ -81,6 +71,41 @@ export async function observeCluster(
     records,
     ...(departing.length > 0 && { departing: Object.fromEntries(departing) }),
   };
+}
+
+/**
+ * Observes some worker nodes, and checks their files when that is due. Reads no records, and asks neither etcd nor API servers: nodes whose
+ * observation depends on them are asked again by the look that decides. Throws nothing.
+ */
+export function observeWorkerNodes(
+  ports: ObservePorts,
+  { declaration, nodes, lookAtNode }: { declaration: Declaration; nodes: NodeDeclaration[]; lookAtNode: LookAtNode },
+): Promise<(readonly [NodeDeclaration, NodeObservation])[]> {
+  const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
+  const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
+  const health = healthSource({ ports, declaration, etcd, servers: new Map() });
+  const ask = askNode(ports, { declaration, records, fileCheck: 'check when due' }, health);
+  return mapLanes(nodes, lanes, async (node) => [
+    node,
+    await lookAtNode({ declaration, node, records }, () => ask(node)),
+  ]);
+}
+
+function askNode(
+  ports: ObservePorts,
+  common: Pick<NodeToObserve, 'declaration' | 'records' | 'fileCheck' | 'cgroups'>,
+  health: ReturnType<typeof healthSource>,
+): (node: NodeDeclaration) => Promise<NodeObservation> {
+  const { declaration } = common;
+  return (node) =>
+    observeNode({
+      ...common,
+      node,
+      docker: ports.nodes.docker(nodeTarget(declaration, node)),
+      files: () => ports.nodes.files(declaration, node),
+      authorityBundle: (authority) => ports.vault.authorityBundle({ cluster: declaration.name, authority }),
+      health: (component, container) => health(node, component, container),
+    });
 }
 
 interface EtcdInput extends Required<Pick<LookOptions, 'upgrades'>> {

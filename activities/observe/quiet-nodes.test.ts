@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
 import type { NodeObservation } from '../../cluster/observation.ts';
 import { declareFleet } from '../../test/fleet/declare-fleet.ts';
-import { createQuietNodes, type EventStream } from './quiet-nodes.ts';
+import { createQuietNodes, digestOfNode, type EventStream } from './quiet-nodes.ts';
 
 const large = converged(declareFleet(51));
 const unreachable: NodeObservation = { state: 'unreachable', code: 'NodeUnreachable', because: 'it is off' };
@@ -72,4 +72,37 @@ test('containers of a quiet worker grow older', async () => {
   const { quiet, about, clock } = await followedNode({});
   clock.now = 30_000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
+});
+
+test('a worker whose Docker has failed twice is not asked again without an event', async () => {
+  const node = await followedNode({ seen: unreachable });
+  expect([await node.isAsked(), await node.isAsked()]).toEqual([true, false]);
+});
+
+test.each([
+  ['the same, but older', false, upFor(3600)],
+  ['a restarted container', true, upFor(20)],
+  ['an unreachable node', true, unreachable],
+])('another worker process has seen %s: is the quiet node asked? %s', async (_what, wanted, elsewhere) => {
+  const { quiet, about } = await followedNode({});
+  const ask = vi.fn(async () => elsewhere);
+  await quiet.askUnconfirmed([digestOfNode(about.node, elsewhere)])(about, ask);
+  expect(ask.mock.calls.length > 0).toBe(wanted);
+});
+
+test('the digest of another node confirms nothing, and neither does one from before an event', async () => {
+  const { quiet, about, onChange } = await followedNode({});
+  const ask = vi.fn(async () => upFor(60));
+  await quiet.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(about, ask);
+  onChange('open');
+  await quiet.askUnconfirmed([digestOfNode(about.node, upFor(60))])(about, ask);
+  expect(ask).toHaveBeenCalledTimes(2);
+});
+
+test('a confirmed observation holds for another interval', async () => {
+  const { quiet, about, clock } = await followedNode({});
+  clock.now = 59_000;
+  await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);
+  clock.now = 100_000;
+  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(160));
 });

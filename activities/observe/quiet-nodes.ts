@@ -1,11 +1,10 @@
+import { hash } from 'node:crypto';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { memoByIdentity } from '../../cluster/memo.ts';
 import type { ClusterRecords, NodeObservation } from '../../cluster/observation.ts';
+import { isLarge } from '../../cluster/shares.ts';
 import type { NodeTarget } from '../node/target.ts';
 import { provenSeconds } from './observe-node.ts';
-
-/** Up to this size every look asks all nodes: they are asked side by side, so that leaving some out saves little. */
-const smallCluster = 50;
 
 /** State of the watch's stream of Docker events from a node. */
 export type EventStream = 'open' | 'broken';
@@ -28,12 +27,25 @@ export interface QuietNodes {
   askAll: LookAtNode;
   /** Asks a quiet node only when its observation is older than `reconcile.interval_seconds`, or of another revision. */
   askChanged: LookAtNode;
+  /** Asks a quiet node only when the digest of its observation is not among those that workers have just made. */
+  askUnconfirmed: (digests: readonly string[]) => LookAtNode;
 }
 
 /** Replaced at each event: an answer that was on its way then is stored in an entry that nobody reads. */
 interface Followed {
   stream: EventStream;
-  last?: { declaration: Declaration; at: number; seen: NodeObservation };
+  last?: LastLook;
+}
+
+/** Times are in milliseconds. */
+interface LastLook {
+  declaration: Declaration;
+  seen: NodeObservation;
+  /** Result of the look before, unless an event came in between. */
+  before: NodeObservation['state'] | undefined;
+  at: number;
+  /** When any worker last found the node like this. */
+  verifiedAt: number;
 }
 
 /** `now` is in milliseconds. */
@@ -43,9 +55,18 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
   const askAll: LookAtNode = async ({ declaration, node }, ask) => {
     const [entry, at] = [followed.get(keyOf(declaration.name, node.name)), now()];
     const seen = await ask();
-    if (entry !== undefined) entry.last = { declaration, at, seen };
+    if (entry !== undefined) entry.last = { declaration, seen, before: entry.last?.seen.state, at, verifiedAt: at };
     return seen;
   };
+
+  const lastIfQuiet = (about: Parameters<LookAtNode>[0]): LastLook | undefined => {
+    const { declaration, node } = about;
+    const entry = followed.get(keyOf(declaration.name, node.name));
+    if (entry?.last?.declaration !== declaration || isAlwaysAsked(about)) return undefined;
+    return holdsUntilEvent(entry.last, entry.stream) ? entry.last : undefined;
+  };
+
+  const asOfNow = ({ seen, at }: LastLook): NodeObservation => olderBy(Math.floor((now() - at) / 1000), seen);
 
   return {
     follow({ cluster, name }, signal) {
@@ -60,15 +81,36 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
     },
     askAll,
     async askChanged(about, ask) {
-      const { declaration, node } = about;
-      const entry = followed.get(keyOf(declaration.name, node.name));
-      if (entry?.last?.declaration !== declaration || isAlwaysAsked(about)) return askAll(about, ask);
-      const { at, seen } = entry.last;
-      const seconds = Math.floor((now() - at) / 1000);
-      const isRecent = seconds < declaration.reconcile.interval_seconds;
-      return isRecent && holdsUntilEvent(seen, entry.stream) ? olderBy(seconds, seen) : askAll(about, ask);
+      const last = lastIfQuiet(about);
+      const isRecent =
+        last !== undefined && now() - last.verifiedAt < about.declaration.reconcile.interval_seconds * 1000;
+      return isRecent ? asOfNow(last) : askAll(about, ask);
+    },
+    askUnconfirmed(digests) {
+      const confirmed = new Set(digests);
+      return async (about, ask) => {
+        const last = lastIfQuiet(about);
+        if (last === undefined || !confirmed.has(digestOfNode(about.node, last.seen))) return askAll(about, ask);
+        last.verifiedAt = now();
+        return asOfNow(last);
+      };
     },
   };
+}
+
+/** Eight characters that are the same for two observations of a node, also by different workers, unless the node has changed. */
+export function digestOfNode({ name }: Pick<NodeDeclaration, 'name'>, seen: NodeObservation): string {
+  return hash('sha256', JSON.stringify([name, withoutTimes(seen)]), 'base64url').slice(0, 8);
+}
+
+/** Labels are left out, too: they are long, and never change for the same id. */
+function withoutTimes(seen: NodeObservation): unknown {
+  if (seen.state === 'unreachable') return seen.code;
+  const containers = Object.values(seen.containers).map(({ upSeconds, spec: _spec, certificates: _all, ...rest }) => ({
+    ...rest,
+    isProven: upSeconds >= provenSeconds,
+  }));
+  return { ...seen, containers };
 }
 
 const hasReboots = memoByIdentity(({ reboots = {} }: ClusterRecords) => Object.keys(reboots).length > 0);
@@ -80,7 +122,7 @@ const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
  * while few enough other nodes are unreachable.
  */
 function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
-  if (declaration.nodes.length <= smallCluster || node.control_plane) return true;
+  if (!isLarge(declaration) || node.control_plane) return true;
   const { etcd, drains, repairs } = records;
   if (hasReboots(records)) return true;
   const members = etcd.state === 'never' ? undefined : etcd.memberships;
@@ -88,9 +130,12 @@ function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]
   return [members?.[name], drains?.[name], repairs?.[address]].some((record) => record !== undefined);
 }
 
-/** Whether the watch would notice a change. Health ports, which young containers are judged by, send no event. */
-function holdsUntilEvent(seen: NodeObservation, stream: EventStream): boolean {
-  if (seen.state === 'unreachable') return stream === 'broken';
+/**
+ * Whether the watch would notice a change. Health ports, which young containers are judged by, send no event. A node that has failed twice
+ * waits for the next full look even if its stream is open: a Docker that hangs must not delay repairs on other nodes.
+ */
+function holdsUntilEvent({ seen, before }: LastLook, stream: EventStream): boolean {
+  if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
   const isProven = Object.values(seen.containers).every(
     ({ health, upSeconds }) => health.state === 'healthy' && upSeconds >= provenSeconds,
   );

@@ -81,6 +81,7 @@ export function reachFleet(
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     store: { ...ports.store, watch: forever },
     followRequests: forever,
+    takeLooks: async () => undefined,
     wake: async () => undefined,
   });
   return {

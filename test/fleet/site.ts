@@ -36,6 +36,8 @@ export interface FleetSite {
   workers: () => number[];
   /** PID of Temporal's server. */
   temporal: () => number;
+  /** PID of the process of the hollow nodes. */
+  hollowNodes: () => number;
   fleet: (order: FleetOrder) => Promise<FleetAnswer>;
   close: () => Promise<void>;
 }
@@ -80,6 +82,7 @@ export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): P
         (_, index) => runningProcess(paths.record(`worker-${index + 1}`))?.pid ?? [],
       ).flat(),
     temporal: () => runningProcess(paths.record('temporal'))?.pid ?? 0,
+    hollowNodes: () => child.pid ?? 0,
     async fleet(order) {
       const answered = once(child, 'message');
       child.send(order);

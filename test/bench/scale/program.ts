@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
+import { provenSeconds } from '../../../activities/observe/observe-node.ts';
 import { loadSettings } from '../../../activities/settings.ts';
 import { askStatus } from '../../../client/requests.ts';
 import { openVault } from '../../../client/session.ts';
@@ -42,26 +43,27 @@ type Row = [what: string, measured: string, goal: string];
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-/** Milliseconds. */
-interface Spent {
-  wall: number;
-  /** CPU time of all workers. */
-  cpu: number;
-  /** CPU time of Temporal's server. */
+/** Milliseconds of CPU time. */
+interface Cpu {
+  workers: number[];
   temporal: number;
+  /** The process of the hollow nodes, without the real etcd and API server. */
+  fleet: number;
 }
 
-/** Runs something, and returns how long it took, and the CPU time for it. */
-async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<Spent> {
-  const workers = () => site.workers().reduce((sum, pid) => sum + processorMilliseconds(pid), 0);
-  const temporal = () => processorMilliseconds(site.temporal());
-  const [begun, ofWorkers, ofTemporal] = [performance.now(), workers(), temporal()];
+const pidsOf = (site: FleetSite): number[] => [site.temporal(), site.hollowNodes(), ...site.workers()];
+const cpuOf = ([temporal = 0, fleet = 0, ...workers]: number[]): Cpu => ({ workers, temporal, fleet });
+
+/** Runs something, and says how long it took, and the CPU time for it. */
+async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<string> {
+  const [begun, before] = [performance.now(), pidsOf(site).map(processorMilliseconds)];
   await run();
-  return { wall: performance.now() - begun, cpu: workers() - ofWorkers, temporal: temporal() - ofTemporal };
+  const spent = pidsOf(site).map((pid, index) => processorMilliseconds(pid) - (before[index] ?? 0));
+  return spentText(performance.now() - begun, cpuOf(spent));
 }
 
-const spentText = ({ wall, cpu, temporal }: Spent): string =>
-  `${seconds(wall)}, CPU ${seconds(cpu)}, Temporal ${seconds(temporal)}`;
+const spentText = (wall: number, { workers, temporal, fleet }: Cpu): string =>
+  `${seconds(wall)}; CPU ${workers.map((one) => seconds(one)).join(' + ')}, Temporal ${seconds(temporal)}, fleet ${seconds(fleet)}`;
 
 async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''): Promise<void> {
   const file = join(site.directory, 'cluster.yaml');
@@ -71,23 +73,21 @@ async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''):
 
 const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, say);
 
+/** The mean of ten passes, since shares go to other workers each time. */
 async function noOp(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
+  // Until then looks also ask the health ports of containers.
+  await sleep(provenSeconds * 1000);
   await reconcile(bench);
-  const rounds: Spent[] = [];
+  const pids = pidsOf(site);
+  const walls: number[] = [];
+  const costs: number[][] = [];
   for (let round = 0; round < 10; round++) {
-    const wall = await reconcile(bench);
-    const pids = [site.temporal(), ...site.workers()];
-    const [temporal = 0, ...workers] = await costOfReconcile({ client, cluster, onNoWorker: say, pids });
-    rounds.push({ wall, cpu: workers.reduce((sum, one) => sum + one, 0), temporal });
+    walls.push(await reconcile(bench));
+    costs.push(await costOfReconcile({ client, cluster, onNoWorker: say, pids }));
   }
-  const median = (part: keyof Spent) =>
-    quantile(
-      rounds.map((round) => round[part]),
-      0.5,
-    );
-  const spent = { wall: median('wall'), cpu: median('cpu'), temporal: median('temporal') };
-  return [['reconcile, nothing to do', spentText(spent), '< 2 s, CPU < 1 s']];
+  const mean = pids.map((_pid, index) => costs.reduce((sum, cost) => sum + (cost[index] ?? 0), 0) / costs.length);
+  return [['reconcile, nothing to do', spentText(quantile(walls, 0.5), cpuOf(mean)), '< 2 s, CPU < 1 s']];
 }
 
 /** Containers of healthy nodes are killed one after the other. */
@@ -169,22 +169,18 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
   };
   try {
     await site.cke(['init', cluster, '--ssh-key', site.sshKey]);
-    add(['start of the workers', spentText(await timed(site, () => site.startWorkers(workers))), '']);
+    add(['start of the workers', await timed(site, () => site.startWorkers(workers)), '']);
     const settings = loadSettings(site.settings);
     const client = await connectTemporal(settings, openVault(settings));
     const bench = { ...options, site, client };
-    add([`build the cluster of ${nodes} nodes`, spentText(await timed(site, () => apply(bench))), '']);
+    add([`build the cluster of ${nodes} nodes`, await timed(site, () => apply(bench)), '']);
     add(...(await noOp(bench)));
     add(['killed container until it runs, p50 / p95', await deaths(bench), 'p95 < 2 s']);
     add(...(await restart(bench)));
     const newKubelets = 'options: {kubelet: {extra_args: [--v=3]}}\n';
-    add([
-      'new kubelets everywhere, 50 at a time',
-      spentText(await timed(site, () => apply(bench, newKubelets))),
-      '< 60 s',
-    ]);
+    add(['new kubelets everywhere, 50 at a time', await timed(site, () => apply(bench, newKubelets)), '< 60 s']);
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
-    add(['renew all certificates', spentText(await timed(site, renew)), '< 5 min']);
+    add(['renew all certificates', await timed(site, renew), '< 5 min']);
     add(...(await memory(bench)));
     add(...(await sickFleet(bench)));
     add(['largest payload in Temporal’s histories', whole((await largestPayload(client)) / 1000, 'kB'), '< 512 kB']);
