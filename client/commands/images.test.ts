@@ -1,14 +1,19 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
+import { startCampaign } from '../campaign.ts';
 import { withDigests } from '../image-digests.ts';
+import { interruption } from '../interrupt.ts';
 import { judgeFile, readGiven } from '../judged-file.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
+vi.mock('../campaign.ts');
 vi.mock('../image-digests.ts');
+vi.mock('../interrupt.ts');
 vi.mock('../judged-file.ts');
 vi.mock('../session.ts');
+vi.mock('../temporal.ts');
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -30,4 +35,17 @@ test('images pull --digests prints what cluster.yaml takes, and pulls nothing', 
   expect(images.etcd).toContain(`@${digest}`);
   const pinned = accepted(`${document()}images: ${JSON.stringify({ ...images, require_digests: true })}\n`);
   expect(pinned.images).toEqual(images);
+});
+
+test('Ctrl-C detaches from images pull with exit code 130, so that `&& cke-client apply` does not run', async () => {
+  const declarations = { get: async () => ({ revision: 1, text: document() }) };
+  const session = { store: () => ({ declarations }), temporal: async () => ({}) } as unknown as Session;
+  vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
+  vi.mocked(readGiven).mockResolvedValue({ file: 'cluster.yaml', text: document() });
+  vi.mocked(judgeFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
+  vi.mocked(interruption).mockReturnValue(AbortSignal.abort());
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  await program().parseAsync(['images', 'pull', 'cluster.yaml'], { from: 'user' });
+  expect(startCampaign).toHaveBeenCalledOnce();
+  expect(process.exitCode).toBe(130);
 });

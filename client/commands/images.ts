@@ -77,8 +77,8 @@ async function pullImages(
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
-  stderr.write(`Detached. The nodes go on pulling; the same command looks again\n`);
-  return exitCodes.ok;
+  stderr.write(`Detached. The nodes go on pulling; repeat the command to see the progress\n`);
+  return exitCodes.detached;
 }
 
 function begunText(cluster: string, file: string | undefined): string {
