@@ -14,11 +14,12 @@ export async function watchRun(client: Client, handle: WorkflowHandle, later: st
   for (;;) {
     const { status, raw } = await handle.describe();
     if (status.name !== 'RUNNING') return 'ended';
-    const text = retriesOf(await inClear(client, raw.pendingActivities ?? []))
-      .map(({ attempts: _attempts, ...retry }) => retryText({ ...retry, attempts: 1 }))
-      .join('\n');
-    if (text !== told) stderr.write(`being tried again: ${text}\n`);
-    told = text;
+    const retries = retriesOf(await inClear(client, raw.pendingActivities ?? []));
+    // Another attempt that fails for the same reason is not printed again.
+    const reasons = JSON.stringify(retries.map(({ attempts: _attempts, ...reason }) => reason));
+    if (retries.length > 0 && reasons !== told)
+      stderr.write(`being tried again: ${retries.map(retryText).join('\n')}\n`);
+    told = reasons;
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
     if (detached.aborted) {
       stderr.write(`detached; ${later}\n`);

@@ -1,0 +1,35 @@
+import type { Client, WorkflowHandle } from '@temporalio/client';
+import { afterEach, expect, test, vi } from 'vitest';
+import type { PendingActivity } from './failures-in-clear.ts';
+import { watchRun } from './watch-run.ts';
+
+vi.mock('node:timers/promises', () => ({ setTimeout: () => Promise.resolve() }));
+vi.mock('./interrupt.ts', () => ({ interruption: () => new AbortController().signal }));
+
+afterEach(() => void vi.restoreAllMocks());
+
+const failing = (message: string, attempt: number): PendingActivity => ({ attempt, lastFailure: { message } });
+
+/** What is printed for a workflow that has these pending activities, poll by poll, and then ends. */
+async function printedFor(...polls: PendingActivity[][]): Promise<string> {
+  let printed = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((printed += String(part))));
+  const describe = async () => {
+    const pendingActivities = polls.shift();
+    return { status: { name: pendingActivities ? 'RUNNING' : 'COMPLETED' }, raw: { pendingActivities } };
+  };
+  await watchRun({ options: {} } as Client, { describe } as unknown as WorkflowHandle, 'later');
+  return printed;
+}
+
+test('nothing more is printed when a retry has succeeded', async () => {
+  expect(await printedFor([], [failing('Vault is sealed', 2)], [])).toBe(
+    'being tried again: Vault is sealed (NotHealthy; tried once)\n',
+  );
+});
+
+test('a reason is printed once, with the number of attempts so far', async () => {
+  expect(await printedFor([failing('Vault is sealed', 4)], [failing('Vault is sealed', 5)])).toBe(
+    'being tried again: Vault is sealed (NotHealthy; tried 3 times)\n',
+  );
+});
