@@ -48,7 +48,8 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
   try {
     await untilNotNeeded();
     ports.tell(`${node}: draining`);
-    const fix = 'let these pods go (their PodDisruptionBudget, more replicas, kubectl delete pod), and begin again';
+    const fix =
+      'make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod), and begin again';
     await until(() => whyNotEmpty(node, ports), { ...waiting(ports, node), seconds: ports.drainSeconds, fix });
     // Checked again after the drain, in which another control plane may have failed.
     await untilNotNeeded();

@@ -49,7 +49,7 @@ describe('what the provider kms needs of Vault', () => {
   test('all is well: which versions there are, and which Secrets need', async () => {
     expect(await examine({})).toEqual([
       { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 unwrap; Secrets need 2' },
-      { check: 'vault-kms login', state: 'ok', detail: 'lets plugins in by their CA' },
+      { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by their CA' },
     ]);
   });
 
@@ -95,10 +95,10 @@ describe('what the provider kms needs of Vault', () => {
   test.each<[string, AuthorityTrust | undefined, RegExp]>([
     ['never rotated', undefined, /^cke-client init prod --kms-from CIDR/],
     ['settled', { stage: 'settled', issuer: 'root-2' }, /^cke-client init prod --kms-from CIDR/],
-    ['on its way', begun, /^the rotation of vault-kms sees to it/],
-  ])('the login believes other CAs (%s)', async (_, trust, cure) => {
-    const results = await examine({ drift: 'it does not believe root-2 yet', ...(trust && { trust }) });
-    expect(complaints(results)).toEqual(['vault-kms login: prod: it does not believe root-2 yet']);
+    ['on its way', begun, /^the rotation of vault-kms will correct this/],
+  ])('the login trusts other CAs (%s)', async (_, trust, cure) => {
+    const results = await examine({ drift: 'it does not trust the CA root-2 yet', ...(trust && { trust }) });
+    expect(complaints(results)).toEqual(['vault-kms login: prod: it does not trust the CA root-2 yet']);
     expect(cures(results)[0]).toMatch(cure);
   });
 });

@@ -47,7 +47,7 @@ function demandVersions(cluster: string, { key, needed }: { key: TransitKey; nee
       message: `${cluster}: Secrets were written with a different transit key`,
       got: `its newest version is ${key.latest}`,
       want: `version ${most}, which Secrets name`,
-      fix: 'restore Vault from a backup that has this version: what it has wrapped can be read with nothing else',
+      fix: 'restore Vault from a backup that has this version: no other key can decrypt what this version has wrapped',
       remedy: 'never',
     });
   if (key.oldest > least)
@@ -64,13 +64,14 @@ function demandVersions(cluster: string, { key, needed }: { key: TransitKey; nee
 async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts): Promise<string> {
   const issuers = trustedIssuers(trust, pluginAuthority);
   const drift = await vault.kmsLoginDrift({ cluster, ...(issuers && { issuers }) });
-  if (drift === undefined) return `lets plugins in by ${issuers === undefined ? 'their CA' : issuers.join(' and ')}`;
+  if (drift === undefined)
+    return `accepts plugin certificates signed by ${issuers === undefined ? 'their CA' : issuers.join(' and ')}`;
   const isRotated = openRotations(trust).some(({ of }) => of === pluginAuthority);
   throw new CkeError({
     code: 'VaultFailed',
     message: `${cluster}: ${drift}`,
     fix: isRotated
-      ? `the rotation of ${pluginAuthority} sees to it; how far it is: cke-client status`
+      ? `the rotation of ${pluginAuthority} will correct this; for its progress: cke-client status`
       : `cke-client init ${cluster} --kms-from CIDR, for each network that the control planes are in`,
     remedy: 'never',
   });

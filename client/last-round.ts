@@ -14,7 +14,7 @@ export type Moment = { since: string; round: number; running: string[] } | undef
 export type LastRound = 'over' | 'unseen';
 
 /**
- * Waits for all steps that were planned before the caller recorded a pause, so that "nothing is begun" is true when it is printed. Ctrl-C
+ * Waits for all steps that were planned before the caller recorded a pause, so that "none is still running" is true when it is printed. Ctrl-C
  * ends only the waiting.
  */
 export async function untilLastRoundIsOver(connect: () => Promise<Client>, cluster: string): Promise<LastRound> {
@@ -29,7 +29,7 @@ export async function untilLastRoundIsOver(connect: () => Promise<Client>, clust
     }
     return 'over';
   } catch (error) {
-    stderr.write(`whether something runs still could not be seen: ${complaintOf(error).message}\n`);
+    stderr.write(`could not check whether steps are still running: ${complaintOf(error).message}\n`);
     return 'unseen';
   }
 }

@@ -97,6 +97,6 @@ function lookText(seen: NodeLook): string {
 }
 
 function linesOf({ what, cure }: Lack): string[] {
-  const where = cure.by === 'commands on a drained node' ? ' (on a drained node: --upgrade-runtime sees to it)' : '';
+  const where = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
   return [`  ${what}${where}`, ...cureLines(cure).map((line) => `      ${line}`)];
 }

@@ -25,5 +25,5 @@ export function createSilence(clock: () => number = () => performance.now()): Si
 
 /** Printed before the command ends with exit code 4. */
 export function lostText(cluster: string): string {
-  return `Temporal (or every worker) has been silent for ${duration(longestMilliseconds)}: this is not waited for any longer. What was begun goes on; look again with: cke-client status --cluster ${cluster}`;
+  return `Temporal (or every worker) has been silent for ${duration(longestMilliseconds)}: this command stops waiting. The work goes on; look again with: cke-client status --cluster ${cluster}`;
 }

@@ -103,7 +103,7 @@ function inventoryLine({ inventory, cluster }: ClusterSituation, { paint, now }:
 
 function rotationText({ of, rotation, progress }: ClusterSituation['rotations'][number]): string {
   if (progress !== undefined) return rotationLine(of, progress);
-  const stopped = `no campaign watches it; go on with: cke-client certificates rotate-ca ${of}`;
+  const stopped = `no workflow is running this rotation; continue with: cke-client certificates rotate-ca ${of}`;
   return rotationLine(of, { ...rotation, missing: [stopped], more: 0 });
 }
 

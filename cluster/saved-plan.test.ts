@@ -17,7 +17,12 @@ const saved: SavedPlan = {
 
 test.each<[string, number, Partial<PlanIdentity>, string[]]>([
   ['nothing: it may be applied', 4, {}, []],
-  ['somebody applied meanwhile', 5, {}, ['the declaration was applied by somebody else: revision 5 is next, 4 was']],
+  [
+    'somebody applied meanwhile',
+    5,
+    {},
+    ['the declaration was applied by somebody else: the plan was made for revision 4, and would now run as revision 5'],
+  ],
   ['another text', 4, { text: 'bb' }, ['the text of the declaration is not the one that was planned']],
   ['a step less', 4, { steps: [] }, ['no longer wanted: run kubelet on w-1']],
   [

@@ -53,7 +53,9 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
   return [
     ...(saved.revision === now.revision
       ? []
-      : [`the declaration was applied by somebody else: revision ${now.revision} is next, ${saved.revision} was`]),
+      : [
+          `the declaration was applied by somebody else: the plan was made for revision ${saved.revision}, and would now run as revision ${now.revision}`,
+        ]),
     ...(text === current.text ? [] : ['the text of the declaration is not the one that was planned']),
     ...steps.filter(({ fingerprint }) => !wanted.has(fingerprint)).map(({ title }) => `no longer wanted: ${title}`),
     ...current.steps.filter(({ fingerprint }) => !known.has(fingerprint)).map(({ title }) => `new: ${title}`),

@@ -45,7 +45,7 @@ async function drillOn(before: BackupRecord) {
 
 test('a drill that had no keys of the cluster to compare with says so', async () => {
   expect(await drillOn({ kept, counted: { place, keys: found } })).not.toHaveProperty('uncompared');
-  const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('did not tell its own') };
+  const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
   expect(await drillOn({ kept })).toMatchObject(nothingCounted);
   const ofAnother = { place: placeHere('/b.db'), keys: found };
   expect(await drillOn({ kept, counted: ofAnother })).toMatchObject(nothingCounted);

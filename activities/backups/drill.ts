@@ -81,7 +81,7 @@ async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promi
   const keys = Object.values(found).reduce((sum, count) => sum + count, 0);
   const passed = { outcome: 'passed', at, place: backup.place, keys } as const;
   if (counted?.place !== backup.place)
-    return { ...passed, uncompared: 'the cluster did not tell its own when the snapshot was taken' };
+    return { ...passed, uncompared: 'the keys of the cluster were not counted when the snapshot was taken' };
   const wrong = keyCountDifferences(counted.keys, found);
   if (wrong.length > 0) throw otherKeys(backup, wrong);
   return passed;
@@ -134,7 +134,7 @@ function otherKeys({ place, revision }: Backup, wrong: string[]): CkeError {
   const more = wrong.length > 5 ? ` and ${wrong.length - 5} more` : '';
   return new CkeError({
     code: 'BackupFailed',
-    message: `the snapshot ${place} has other keys than the cluster had at revision ${revision}`,
+    message: `the snapshot ${place} has different key counts than the cluster had at revision ${revision}`,
     got: `${wrong.slice(0, 5).join(', ')}${more}`,
     remedy: 'never',
   });

@@ -120,9 +120,9 @@ describe('what is not called at all', () => {
     ['a metadata service in decimal', 'https://2852039166/', '169.254.169.254 is a linkLocal address'],
     ['link-local IPv6', 'https://[fe80::1]/', 'fe80::1 is a linkLocal address'],
     ['every address', 'http://0.0.0.0/', '0.0.0.0 is a unspecified address'],
-    ['a file', 'file:///etc/passwd', 'no address of a host'],
+    ['a file', 'file:///etc/passwd', 'not a URL with a host'],
     ['credentials in the address', 'https://me:secret@10.0.0.9/', 'credentials'],
-    ['no address', 'chat.example', 'no address of a host'],
+    ['no address', 'chat.example', 'not a URL with a host'],
   ])('%s', async (_case, url, because) => {
     const complaint = await complaintOf(post(delivery(url)));
     expect(complaint).toContain(because);

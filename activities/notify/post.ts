@@ -94,7 +94,7 @@ function answered(name: string, status: number): CkeError {
     code: 'NotificationFailed',
     message: `the webhook ${name} answered ${status}${isRedirect ? ', a redirect, which is not followed' : ''}`,
     want: 'a status from 200 to 299',
-    fix: isRedirect ? 'configure the address that it leads to' : `look at the log of the receiver of ${name}`,
+    fix: isRedirect ? 'configure the address that it redirects to' : `look at the log of the receiver of ${name}`,
     remedy: isPassing ? 'retry' : 'never',
   });
 }

@@ -18,7 +18,7 @@ export interface WebhookTarget {
  */
 export async function webhookTarget(name: string, text: string): Promise<WebhookTarget> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || url.hostname === '') throw denied(name, 'what is configured is no address of a host');
+  if (url === undefined || url.hostname === '') throw denied(name, 'the configured address is not a URL with a host');
   if (url.username !== '' || url.password !== '') throw denied(name, 'its address has credentials in it');
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const addresses = isIP(host) ? [{ address: host, family: isIP(host) }] : await addressesOf(name, host);

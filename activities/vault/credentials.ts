@@ -94,7 +94,7 @@ function notInitialised(cluster: string, got: string): CkeError {
 function tooOpen(path: string, bits: number): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${path}: others than its owner may read this secret`,
+    message: `${path}: users other than its owner can read this secret`,
     got: `mode 0${bits.toString(8)}`,
     want: 'mode 0600',
     fix: `chmod 600 ${path}`,

@@ -116,7 +116,7 @@ function pairOf(pem: string): z.infer<typeof serviceAccountSecret> {
     };
   } catch {
     throw refused({
-      message: 'what is given as the key that signs service-account tokens is no private key',
+      message: 'the given signing key for service-account tokens is not a private key',
       fix: 'etcdctl get --print-value-only /cke/service-account/key, at the etcd of CKE, shows it',
     });
   }

@@ -25,8 +25,10 @@ interface LoginTrust {
 export async function loginDrift(call: SecretCall, issuers?: readonly string[]): Promise<string | undefined> {
   const { lacking, surplus } = await compareTrust(call, issuers);
   const differences = [
-    ...(lacking.length === 0 ? [] : [`does not believe ${lacking.join(', ')} yet`]),
-    ...(surplus === 0 ? [] : [`believes ${surplus} more than it has to`]),
+    ...(lacking.length === 0
+      ? []
+      : [`does not trust ${lacking.length === 1 ? 'the CA' : 'the CAs'} ${lacking.join(', ')} yet`]),
+    ...(surplus === 0 ? [] : [`trusts ${surplus === 1 ? '1 CA' : `${surplus} CAs`} that it should not`]),
   ];
   return differences.length === 0 ? undefined : `Vault's login of ${pluginAuthority} ${differences.join(', and ')}`;
 }

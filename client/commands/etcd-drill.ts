@@ -22,7 +22,7 @@ export async function drillRestore(session: Session, options: ClusterOptions & O
     summary: `${cluster}: a restore drill of etcd`,
     details: about.drill,
   });
-  const later = 'the drill goes on. What becomes of it: cke-client etcd backups';
+  const later = 'the drill goes on. For the result: cke-client etcd backups';
   if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
   const result = await handle.result();
   print({ data: result, format: options.output, asText: (ended) => `${cluster}: ${describeDrill(ended)}` });

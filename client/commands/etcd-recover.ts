@@ -27,7 +27,7 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
     },
     workflow: { type: 'recoverEtcdWorkflow', id: recoverWorkflowId(cluster), input: { from } },
     summary: `etcd starts again from the data of ${from}`,
-    later: 'the copy of the data goes on. What becomes of it: cke-client status',
+    later: 'the data are still being copied. For the result: cke-client status',
     deed: `recovers etcd from the data of ${from}`,
   } as const;
   return startEtcdAnew(session, restart, options);

@@ -33,7 +33,7 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
     },
     workflow: { type: 'restoreEtcdWorkflow', id: restoreWorkflowId(cluster, place), input },
     summary: `etcd starts again from the snapshot ${place}`,
-    later: 'the snapshot is still checked and put on record. What becomes of it: cke-client status',
+    later: 'the snapshot is still being checked and recorded. For the result: cke-client status',
     deed: 'restores etcd from a snapshot',
   } as const;
   return startEtcdAnew(session, restart, options);

@@ -75,7 +75,7 @@ test('history shows who replaced the SSH key, and the key that opens the nodes n
   expect(told.map(({ loginKeys }) => loginKeys)).toEqual([undefined, keys]);
   for (const detail of ['summary', 'steps'] as const) {
     const text = historyText(told, { now: 0, detail });
-    expect(text).toContain('alice@bastion has the nodes opened with the new SSH key SHA256:abc');
-    expect(text).toContain('alice@bastion took the SSH key before SHA256:abc off the nodes');
+    expect(text).toContain('alice@bastion switched logins to the nodes to the new SSH key SHA256:abc');
+    expect(text).toContain('alice@bastion removed the old SSH key from the nodes; the new key is SHA256:abc');
   }
 });

@@ -138,8 +138,8 @@ function accessText({ at, by, user, groups, opens, notAfter, serial }: IssuedRec
 
 function loginKeyText({ at, by, change, fingerprint }: LoginKeyRecord): string {
   const what = {
-    used: `has the nodes opened with the new SSH key ${fingerprint}`,
-    alone: `took the SSH key before ${fingerprint} off the nodes`,
+    used: `switched logins to the nodes to the new SSH key ${fingerprint}`,
+    alone: `removed the old SSH key from the nodes; the new key is ${fingerprint}`,
   };
   return `${at}  ${by} ${what[change]}`;
 }

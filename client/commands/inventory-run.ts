@@ -39,7 +39,7 @@ export async function runInventory(session: Session, options: Options & { approv
     // A new cluster has no entity yet that would notice its first declaration.
     await requestTicket(session, {
       cluster,
-      request: { requestedBy: by, because: `${by} had the inventory followed` },
+      request: { requestedBy: by, because: `${by} ran an update from the inventory` },
     });
   }
   print({ data: { cluster, ...result }, format: options.output, asText: () => inventoryRunText(result, cluster) });

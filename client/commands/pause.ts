@@ -47,7 +47,7 @@ export async function tellEntity(session: Session, cluster: string, because: str
   try {
     await wakeCluster(await session.temporal(), cluster, because);
   } catch (error) {
-    stderr.write(`recorded, but not announced at once: ${complaintOf(error).message}\n`);
+    stderr.write(`recorded, but the workflow of the cluster could not be notified: ${complaintOf(error).message}\n`);
   }
 }
 
@@ -57,8 +57,8 @@ function pauseText({ cluster, by, because, at }: Pause & { cluster: string }, as
 }
 
 const nothingBegins = {
-  over: 'nothing is begun, and nothing runs that was begun before',
-  unseen: 'nothing new is begun; what runs is finished',
+  over: 'no new step starts, and none is still running',
+  unseen: 'no new step starts; running steps will finish',
 };
 
 async function earlierSteps(session: Session, cluster: string, { wait }: PauseOptions): Promise<LastRound> {

@@ -62,7 +62,7 @@ export async function deleteRepairs(session: Session, names: string[], options: 
     const entry = await session.store().repairs.delete(cluster, machineAddress(declaration, name));
     if (entry !== undefined) deleted.push(name);
   }
-  const asText = () => (deleted.length === 0 ? 'no repair of them is over' : `deleted: ${deleted.join(', ')}`);
+  const asText = () => (deleted.length === 0 ? 'none of them has a finished repair' : `deleted: ${deleted.join(', ')}`);
   print({ data: { cluster, deleted }, format: options.output, asText });
 }
 

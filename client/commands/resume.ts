@@ -32,7 +32,7 @@ async function giveBack(session: Session, options: ResumeOptions & { node: strin
   if (was !== undefined) await tellEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
   const asText = () =>
     was === undefined
-      ? `${node} was in nobody's hands.`
-      : `${node} is reconciled again (${was.holder} had it: ${was.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
+      ? `${node} was not paused.`
+      : `${node} is reconciled again (it was paused by ${was.holder}: ${was.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
   print({ data: { cluster, node, ...(was && { was }) }, format: options.output, asText });
 }

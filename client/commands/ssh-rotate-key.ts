@@ -55,13 +55,13 @@ export function rotationText({ state, servers }: SshKeyRotation): string {
   const changed = servers.filter((one: ServerOutcome) => one.state === 'done').length;
   const ends = {
     done: `The new key opens ${count(changed, 'server')}, the old one none.`,
-    authorising: 'The old key is still the one that is used, and it opens all of them:',
+    authorising: 'The old key is still in use and works on all servers. The new one does not work everywhere yet:',
     withdrawing: 'The new key is used. The old one was not taken out everywhere:',
   };
   return [
     ends[state],
     ...failed,
     ...(own.length === 0 ? [] : [`Left alone, with a key of their own: ${own.join(', ')}`]),
-    ...(state === 'done' ? [] : ['Next: cke-client ssh rotate-key goes on when this is mended']),
+    ...(state === 'done' ? [] : ['Next: fix this, then run cke-client ssh rotate-key again']),
   ].join('\n');
 }

@@ -15,7 +15,7 @@ export async function rotateSecretId(session: Session, options: ClusterOptions):
   stdout.write(
     `${cluster}: the secret-id is a new one, the old one is destroyed.\n` +
       `Another machine that had a copy of the old one needs: cke-client init ${cluster}\n` +
-      `If somebody else had a copy, end what was made with it, too: cke-client vault revoke-access --cluster ${cluster}\n`,
+      `If somebody else had a copy, also revoke the logins made with it: cke-client vault revoke-access --cluster ${cluster}\n`,
   );
 }
 

@@ -58,7 +58,7 @@ function rotateCaCommand(): Command {
     .option('--leave-pods', 'do not wait for pods that know the old CA only')
     .action(callsManager(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
   withYes(command, 'do not ask, where the declaration demands approval for the rotation of a CA');
-  withWait(command, { habit: 'waits', help: 'return as soon as it has begun, or says what it waits for' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun or reports what it waits for' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates rotate-ca etcd-peer',
     'cke-client certificates rotate-ca server --no-wait',

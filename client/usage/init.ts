@@ -26,7 +26,7 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--bound-cidr <cidr>',
-        'the manager may log in to Vault from this network only; may be repeated; what was set stays when left out',
+        'the manager may log in to Vault from this network only; may be repeated; without this flag, the earlier setting stays',
       )
         .argParser(collectNetworks)
         .default([], 'none'),

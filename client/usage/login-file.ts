@@ -19,7 +19,7 @@ role allows: without --role, that is everything. ${tokenNote}`,
     .argument('<person>', 'name of the person, for the certificate')
     .addOption(new Option('--role <role>', 'what the person may do (default: administrator)').choices(personRoles))
     .option('--ssh <user@host>', 'how the other machine reaches the manager by ssh, when its ports are closed')
-    .option('--address <host>', 'where its servers listen, when the settings say it for this machine only')
+    .option('--address <host>', 'host of the manager’s servers for the other machine (default: as in the settings)')
     .option('--name <context>', 'what the manager is called there (default: its host)')
     .addOption(
       new Option('--ttl <duration>', 'how long it lasts, in whole days')

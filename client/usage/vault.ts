@@ -26,7 +26,7 @@ function revokeAccessCommand(): Command {
     .description(
       `end every secret-id and every token of the worker's AppRole, and give this machine a new secret-id
 
-For a secret-id that somebody may have copied: others may have been made with it, which rotate-secret-id leaves alone. ${tokenNote}`,
+Use it when somebody may have copied a secret-id: they may have created more secret-ids with it, and rotate-secret-id does not end those. ${tokenNote}`,
     )
     .action(callsManager(async () => (await import('../commands/vault-revoke-access.ts')).revokeAccess));
   command.option('--login <person>', "end only this person's logins, for every cluster unless --cluster names one");

@@ -112,7 +112,8 @@ function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declara
     to: 'not required',
     revision,
   };
-  const because = 'the policy in force counts until somebody approves one that asks for less';
+  const because =
+    'the new approval policy is less strict, so the current one applies until somebody approves the change';
   const risk = 'approval-policy' as const;
   return { ...subject, fingerprint: fingerprintOf(subject), risk, because, nodes: [] };
 }

@@ -109,7 +109,7 @@ function singleProblems(voters: Members, after: string[]): Problem[] {
   return refusal(
     `${voters.length - down.length} of ${voters.length} members in sync`,
     `all ${voters.length} in sync`,
-    `one member tolerates no failure, and neither do two on the way there: bring ${down.map(({ node }) => node).join(', ')} back first`,
+    `etcd shrinks to two members and then to one, and neither size tolerates a failure: bring ${down.map(({ node }) => node).join(', ')} back first`,
   );
 }
 

@@ -150,7 +150,7 @@ function tooLong({ facts, name, pods, record, spent, limit }: Late): Blocker {
     code: 'NotHealthy',
     node: name,
     because: `${name} is not drained after ${spent} of ${limit} s: ${pods.length} pods are left (${each.join('; ')})`,
-    fix: `let these pods go (their PodDisruptionBudget, more replicas, kubectl delete pod)${isDeparted(facts, name) ? `, or declare ${name} again` : ''}`,
+    fix: `make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod)${isDeparted(facts, name) ? `, or declare ${name} again` : ''}`,
   };
 }
 

@@ -114,7 +114,7 @@ function whileAway(facts: Facts, one: WantedReboot & { stage: 'rebooting' | 'abs
   const seconds = secondsBetween(since, at);
   if (stage === 'rebooting')
     return { waits: [{ on: name, because: `it was told to reboot ${seconds} s ago`, until: 'started' }] };
-  const because = `${name} was told to reboot ${Math.round(seconds / 60)} min ago, and ${serves ? 'has not' : 'is not back'}`;
+  const because = `${name} was told to reboot ${Math.round(seconds / 60)} min ago, and ${serves ? 'has not rebooted' : 'is not back'}`;
   const fix = `look at its console; cke-client reboot cancel ${name} ends the waiting`;
   return { blockers: [{ gate: 'reboot', code: 'NotHealthy', node: name, because, fix }] };
 }

@@ -21,7 +21,7 @@ export const userResources: PhaseRule = (facts) => {
   const held = findings.outdated.filter(({ key }) => isWorkload(key) && !hasNodes(facts));
   const due = findings.outdated.filter((one) => !held.includes(one));
   const waits: Wait[] =
-    held.length === 0 ? [] : [{ on: describeSome(held), because: 'half of the nodes are not Ready yet' }];
+    held.length === 0 ? [] : [{ on: describeSome(held), because: 'at least half of the nodes are not Ready yet' }];
   const steps: Step[] = due.length > 0 ? [applying(due)] : deleting(facts, findings);
   return { ...nothing, steps, waits, blockers: [...complaints(findings), ...rejections(facts, findings)] };
 };

@@ -56,7 +56,7 @@ function repair(step: Step, { node }: Target, { declaration, observation }: Fact
  * D-05: the warning for a shrink to one control plane. It is left out if etcd was restored without the other members, since etcd has
  * shrunk already.
  */
-const alone = 'one control plane tolerates no failure, and neither do two on the way there';
+const alone = 'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
 
 /** All steps that remove one node from the cluster, or one control plane from etcd, share one question. */
 function removal(step: Step, { node, because }: Target, { declaration, observation }: Facts): Risk[] {

@@ -35,7 +35,7 @@ export function missingForStage(facts: RotationFacts): Missing[] {
   const here = declaration.nodes.filter(({ name }) => counts(name)).flatMap((node) => missingOn(facts, node));
   const leaving = Object.keys(observation.departing ?? {})
     .filter(counts)
-    .map((node) => ({ node, because: `${node} is leaving the cluster and still holds what was trusted before` }));
+    .map((node) => ({ node, because: `${node} is leaving the cluster and still has files from before the rotation` }));
   return [...here, ...leaving, ...stillValid(facts), ...missingInResources(facts)];
 }
 
@@ -70,7 +70,7 @@ function leftPlugin({ declaration, observation, of }: RotationFacts, node: NodeD
   const seen = observation.nodes[node.name];
   if (of !== pluginAuthority || seen?.state !== 'observed' || runs(declaration, node, 'vault-kms')) return [];
   if (seen.containers['vault-kms'] === undefined) return [];
-  const because = `vault-kms on ${node.name}: it is not declared any more and keeps its certificate until API servers do without it: cke-client secrets rotate-key`;
+  const because = `vault-kms on ${node.name}: it is not declared any more and keeps its certificate until no API server needs it: cke-client secrets rotate-key`;
   return [{ node: node.name, component: 'vault-kms', because }];
 }
 

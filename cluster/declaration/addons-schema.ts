@@ -20,7 +20,7 @@ const addonSchema = placed(
     images: z
       .record(z.string().min(1).max(512), checked(z.string(), imageFinding))
       .default({})
-      .describe('Images by those that the manifests name and whose place they take.'),
+      .describe('Image overrides: each key is an image that the manifests name, its value the image to use instead.'),
   }),
   (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: unknown }] : []),
 );

@@ -31,7 +31,7 @@ function identityProblems(accepted: Declaration, wished: Declaration): Problem[]
     const finding = {
       code: 'node-identity',
       want: moved ? before.address : before.name,
-      hint: `${what}: certificates, etcd members and Node objects bear both; take the node out first, and add it with a new ${moved ? 'name' : 'hostname'} when it is gone`,
+      hint: `${what}: certificates, etcd members and Node objects contain both name and address; take the node out first, and add it with a new ${moved ? 'name' : 'hostname'} when it is gone`,
     };
     return [problemAt(['nodes', index, moved ? 'address' : 'hostname'], moved ? address : name, finding)];
   });

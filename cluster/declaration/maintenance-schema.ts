@@ -37,7 +37,7 @@ export const evictionLimits = {
   eviction_timeout_seconds: whole({ least: 1, most: DAY })
     .default(600)
     .describe('How long a drain may take; it is given up then, and tried again later.'),
-  evict_retries: count.default(0).describe('How often pods are asked again at least, before a drain is given up.'),
+  evict_retries: count.default(0).describe('Minimum number of eviction retries before a drain is given up.'),
   evict_interval: seconds.default(0).describe('Seconds between two attempts; 5 at least.'),
   protected_namespaces: selector
     .exactOptional()

@@ -71,7 +71,7 @@ function convertBackup(root: Mapping, report: Report): void {
     delete root['etcd_backup'];
     return;
   }
-  report(['etcd_backup', 'enabled'], true, 'nothing: etcd_backup itself says it');
+  report(['etcd_backup', 'enabled'], true, 'nothing: declaring etcd_backup enables backups');
   delete backup['enabled'];
   if ('rotate' in backup && !('retention' in backup)) {
     report(['etcd_backup', 'rotate'], backup['rotate'], 'retention');

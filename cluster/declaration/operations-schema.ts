@@ -54,7 +54,9 @@ export const certificatesSchema = placed(
       .describe('Lifetime of a leaf certificate; fractions are for tests.'),
     renew_before_hours: between({ least: 0.005, most: 58_400 })
       .exactOptional()
-      .describe('Rest of the lifetime at which it is renewed; 720, or a third of a short lifetime.'),
+      .describe(
+        'Hours before expiry at which a certificate is renewed; when absent, 720 or a third of the lifetime, whichever is less.',
+      ),
     sans: placed(z.array(checked(z.string(), serverNameFinding)).max(50), repeatedNames)
       .exactOptional()
       .describe(
@@ -84,7 +86,7 @@ export const caRotationSchema = strict({
     .enum(['ask', 'restart', 'leave'])
     .default('ask')
     .describe(
-      'Pods that began before a new Kubernetes CA was published: list them and wait, restart their Deployment, DaemonSet or StatefulSet, or leave them.',
+      'What to do with pods that started before a new Kubernetes CA was published: list them and wait, restart their Deployment, DaemonSet or StatefulSet, or leave them.',
     ),
 });
 
@@ -108,7 +110,7 @@ export const secretsEncryptionSchema = placed(
   strict({
     provider: z
       .enum(encryptionProviders)
-      .describe('What they are encrypted with. A change is carried out by cke-client secrets rotate-key.'),
+      .describe('The provider that encrypts Secrets. A change is carried out by cke-client secrets rotate-key.'),
     vault: strict({
       address: checked(z.string(), encryptedFinding).describe(
         '`https://host:port` of Vault, as control planes reach it.',
@@ -119,7 +121,7 @@ export const secretsEncryptionSchema = placed(
         .describe('PEM of the CA of Vault’s own certificate; public CAs when absent.'),
     })
       .exactOptional()
-      .describe('For the provider `kms`: whose transit engine wraps the data keys.'),
+      .describe('For the provider `kms`: the Vault whose transit engine wraps the data keys.'),
   }),
   ({ provider, vault }) => {
     if ((provider === 'kms') === (vault !== undefined)) return [];
@@ -171,17 +173,19 @@ export const constraintsSchema = strict({
   minimum_workers_rate: whole({ least: 0, most: 100 })
     .default(80)
     .describe(
-      'Percent of machines that an inventory has to leave as workers; what would leave fewer waits for an approval.',
+      'Percentage of machines that must remain workers; an inventory’s removal that would leave fewer waits for approval.',
     ),
   maximum_unreachable_nodes_for_reboot: whole({ least: 0, most: 5000 })
     .default(0)
-    .describe('Unreachable nodes beyond which no reboot starts.'),
+    .describe('No reboot starts while more nodes than this are unreachable.'),
   maximum_repair_queue_entries: whole({ least: 0, most: 5000 })
     .default(0)
-    .describe('Entries of the repair queue beyond which an inventory adds none; 0: it never does.'),
+    .describe('An inventory adds no repairs if the repair queue would then be longer than this; 0: it never adds any.'),
   wait_seconds_to_repair_rebooting: whole({ least: 0, most: DAY_SECONDS })
     .default(0)
-    .describe('Seconds that a machine may take to reboot before others are not held up by it; 0: 900.'),
+    .describe(
+      'Seconds that a machine may take to reboot; after that, other reboots no longer wait for it, and an inventory may have it repaired. 0 means 900.',
+    ),
 });
 
 export const approvalsSchema = strict({
@@ -255,5 +259,7 @@ export const updateStrategySchema = strict({
   rolling_replace: z
     .boolean()
     .default(false)
-    .describe('Accepts a change that a majority of the control planes does not outlast; it is carried out one by one.'),
+    .describe(
+      'Allows a change that keeps fewer than a majority of the present control planes; they are replaced one at a time.',
+    ),
 });

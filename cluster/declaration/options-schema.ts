@@ -34,7 +34,7 @@ const kubeApi = placed(
     audit_log_path: checked(z.string(), (path) => (path === '-' ? undefined : pathFinding(path)))
       .default('-')
       .describe(
-        'File, whose directory is the node’s, or `-` for standard output. A file is rotated: 10 of 100 MB, 30 days; ' +
+        'Path of a file on the node, or `-` for standard output. A file is rotated: 10 of 100 MB, 30 days; ' +
           '`--audit-log-maxsize`, `-maxbackup` and `-maxage` in `extra_args` say otherwise.',
       ),
   }),

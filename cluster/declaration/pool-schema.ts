@@ -7,8 +7,8 @@ import type { Finding } from './problem.ts';
 
 const poolSchema = strict({
   name: checked(z.string(), nameFinding).describe('Name of the pool, as in `nodes[].pool`.'),
-  labels: labelsSchema.describe('Labels of the Node objects; of two with one name the node’s own holds.'),
-  taints: taintsSchema.describe('Taints of the Node objects; of two with one key and effect the node’s own holds.'),
+  labels: labelsSchema.describe('Labels of the Node objects; a node’s own label with the same key wins.'),
+  taints: taintsSchema.describe('Taints of the Node objects; a node’s own taint with the same key and effect wins.'),
   kubelet: poolKubeletSchema.prefault({}).describe('Merged over `options.kubelet` on these nodes.'),
   'kube-proxy': poolKubeProxySchema.prefault({}).describe('Merged over `options.kube-proxy` on these nodes.'),
 });
@@ -19,7 +19,7 @@ export const poolsSchema = placed(z.array(poolSchema).max(100), (pools) => repea
 const twice: Finding = {
   code: 'duplicate',
   want: 'each name once',
-  hint: 'nodes say by the name which pool is theirs',
+  hint: 'nodes refer to their pool by this name',
 };
 
 function nameFinding(text: string): Finding | undefined {

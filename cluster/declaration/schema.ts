@@ -61,7 +61,7 @@ export const declarationSchema = strict({
   control_plane_tolerations: z
     .array(taintKey)
     .default([])
-    .describe('Taint keys that keep no machine of an inventory from becoming a control plane.'),
+    .describe('Taint keys that do not prevent a machine of an inventory from becoming a control plane.'),
   /** CIDR. The API's address is base + 1: see `apiServiceAddress`. */
   service_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
     'Subnet of cluster IPs; its first address is the API’s. Cannot be changed later.',
@@ -90,7 +90,7 @@ export const declarationSchema = strict({
     .exactOptional()
     .describe('Cluster IP of cluster DNS; the tenth address of service_subnet.'),
   options: optionsSchema.prefault({}).describe('Settings of the components.'),
-  pools: poolsSchema.default([]).describe('Nodes with settings of kubelet and kube-proxy of their own.'),
+  pools: poolsSchema.default([]).describe('Groups of nodes with their own kubelet and kube-proxy settings.'),
   images: imagesSchema.prefault({}).describe('Which images are used.'),
   private_registries: privateRegistriesSchema.default([]).describe('Registries that ask for a login.'),
   ssh: sshSchema.prefault({}).describe('How nodes are reached.'),
@@ -101,14 +101,14 @@ export const declarationSchema = strict({
   ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the key that signs tokens are rotated.'),
   /** Absent: unchanged for an existing cluster, secretbox for a new one. */
   secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are kept in etcd.'),
-  constraints: constraintsSchema.prefault({}).describe('Numbers that must hold.'),
-  approvals: approvalsSchema.prefault({}).describe('What needs a person.'),
+  constraints: constraintsSchema.prefault({}).describe('Limits on control planes, workers, reboots and repairs.'),
+  approvals: approvalsSchema.prefault({}).describe('Which steps need a person’s approval.'),
   notifications: notificationsSchema.prefault({}).describe('Where notifications are sent.'),
   update_strategy: updateStrategySchema.prefault({}).describe('How changes are rolled out.'),
-  addons: addonsSchema.default([]).describe('Manifests of others that belong to the cluster.'),
+  addons: addonsSchema.default([]).describe('Third-party manifests that are applied as part of the cluster.'),
   trusted_rest_mappings: trustedRestMappings
     .default([])
-    .describe('Where objects of a kind are, for kinds that API servers do not name yet.'),
+    .describe('REST mappings (kind to resource) for kinds that API discovery does not list yet.'),
   reboot: rebootSchema.exactOptional().describe('How nodes are drained and rebooted.'),
   repair: repairSchema.exactOptional().describe('Commands that repair machines.'),
   etcd_backup: etcdBackupSchema.exactOptional().describe('Snapshots of etcd.'),

@@ -130,7 +130,7 @@ const shortHours = { lifetime_hours: 24, renew_before_hours: 8 };
 function hastyCertificates({ certificates }: Declaration): Problem[] {
   return (['lifetime_hours', 'renew_before_hours'] as const).flatMap((field) => {
     if (certificates[field] >= shortHours[field]) return [];
-    const hint = `shorter than an outage of the manager may be: certificates would end unrenewed`;
+    const hint = `an outage of the manager may last longer than this: certificates would expire before they are renewed`;
     const finding = { code: 'short-lifetime', want: `at least ${shortHours[field]}, but for tests`, hint };
     return [problemAt(['certificates', field], certificates[field], finding)];
   });

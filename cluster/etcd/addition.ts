@@ -147,5 +147,5 @@ export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMem
   const percent = ahead / 100n;
   const bound = percent > largestLag ? largestLag : percent < noise ? noise : percent;
   if (lag <= bound) return allowed;
-  return refusedForNow('I-07', `${label} is ${lag} entries behind the leader, ${bound} are the most for a promotion`);
+  return refusedForNow('I-07', `${label} is ${lag} entries behind the leader, and a promotion allows at most ${bound}`);
 }

@@ -67,7 +67,7 @@ describe('may etcd start on an empty directory', () => {
 
   test.each([
     ['its data are lost', mayStartEmpty({ record: done, ...(voter && { member: voter }) })],
-    ['the token comes before', mayStartEmpty({ record: { state: 'never' } })],
+    ['token must be recorded before', mayStartEmpty({ record: { state: 'never' } })],
     ['was bootstrapped before', mayStartEmpty({ record: done })],
   ])('and why not: %s?', (words, verdict) =>
     expect(verdict).toMatchObject({ because: expect.stringContaining(words) }),

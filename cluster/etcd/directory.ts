@@ -44,10 +44,13 @@ function mayWipeUnread(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | '
   if (owner)
     return refused(
       'W-03',
-      `it cannot be read whose directory it is, and ${memberLabel(owner)} has the peer URL ${peerUrl}`,
+      `cannot read which member the directory belongs to, and ${memberLabel(owner)} has the peer URL ${peerUrl}`,
     );
   if (condemned === 'yes') return allowed;
-  return refused('W-03', 'it cannot be read whose directory it is: a person has to decide whether it is deleted');
+  return refused(
+    'W-03',
+    'cannot read which member the directory belongs to: a person has to decide whether it is deleted',
+  );
 }
 
 /** The exception to W-01: a person has ordered the destruction of the whole cluster, and the member does not run any more. */
@@ -85,7 +88,7 @@ export function mayStartEmpty({ record, member }: StartEmpty): Verdict {
       `${memberLabel(member)} was started before: an empty directory means that its data are lost`,
     );
   if (record.state === 'never')
-    return refused('W-04', 'no bootstrap was recorded: the token comes before the first process');
+    return refused('W-04', 'no bootstrap was recorded: the cluster token must be recorded before etcd first starts');
   return refused('W-04', 'the cluster was bootstrapped before, and this node is no member of it');
 }
 

@@ -21,7 +21,7 @@ test.each([
 
 test.each([
   ['cp-1', 'cp-2 is ahead: it has raft index 1003, and cp-1 has 998'],
-  ['cp-5', 'cp-2 is ahead: it has raft index 1003, and cp-5 does not tell its own'],
+  ['cp-5', 'cp-2 is ahead: it has raft index 1003, and cp-5 does not report its raft index'],
   ['cp-3', 'cp-3 has no data: its directory is missing or empty'],
   ['cp-4', "cp-4 can't be looked at: no answer in 10 s"],
   ['cp-6', 'etcd on cp-6 does not run, and writes may be in its log alone: docker start etcd'],

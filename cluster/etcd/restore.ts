@@ -37,7 +37,7 @@ function lossIsAccepted(
 ): Verdict {
   if (loss === 'accepted') return allowed;
   if (current === undefined || snapshot === undefined)
-    return unknown('W-09', 'cannot observe how much younger than the snapshot the cluster is');
+    return unknown('W-09', 'cannot observe how many revisions the cluster is ahead of the snapshot');
   const lost = BigInt(current) - BigInt(snapshot);
   if (lost <= 0n) return allowed;
   return refused(

@@ -97,7 +97,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
     expect(terms).toMatchObject({ allowed_common_names: ['vault-kms'], token_policies: ['cke-alpha.vault-kms'] });
     await begin('root-2');
     expect(await logins('root-1', 'root-2')).toEqual([200, 400]);
-    expect(await missing()).toEqual(["Vault's login of vault-kms does not believe root-2 yet"]);
+    expect(await missing()).toEqual(["Vault's login of vault-kms does not trust the CA root-2 yet"]);
   });
 
   test('trust-both: both are let in, on the same terms as before, and the old CA signs', async () => {
@@ -128,7 +128,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
   test('drop-old: the old certificate is refused, the new one let in', async () => {
     const old = await makePlugin({ ...places('alpha'), trust: { [of]: { stage: 'settled', issuer: 'root-1' } } });
     advance();
-    expect(await missing()).toEqual(["Vault's login of vault-kms believes 1 more than it has to"]);
+    expect(await missing()).toEqual(["Vault's login of vault-kms trusts 1 CA that it should not"]);
     await settle();
     expect(await missing()).toEqual([]);
     expect(await logins('root-1', 'root-2')).toEqual([400, 200]);

@@ -74,7 +74,10 @@ test('keys that are missing after the restore fail the drill', async () => {
   const counted = record.counted;
   if (counted === undefined) throw new Error('the test before it counts');
   record = { ...record, counted: { ...counted, keys: { ...counted.keys, '/registry/pods/': 3 } } };
-  const failure = { message: expect.stringContaining('has other keys'), got: '/registry/pods/: 2 keys instead of 3' };
+  const failure = {
+    message: expect.stringContaining('has different key counts'),
+    got: '/registry/pods/: 2 keys instead of 3',
+  };
   await expect(runDrill()).rejects.toMatchObject({ complaint: failure });
 });
 

@@ -152,5 +152,7 @@ test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
 test('77: is a plan that was made from an older revision refused, with both revisions?', () => {
   const identity = { text: 't', steps: [], observed: {} };
   const saved = { version: 1, cluster: 'c', madeAt: '', revision: 4, declaration: '', identity } as const;
-  expect(changedSince(saved, { revision: 5, identity })).toEqual([expect.stringMatching(/revision 5 is next, 4 was/)]);
+  expect(changedSince(saved, { revision: 5, identity })).toEqual([
+    expect.stringMatching(/made for revision 4, and would now run as revision 5/),
+  ]);
 });
