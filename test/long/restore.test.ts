@@ -93,7 +93,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   /** Said again and again, as a person does while workers die: what was ordered is not ordered twice. */
   async function isOrdered(): Promise<true | undefined> {
     const { stderr } = await restore('--accept-loss', '--no-wait');
-    return /on record|the cluster is healthy/u.test(stderr) || undefined;
+    return /the restore is ordered|the cluster is healthy/u.test(stderr) || undefined;
   }
 });
 
