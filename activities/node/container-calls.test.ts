@@ -14,7 +14,7 @@ function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
   };
   const attempt: Engine['attempt'] = async ({ use }) => ({
     state: 'answered',
-    value: await use(docker as unknown as Docker, new AbortController().signal),
+    value: await use(docker as unknown as Docker, new AbortController().signal, {} as never),
   });
   const target = { cluster: 'demo', name: 'cp-1', address: '10.0.0.11', port: 22, user: 'cke' };
   const call = () => Promise.reject(new Error('not asked for here'));

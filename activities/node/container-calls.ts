@@ -8,16 +8,14 @@ import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
 import { imageMissing } from './node-errors.ts';
-import { containerNames } from './our-names.ts';
 
 /** Docker's calls about containers. All throw CkeError as NodeDocker does. */
 export async function listContainers(engine: Engine): Promise<ListedContainer[]> {
-  const filters = { name: containerNames.map((name) => `^/?${name}$`) };
   const found = await engine.call({
     doing: 'list containers',
     milliseconds: engine.deadlines.list,
     repeat: 'when the channel broke',
-    use: (docker, signal) => readContainerList(docker, filters, signal),
+    use: (_docker, signal, agent) => readContainerList(agent, signal),
   });
   return found.map(({ Id, Names, Image, Labels, State, Status }) => {
     const exitCode = containerExitCode(Status);

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import Docker from 'dockerode';
+import { connect, type AddressInfo } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
+import { ChannelAgent } from './channel-agent.ts';
 import { readContainerList } from './container-list.ts';
 
 const server = createServer();
@@ -13,8 +13,8 @@ afterEach(() => {
 
 async function listOf(answer: RequestListener) {
   await once(server.on('request', answer).listen(0, '127.0.0.1'), 'listening');
-  const docker = new Docker({ protocol: 'http', host: '127.0.0.1', port: (server.address() as AddressInfo).port });
-  return readContainerList(docker, { name: ['^/?etcd$'] }, AbortSignal.timeout(60_000));
+  const open = async () => connect((server.address() as AddressInfo).port, '127.0.0.1');
+  return readContainerList(new ChannelAgent({ channels: 1, open }), AbortSignal.timeout(60_000));
 }
 
 test('containers are asked for by name, the stopped ones, too', async () => {
@@ -24,7 +24,8 @@ test('containers are asked for by name, the stopped ones, too', async () => {
     response.end('[{"Id":"1"}]');
   });
   expect(await list).toEqual([{ Id: '1' }]);
-  expect(url).toBe('/containers/json?all=true&filters={"name":["^/?etcd$"]}');
+  expect(url).toContain('/containers/json?all=true&filters={"name":[');
+  expect(url).toContain('"^/?etcd$"');
 });
 
 test('an answer without end is given up after 4 MB', async () => {

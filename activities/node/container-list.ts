@@ -1,32 +1,33 @@
-import { addAbortSignal } from 'node:stream';
+import { get, type Agent, type IncomingMessage } from 'node:http';
 import type Docker from 'dockerode';
 import { collect } from '../collect.ts';
-import { destroyable } from './json-lines.ts';
+import { containerNames } from './our-names.ts';
 
 /** Largest accepted answer. A list of our containers takes a fortieth of it. */
 const mostBytes = 4 * 1024 * 1024;
+const tooLong = () => new Error(`its answer is longer than ${mostBytes / 1024 / 1024} MB`);
 
-interface Modem {
-  dial(options: object, done: (error: unknown, answer: NodeJS.ReadableStream) => void): void;
-}
+const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$`) });
+const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
 /**
- * All containers whose names fit. dockerode itself reads an answer to its end before it looks at it: one without an end would fill this
- * process's memory until the deadline. Throws for an answer above 4 MB.
+ * All containers with our names. Every look asks every node for them, so this goes around dockerode, which takes a fifth of a look's CPU
+ * time, and would read an answer without end into memory. Throws for an answer above 4 MB, and an error with `statusCode` for a refusal.
  */
-export async function readContainerList(
-  docker: Pick<Docker, 'modem'>,
-  filters: { name: string[] },
-  signal: AbortSignal,
-): Promise<Docker.ContainerInfo[]> {
-  const request = { path: '/containers/json?', method: 'GET', options: { all: true, filters }, abortSignal: signal };
-  const answer = await new Promise<NodeJS.ReadableStream>((resolve, reject) => {
-    const modem = docker.modem as Modem;
-    modem.dial({ ...request, isStream: true, statusCodes: { 200: true } }, (error, stream) =>
-      error ? reject(error) : resolve(stream),
-    );
+export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<Docker.ContainerInfo[]> {
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    get({ host: 'docker.invalid', path, agent, signal }, resolve).on('error', reject);
   });
-  const tooLong = () => new Error(`its answer is longer than ${mostBytes / 1024 / 1024} MB`);
-  const bytes = await collect(addAbortSignal(signal, destroyable(answer)), { mostBytes, tooLong });
-  return JSON.parse(bytes.toString()) as Docker.ContainerInfo[];
+  const text = (await collect(answer, { mostBytes, tooLong })).toString();
+  if (answer.statusCode === 200) return JSON.parse(text) as Docker.ContainerInfo[];
+  throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
+}
+
+/** Docker answers with JSON; a proxy in front of its socket may not. */
+function messageIn(text: string): string {
+  try {
+    return (JSON.parse(text) as { message?: string }).message ?? text;
+  } catch {
+    return text;
+  }
 }

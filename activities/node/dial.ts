@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
+import { nextTick } from 'node:process';
 import type { Duplex } from 'node:stream';
 import { Client } from 'ssh2';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
@@ -29,8 +30,14 @@ export interface Dialled {
   hostKey: Buffer;
 }
 
-/** Seconds without an answer until the connection counts as lost: interval × count. */
-const keepalive = { keepaliveInterval: 5_000, keepaliveCountMax: 3 };
+/** Logins of this process that are open. */
+let openLogins = 0;
+
+/**
+ * A connection counts as lost after three keepalives without an answer. They are sent every 5 s, and every 20 s beyond the first 200
+ * connections: at 5,000 nodes they would take half of this process's time.
+ */
+const keepalive = () => ({ keepaliveInterval: openLogins < 200 ? 5_000 : 20_000, keepaliveCountMax: 3 });
 
 /**
  * Logs in to a server whose host key matches the policy. A server with another key gets only the key exchange. Throws CkeError
@@ -88,6 +95,8 @@ function handshake(
     client.on('ready', () => {
       if (hostKey === undefined) return fail(new Error('the server showed no host key'));
       client.removeAllListeners('close');
+      openLogins += 1;
+      client.once('close', () => (openLogins -= 1));
       resolve({ client, hostKey });
     });
     try {
@@ -97,7 +106,7 @@ function handshake(
         privateKey,
         authHandler: ['publickey'],
         readyTimeout: deadlines.handshake,
-        ...keepalive,
+        ...keepalive(),
         algorithms: { serverHostKey: algorithms, hmac: strongMacs },
         hostVerifier: (key: Buffer) => {
           hostKey = key;
@@ -132,6 +141,20 @@ function loginError(target: NodeTarget, error: Error & { level?: string }): CkeE
   return unreachable(target, error.message);
 }
 
+/** Sends all writes of one tick together. ssh2 writes each packet in three pieces, which would be three system calls and TCP segments. */
+function corkEachTick(socket: Socket): Socket {
+  socket.write = new Proxy(socket.write.bind(socket), {
+    apply(write, _socket, written): unknown {
+      if (socket.writableCorked === 0) {
+        socket.cork();
+        nextTick(() => socket.uncork());
+      }
+      return Reflect.apply(write, socket, written);
+    },
+  });
+  return socket;
+}
+
 /** Opens a TCP connection without Nagle's delay. Throws CkeError NodeUnreachable. */
 export async function openTcp(target: NodeTarget, deadlines: Deadlines): Promise<Duplex> {
   const socket = connect({ host: target.address, port: target.port, noDelay: true });
@@ -139,7 +162,7 @@ export async function openTcp(target: NodeTarget, deadlines: Deadlines): Promise
   socket.on('error', () => undefined);
   try {
     await within(deadlines.connect, once(socket, 'connect'));
-    return socket;
+    return corkEachTick(socket);
   } catch (error) {
     socket.destroy();
     throw unreachable(target, whyNoConnection(error));

@@ -12,7 +12,8 @@ import type { NodeTarget } from './target.ts';
 export interface Call<T> {
   /** Completes "Docker could not …". */
   doing: string;
-  use: (docker: Docker, signal: AbortSignal) => Promise<T>;
+  /** `agent` is for a request that goes around dockerode. */
+  use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
   /** Milliseconds for the whole call; by default those of an ordinary call. */
   milliseconds?: number;
   /** Cancels the call. */
@@ -52,7 +53,8 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
   const clients = { call: client(agents.call), stream: client(agents.stream) };
 
   const attempt = async <T>(call: Call<T>): Promise<DockerAnswer<T>> => {
-    const way = { docker: clients[call.channel ?? 'call'], connection, deadlines };
+    const { channel = 'call' } = call;
+    const way = { docker: clients[channel], agent: agents[channel], connection, deadlines };
     try {
       return { state: 'answered', value: await once(call, way) };
     } catch (error) {
@@ -103,16 +105,20 @@ function client(agent: ChannelAgent): Docker {
 
 interface Way {
   docker: Docker;
+  agent: ChannelAgent;
   connection: NodeConnection;
   deadlines: Deadlines;
 }
 
-async function once<T>({ use, milliseconds, signal }: Call<T>, { docker, connection, deadlines }: Way): Promise<T> {
+async function once<T>(
+  { use, milliseconds, signal }: Call<T>,
+  { docker, agent, connection, deadlines }: Way,
+): Promise<T> {
   const limit = milliseconds ?? deadlines.call;
   const own = new AbortController();
   const either = signal === undefined ? own.signal : AbortSignal.any([own.signal, signal]);
   try {
-    return await within(limit, use(docker, either), connection.isQueued);
+    return await within(limit, use(docker, either, agent), connection.isQueued);
   } catch (error) {
     own.abort();
     throw error;

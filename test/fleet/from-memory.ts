@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { defaultDeadlines } from '../../activities/node/deadlines.ts';
 import { createNodeDocker } from '../../activities/node/docker.ts';
 import type { Engine } from '../../activities/node/engine.ts';
@@ -22,18 +21,14 @@ export function portsBeside(nodes: Nodes, observation: Observation): ObservePort
   } as unknown as ObservePorts;
 }
 
-const never = new AbortController().signal;
-
-/** Nodes whose Docker answers as it was observed, without a connection: what a look costs beside SSH. */
+/** Nodes whose Docker answers as it was observed, without a connection: what a look costs beside SSH and HTTP. */
 export function nodesFromMemory(observation: Observation): Nodes {
   const lists = new Map(Object.keys(observation.nodes).map((name) => [name, containersOf(observation, name)]));
   return {
     docker: ({ name }: { name: string }) => {
-      const dial = (_request: object, done: (error: undefined, answer: Readable) => void) =>
-        done(undefined, Readable.from([Buffer.from(lists.get(name) ?? '[]')]));
       const engine = {
         deadlines: defaultDeadlines,
-        call: ({ use }: { use: (docker: unknown, signal: AbortSignal) => unknown }) => use({ modem: { dial } }, never),
+        call: async (): Promise<unknown> => JSON.parse(lists.get(name) ?? '[]'),
       };
       return createNodeDocker(engine as unknown as Engine);
     },
