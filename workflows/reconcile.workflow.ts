@@ -12,7 +12,7 @@ import { runRound, type UnitDone, type UnitFailure } from './round.ts';
 import { showDetails } from './show-details.ts';
 import { visibleLine } from '../cluster/foreign-text.ts';
 
-/** Most rounds in one run of this workflow, so that its history stays short. */
+/** Most rounds in one run of this workflow, so that its history stays short. Rounds of many nodes end a run earlier. */
 const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
@@ -80,14 +80,17 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     const { done, failed } = await runRound({ cluster, decision, seen, show: () => show(cluster, seen) });
     spent = servedBy(plan.steps, kindsOf(failed));
     state.failed.push(...failed, ...done.filter((unit) => isFruitless(unit, state.done)).map(fruitless));
-    if (rounds >= roundsPerRun)
-      await continueLater({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
+    if (isRunOver(rounds)) await continueLater({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
   }
   return conclude({ input, decision, state });
 }
 
 /** Repetitions of a unit in one operation after which it is given up: something undoes it, or the observation does not show it. */
 const mostRepeats = 3;
+
+/** A round of 50 nodes adds 900 events for each step. A run still lasts until it would have found a fruitless unit: few titles are carried over. */
+const isRunOver = (rounds: number): boolean =>
+  rounds >= roundsPerRun || (rounds > mostRepeats && wf.workflowInfo().continueAsNewSuggested);
 
 function isFruitless({ title, aside }: UnitDone, all: string[]): boolean {
   return !asksAgain.has(aside.step) && all.filter((known) => known === title).length > mostRepeats;

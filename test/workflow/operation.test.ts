@@ -86,6 +86,19 @@ describe('an operation', () => {
     });
   });
 
+  test('of many nodes continues as new long before Temporal’s limit of events', async () => {
+    const names = nodes(50);
+    const rollout = (look: number) => toDo(...['a', 'b', 'c', 'd'].map((part) => attributes(names, `${part}${look}`)));
+    const performance = perform({ look: (look) => (look <= 6 ? rollout(look) : {}) });
+    await onStage('long-rounds', performance, async (stage) => {
+      const { lastReport } = await stage.done(await stage.request());
+      expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 7 });
+      const { historyLength } = await stage.client.workflow.getHandle(operationWorkflowId(stage.cluster)).describe();
+      // Each of the 1,200 activities has three events.
+      expect(historyLength).toBeLessThan(3_600);
+    });
+  });
+
   test('carries everything over continue-as-new', async () => {
     const performance = perform({
       look: (look) => (look <= 45 ? toDo(attributes(look === 1 ? ['cp-1', 'cp-2'] : ['cp-1'], `reason ${look}`)) : {}),
