@@ -78,6 +78,7 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
     },
     records: {
       all: async () => ({ drains, leases }),
+      ofNode: async (_cluster: string, node: string) => ({ drain: drains[node] }),
       putDrain: async (_cluster: string, node: string, drain: DrainRecord) => {
         did.push('on record');
         drains[node] = drain;

@@ -23,7 +23,11 @@ const session = {
   vault: () => ({}),
   store: () => ({
     epochs: { current: async () => 7 },
-    records: { all: async () => ({ drains: { 'worker-1': { before: 'schedulable' } } }), putDrain: async () => {} },
+    records: {
+      all: async () => ({}),
+      ofNode: async () => ({ drain: { before: 'schedulable' } }),
+      putDrain: async () => {},
+    },
   }),
 };
 

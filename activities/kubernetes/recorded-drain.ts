@@ -24,7 +24,7 @@ interface Round extends Drain {
 export async function evictOnRecord(round: Round): Promise<RefusedEviction[]> {
   const { servers, node, purpose, records, kubernetes, protection } = round;
   const { cluster } = servers;
-  const known = (await records.all(cluster)).drains?.[node];
+  const { drain: known } = await records.ofNode(cluster, node);
   const at = new Date().toISOString();
   const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = known ?? {};
   await round.mayAct();
@@ -43,7 +43,7 @@ interface End extends Drain {
 
 /** Ends a recorded drain: uncordons the node, unless a person had cordoned it before. */
 export async function uncordonOnRecord({ servers, node, epoch, records, kubernetes, mayAct }: End): Promise<void> {
-  const drain = (await records.all(servers.cluster)).drains?.[node];
+  const { drain } = await records.ofNode(servers.cluster, node);
   if (drain === undefined) return;
   await mayAct();
   if (drain.before !== 'cordoned') await kubernetes.uncordon({ ...servers, node });

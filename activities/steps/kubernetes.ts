@@ -64,8 +64,7 @@ export function kubernetesActivities(ports: KubernetesPorts): KubernetesActiviti
       const node = nodeNamed(declaration, name);
       if (node === undefined) return;
       const { addresses, credentials } = await serversOf(ports.credentials, declaration);
-      const { ownedAttributes } = await store.records.all(mandate.cluster);
-      const owned = ownedAttributes[name] ?? { labels: [], annotations: [], taints: [] };
+      const { owned = { labels: [], annotations: [], taints: [] } } = await store.records.ofNode(mandate.cluster, name);
       const claim = (next: typeof owned) =>
         store.records.putOwnedAttributes(mandate.cluster, name, next, { epoch: mandate.epoch });
       await fence.mayAct(mandate);

@@ -73,7 +73,7 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     const { declaration } = await declarations.get(cluster, revision);
     const declared = nodeNamed(declaration, name);
     if (declared !== undefined && (await isGivenUp(mandate))) return bare(declaration, declared);
-    const known = (await store.records.all(cluster)).nodes?.[name];
+    const { enrolled: known } = await store.records.ofNode(cluster, name);
     if (known === undefined) throw stale(name, `${name} is not on record`);
     const here = declaration.nodes.find((node) => node.name === name || node.address === known.address);
     if (here !== undefined) throw stale(name, `${here.name} (${here.address}) is declared: it is not cleaned`);

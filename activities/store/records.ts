@@ -28,10 +28,18 @@ export interface VersionedEtcdRecord {
   version: string;
 }
 
+/** The records of one node; undefined where there is none. */
+export interface NodeRecords {
+  enrolled: EnrolledNode | undefined;
+  owned: OwnedAttributes | undefined;
+  drain: DrainRecord | undefined;
+}
+
 /** Facts that can't be observed on any server. Every write carries the fencing epoch (E-03). */
 export interface Records {
-  /** All records of a cluster, in one call. */
+  /** All records of a cluster, in one call. Megabytes for a large cluster: steps that run on many nodes call `ofNode`. */
   all(cluster: string): Promise<ClusterRecords>;
+  ofNode(cluster: string, node: string): Promise<NodeRecords>;
   getEtcdRecord(cluster: string): Promise<VersionedEtcdRecord>;
   /**
    * Replaces the record that was read with `version`. If the present record is equal, it counts as written.
@@ -119,6 +127,15 @@ export function storeRecords(connection: StoreConnection, epochs: Epochs): Recor
 
   return {
     all: (cluster) => readAll(connection, cluster),
+    async ofNode(cluster, node) {
+      const keys = clusterKeys(cluster);
+      const [enrolled, owned, drain] = await Promise.all([
+        readValue(connection, keys.enrolledNode(node), enrolledSchema),
+        readValue(connection, keys.ownedAttributes(node), ownedSchema),
+        readValue(connection, keys.drain(node), drainSchema),
+      ]);
+      return { enrolled: enrolled?.value, owned: owned?.value, drain: drain?.value };
+    },
     getEtcdRecord,
     async putEtcdRecord(cluster, record, { version, epoch }) {
       const keys = clusterKeys(cluster);

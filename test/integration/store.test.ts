@@ -203,6 +203,7 @@ describe('fencing', () => {
     expect(await codeOf(store.records.putOwnedAttributes(cluster, 'n', owned, { epoch: old }))).toBe('Fenced');
     await store.records.putOwnedAttributes(cluster, 'n', owned, { epoch });
     await store.records.putCniConfiguration(cluster, 'n', '{"cni":1}', { epoch });
+    expect(await store.records.ofNode(cluster, 'n')).toEqual({ owned });
     expect(await store.records.all(cluster)).toEqual({
       etcd: done,
       ownedAttributes: { n: owned },

@@ -65,6 +65,11 @@ export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts
       records: {
         ...nodeRecords(world),
         all: async () => world.records,
+        ofNode: async (_cluster: string, node: string) => ({
+          enrolled: world.records.nodes?.[node],
+          owned: world.records.ownedAttributes[node],
+          drain: world.records.drains?.[node],
+        }),
         getEtcdRecord: async () => ({ record: world.records.etcd, version: String(world.recordVersion) }),
         putEtcdRecord: async (
           _cluster: string,

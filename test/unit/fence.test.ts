@@ -225,7 +225,11 @@ function stepsIn(world: World, happened: string[]) {
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     credentials: { etcd: async () => ({}), kubernetes: async () => ({}) },
     store: {
-      records: port(happened, { all: async () => records, getEtcdRecord: async () => ({ record, version: '1' }) }),
+      records: port(happened, {
+        all: async () => records,
+        ofNode: async () => ({ drain: drains['cp-1'] }),
+        getEtcdRecord: async () => ({ record, version: '1' }),
+      }),
       rotations: port(happened, { list: async () => [] }),
       destructions: port(happened, { get: async () => order }),
       history: port(happened, {}),

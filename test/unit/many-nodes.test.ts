@@ -1,6 +1,7 @@
 import { defaultPayloadConverter } from '@temporalio/common';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { createPayloadCodec } from '../../activities/payloads/codec.ts';
+import { kubernetesActivities } from '../../activities/steps/kubernetes.ts';
 import { plain } from '../../client/paint.ts';
 import { nodeTable } from '../../client/status-text.ts';
 import { viewCertificates } from '../../cluster/certificates/view.ts';
@@ -119,4 +120,21 @@ describe('5,000 nodes, at the worst', () => {
     ]);
     expect(blockers.at(-1)?.because).toMatch(/; the same on 4998 others, such as cp-2, cp-3, worker-2$/);
   });
+});
+
+test('a step on one node does not read the records of all nodes', async () => {
+  const all = vi.fn(async () => few.observation.records);
+  const done = async () => undefined;
+  const ports = {
+    declarations: { get: async () => ({ declaration: few.declaration, revision: 1 }) },
+    credentials: { kubernetes: async () => ({}) },
+    fence: { mayAct: done },
+    kubernetes: { updateNodeAttributes: done },
+    store: { records: { all, ofNode: async () => ({}), putOwnedAttributes: done } },
+  };
+  const activities = kubernetesActivities(ports as never);
+  const mandate = { cluster: 'fleet', revision: 1, epoch: 1, node: 'worker-1' };
+  await activities.updateNodeAttributes(mandate);
+  await activities.uncordonNode(mandate);
+  expect(all).not.toHaveBeenCalled();
 });
