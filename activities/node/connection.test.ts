@@ -1,8 +1,9 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { startSshd, type Manner, type TestSshd } from '../../test/fixtures/sshd.ts';
+import { defaultDeadlines } from './deadlines.ts';
 import { createNodes, type Nodes } from './nodes.ts';
 import type { NodeTarget } from './target.ts';
 import { newSshKey } from '../vault/ssh-keys.ts';
@@ -14,12 +15,13 @@ let nodes: Nodes;
 let key: string;
 const privateKey = vi.fn(() => Promise.resolve(key));
 
-async function begin(manner: Manner): Promise<void> {
+async function begin(manner: Manner, deadlines = defaultDeadlines): Promise<void> {
   sshd = await startSshd(manner);
   key = newKey();
   const pinned = new Map<string, string>();
   nodes = createNodes({
     privateKey,
+    deadlines,
     hostKeys: {
       get: (_cluster, address) => Promise.resolve(pinned.get(address)),
       pin: (_cluster, address, line) => {
@@ -138,4 +140,24 @@ test('sshd blocks the address: the error is still the refusal that led to it', a
   expect(await look({ ...at, cluster: 'another' })).toBe('NodeUnreachable');
   shut.close();
   sshd = await startSshd('accepts');
+});
+
+test('a frozen machine accepts connections: secrets are read again only when it answers, even if it waits for us to speak first', async () => {
+  await begin('accepts', { ...defaultDeadlines, handshake: 1_000 });
+  const machine = { state: 'frozen', connections: 0 };
+  const front = createServer((socket) => {
+    machine.connections += 1;
+    socket.on('error', () => undefined);
+    if (machine.state === 'frozen') return void socket.resume();
+    socket.once('readable', () =>
+      socket.pipe(connect(sshd.port, '127.0.0.1').on('error', () => undefined)).pipe(socket),
+    );
+  });
+  onTestFinished(() => void front.close());
+  await once(front.listen(0, '127.0.0.1'), 'listening');
+  const at = target({ port: (front.address() as AddressInfo).port });
+  while (machine.connections < 3) expect(await look(at)).toBe('NodeUnreachable');
+  expect(privateKey).toHaveBeenCalledOnce();
+  machine.state = 'thawed';
+  await expect.poll(() => look(at), { timeout: 60_000 }).toBe('answers');
 });

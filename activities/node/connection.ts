@@ -6,6 +6,7 @@ import { askNothing, execute, openChannel } from './channels.ts';
 import type { Ask, Opened } from './channels.ts';
 import { diagnose, diagnosticCommand, dockerSocketPath } from './diagnosis.ts';
 import { asError, openTcp } from './dial.ts';
+import { openWhenGreeted } from './greeting.ts';
 import { checkKey, sshLogin } from './login.ts';
 import type { Login, SshLoginOptions } from './login.ts';
 import type { LoginTicket } from './login-turns.ts';
@@ -65,10 +66,10 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     dialling = undefined;
   };
 
-  /** Reads the private key for a server that answers, and not at each attempt to reach one that is down. */
+  /** Reads keys from Vault and the management etcd for a server that answers, and not at each attempt to reach one that is down. */
   const logIn = async (): Promise<Login> => {
     if (!isSilence(failure)) return sshLogin({ ...options, ticket }, stream);
-    const first = await stream();
+    const first = await openWhenGreeted(stream, options);
     const streams = [first];
     return sshLogin({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
       first.destroy();
