@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Wait } from '../cluster/plan.ts';
-import { pauseBeforeLook } from './patience.ts';
+import { pauseAfterCheck, pauseBeforeLook } from './patience.ts';
 
 const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'approval' };
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
@@ -16,4 +16,8 @@ test.each<[question: string, waits: Wait[], waited: number, pause: number | unde
   ['a component starts again and again', [starting], 600, undefined],
 ])('when does an operation look again? %s', (_, waits, waited, pause) => {
   expect(pauseBeforeLook(waits, waited)).toBe(pause);
+});
+
+test('a campaign checks less often where a check takes long', () => {
+  expect([100, 1_500, 60_000].map(pauseAfterCheck)).toEqual([5, 15, 30]);
 });

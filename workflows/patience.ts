@@ -15,3 +15,9 @@ export function pauseBeforeLook(waits: readonly Wait[], waited: number): number 
   if (waited < shortest) return shortPause;
   return waited < longest && waits.some(({ until }) => until === 'started') ? longPause : undefined;
 }
+
+/**
+ * Seconds until a campaign for all nodes checks its progress again, after a check of so many milliseconds: 5 to 30. Each check asks every
+ * node, and must not take the worker's time from the rollout in a large cluster.
+ */
+export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

@@ -7,6 +7,7 @@ import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
 import { lookingActivities, rotationActivities } from './proxies.ts';
+import { pauseAfterCheck } from './patience.ts';
 import { wakeEntity } from './wake.ts';
 import { showDetails } from './show-details.ts';
 
@@ -49,6 +50,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
     await wakeEntity(cluster, `${wish.by} rotates ${of}`);
   }
   for (let looks = 0; looks < looksPerRun; looks += 1) {
+    const began = Date.now();
     const seen = await tried(
       () => lookAtRotation(place, { activities: rotationActivities, wake }),
       (because) => tell({ missing: [because], more: 0 }),
@@ -59,8 +61,10 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
     }
     if (seen) tell({ ...(seen.rotation && fromRotation(seen.rotation)), missing: seen.missing, more: seen.more });
     const heard = wishes;
+    // A failed check was slow for another reason than the cluster's size.
+    const pause = seen ? pauseAfterCheck(Date.now() - began) : pauseSeconds;
     if (seen?.state !== 'complete')
-      await wf.condition(() => wishes > heard, pauseSeconds * 1000, { summary: 'reconcile is at work' });
+      await wf.condition(() => wishes > heard, pause * 1000, { summary: 'reconcile is at work' });
   }
   await wf.condition(wf.allHandlersFinished);
   return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });

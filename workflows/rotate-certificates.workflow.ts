@@ -1,11 +1,10 @@
 import * as wf from '@temporalio/workflow';
 import { renewalProgress, type RotateCertificates, type RenewalProgress } from './contracts.ts';
+import { pauseAfterCheck } from './patience.ts';
 import { lookingActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
-
-const pauseSeconds = 5;
 
 /** Checks in one run, so that its history stays short. */
 const looksPerRun = 200;
@@ -36,10 +35,11 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
   }
   const { generation = 1 } = state;
   for (let look = 0; look < looksPerRun; look += 1) {
+    const began = Date.now();
     const seen = await lookingActivities.lookAtRenewal({ cluster, generation, ...scope });
     tell({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
     if (seen.state === 'done') return state;
-    await wf.sleep(pauseSeconds * 1000, { summary: 'reconcile is at work' });
+    await wf.sleep(pauseAfterCheck(Date.now() - began) * 1000, { summary: 'reconcile is at work' });
   }
   return wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state });
 }

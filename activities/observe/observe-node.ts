@@ -123,20 +123,19 @@ async function observeContainer({
     ...(exitCode !== undefined && { exitCode }),
   };
   if (health.state === 'healthy' && upSeconds >= youngSeconds) return seen;
-  const close = await lookClosely(docker, id);
-  const dying = state === 'running' && upSeconds < youngSeconds && (close.restarts ?? 0) >= manyRestarts;
-  return { ...seen, ...close, ...(dying && { health: { state: 'unhealthy', because: 'it keeps crashing' } }) };
+  const inspected = await docker.inspect(id);
+  const close = { ...seen, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
+  const restarts = inspected?.restarts ?? 0;
+  if (health.state === 'healthy' && restarts === 0) return close;
+  const said = await docker.logs(id, logLines);
+  const lastLog = inspected?.startFailure === undefined ? said : [...said, inspected.startFailure];
+  const dying = state === 'running' && upSeconds < youngSeconds && restarts >= manyRestarts;
+  return { ...close, lastLog, ...(dying && { health: { state: 'unhealthy', because: 'it keeps crashing' } }) };
 }
 
 async function healthOf(input: NodeToObserve, component: Component, container: ListedContainer): Promise<Health> {
   if (container.state !== 'running') return { state: 'unhealthy', because: `it is ${container.state}` };
   return input.health(component, container);
-}
-
-async function lookClosely(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
-  const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, logLines)]);
-  const said = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
-  return { lastLog: said, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
 }
 
 /**

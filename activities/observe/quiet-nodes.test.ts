@@ -39,7 +39,7 @@ test.each([
   ['a worker that is down for the watch, too', false, { seen: unreachable, stream: 'broken' }],
   ['a worker that was unreachable while its stream is open', true, { seen: unreachable }],
   ['a worker without a stream of events', true, { stream: 'broken' }],
-  ['a worker with a young container', true, { seen: upFor(59) }],
+  ['a worker with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],
   ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
 ] as const)('is %s asked again without an event? %s', async (_what, wanted, given) => {
@@ -105,4 +105,12 @@ test('a confirmed observation holds for another interval', async () => {
   await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);
   clock.now = 100_000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(160));
+});
+
+test('a young container is asked for its health again when it has run three times as long', async () => {
+  const { quiet, about, clock } = await followedNode({ seen: upFor(5) });
+  clock.now = 9_000;
+  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(14));
+  clock.now = 10_000;
+  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(unreachable);
 });

@@ -25,7 +25,7 @@ export interface QuietNodes {
   /** Has these nodes asked at the next look. For the nodes of steps, whose events may still be on their way then. */
   forget: (cluster: string, nodes: readonly string[]) => void;
   askAll: LookAtNode;
-  /** Asks a quiet node only when its observation is older than `reconcile.interval_seconds`, or of another revision. */
+  /** Asks a quiet node only when its observation is older than `validSeconds`, or of another revision. */
   askChanged: LookAtNode;
   /** Asks a quiet node only when the digest of its observation is not among those that workers have just made. */
   askUnconfirmed: (digests: readonly string[]) => LookAtNode;
@@ -82,8 +82,7 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
     askAll,
     async askChanged(about, ask) {
       const last = lastIfQuiet(about);
-      const isRecent =
-        last !== undefined && now() - last.verifiedAt < about.declaration.reconcile.interval_seconds * 1000;
+      const isRecent = last !== undefined && now() - last.verifiedAt < validSeconds(last) * 1000;
       return isRecent ? asOfNow(last) : askAll(about, ask);
     },
     askUnconfirmed(digests) {
@@ -131,15 +130,22 @@ function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]
 }
 
 /**
- * Whether the watch would notice a change. Health ports, which young containers are judged by, send no event. A node that has failed twice
- * waits for the next full look even if its stream is open: a Docker that hangs must not delay repairs on other nodes.
+ * Whether the watch would notice a change. A node that has failed twice waits for the next full look even if its stream is open: a Docker
+ * that hangs must not delay repairs on other nodes.
  */
 function holdsUntilEvent({ seen, before }: LastLook, stream: EventStream): boolean {
   if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
-  const isProven = Object.values(seen.containers).every(
-    ({ health, upSeconds }) => health.state === 'healthy' && upSeconds >= provenSeconds,
-  );
-  return stream === 'open' && isProven;
+  return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
+}
+
+/**
+ * For how long an observation is used. Young containers are judged by their health ports, which send no event. So their nodes are asked
+ * again when they have run three times as long: about four times in a rollout, and not in each of its rounds.
+ */
+function validSeconds({ declaration, seen }: LastLook): number {
+  const ages = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];
+  const young = ages.filter((age) => age < provenSeconds).map((age) => 2 * age);
+  return Math.min(declaration.reconcile.interval_seconds, ...young);
 }
 
 /** Rules that give a kubelet time to register read for how long it has run. */
