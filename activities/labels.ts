@@ -51,15 +51,13 @@ export interface ReadLabels {
 }
 
 /** Reads the labels of a container. If it is not ours, its spec is undefined, which counts as drift. */
-export function readLabels(labels: Record<string, string>): ReadLabels {
-  return {
-    cluster: labels[label.cluster],
-    epoch: Number(labels[label.epoch] ?? 0),
-    spec: labels[label.spec],
-    certificates: certificatesOf(labels[label.certificates]),
-    previousImage: labels[label.previousImage],
-  };
-}
+export const readLabels = memoByIdentity((labels: Record<string, string>): ReadLabels => ({
+  cluster: labels[label.cluster],
+  epoch: Number(labels[label.epoch] ?? 0),
+  spec: labels[label.spec],
+  certificates: certificatesOf(labels[label.certificates]),
+  previousImage: labels[label.previousImage],
+}));
 
 function certificatesOf(text: string | undefined): IssuedCertificate[] {
   try {

@@ -3,9 +3,13 @@ import { inspect } from 'node:util';
 import { DefaultLogger, type LogLevel } from '@temporalio/worker';
 import { visibleText } from '../cluster/foreign-text.ts';
 
+/** The SDK warns of each task queue that has activities only, such as that of a large cluster's looks. */
+const aboutQueueWithoutWorkflows = 'No workflows registered';
+
 /** The worker's log on standard error. Errors in it quote nodes and log lines: they are shown as text. */
 export function createLogger(level: LogLevel): DefaultLogger {
   return new DefaultLogger(level, ({ level: severity, timestampNanos, message, meta }) => {
+    if (message.startsWith(aboutQueueWithoutWorkflows)) return;
     const at = new Date(Number(timestampNanos / 1_000_000n)).toISOString();
     const more = meta === undefined ? '' : ` ${inspect(meta)}`;
     stderr.write(`${visibleText(`${at} [${severity}] ${message}${more}`)}\n`);

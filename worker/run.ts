@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
 import { createActivities } from '../activities/create-activities.ts';
@@ -24,6 +25,9 @@ import { markUnencrypted } from './unencrypted.ts';
 
 /** grpc-js, which etcd3 uses, sets a TLS option that Node.js will remove. Operators can't do anything about the warning. */
 process.noDeprecation = true;
+
+/** By default the heap may grow to four times its live size before it is collected: 300 MB more at 1,000 nodes. */
+setFlagsFromString('--heap-growing-percent=30');
 
 /** Runs the worker: reads the settings, connects to the servers, and works until it gets a signal to stop. */
 async function main(): Promise<void> {

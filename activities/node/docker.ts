@@ -87,8 +87,15 @@ export interface NodeDocker {
 
 /** Docker's calls over one engine. */
 export function createNodeDocker(engine: Engine): NodeDocker {
+  let last: ListedContainer[] = [];
+  /** Labels never change, and have kilobytes. With those of the last list, the new copies are garbage at once, which is cheap to collect. */
+  const list = async () => {
+    const found = await listContainers(engine);
+    last = found.map((one) => ({ ...one, labels: last.find(({ id }) => id === one.id)?.labels ?? one.labels }));
+    return last;
+  };
   return {
-    list: withLessPatience(() => listContainers(engine)),
+    list: withLessPatience(list),
     inspect: (idOrName) => inspectContainer(engine, idOrName),
     create: ({ name, spec, labels }) => createContainer(engine, name, containerRequest(spec, labels)),
     start: (id) => startContainer(engine, id),

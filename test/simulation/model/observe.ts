@@ -1,5 +1,4 @@
 import type { Component } from '../../../cluster/components/component.ts';
-import { memoByIdentity } from '../../../cluster/memo.ts';
 import { peerUrl } from '../../../cluster/components/etcd.ts';
 import { etcdNodes } from '../../../cluster/decide/etcd-nodes.ts';
 import { departedNode } from '../../../cluster/declaration/enrolled.ts';
@@ -94,12 +93,9 @@ export function directoryState(world: World, host: Host): 'absent' | 'empty' | '
   return disk.content === 'empty' || disk.emptied === 'while running' ? 'empty' : 'intact';
 }
 
-/** The labels of a container are never changed. */
-const labelsOf = memoByIdentity(readLabels);
-
 function observeContainer(world: World, host: Host, container: ModelContainer): ContainerObservation {
   const { id, state, startedAt, restarts, exitCode, log, labels } = container;
-  const { epoch, spec, certificates } = labelsOf(labels);
+  const { epoch, spec, certificates } = readLabels(labels);
   const seen: ContainerObservation = {
     id,
     state,
