@@ -7,6 +7,12 @@ import type { Server } from './server.ts';
 
 const searchAttributes = ['Cluster=Keyword', 'Phase=Keyword', 'Outcome=Keyword'];
 
+/** By default SQLite waits for the disk three times in each transaction. With these a killed server still loses nothing. */
+const pragmas = ['journal_mode=WAL', 'synchronous=NORMAL'].map((pragma) => `--sqlite-pragma=${pragma}`);
+
+/** About 150 MB more memory for less CPU time, which the lab's nodes need. */
+const fewCollections = { GOGC: '300' };
+
 /** Temporal's dev server with its Web UI; the history is a file, so that it outlives the process. */
 export const temporal: Server = {
   async start({ lab, paths, tools }) {
@@ -25,8 +31,13 @@ export const temporal: Server = {
       'log-level': 'warn',
     });
     const attributes = searchAttributes.map((attribute) => `--search-attribute=${attribute}`);
-    const argv = [tools('temporal'), 'server', 'start-dev', ...settings, ...attributes];
-    await ensureProcess(argv, { record, log, cwd: paths.server('temporal') });
+    const argv = [tools('temporal'), 'server', 'start-dev', ...settings, ...attributes, ...pragmas];
+    await ensureProcess(argv, {
+      record,
+      log,
+      cwd: paths.server('temporal'),
+      env: { ...process.env, ...fewCollections },
+    });
     const up = async () =>
       ((await accepts('127.0.0.1', ports.temporal)) &&
         (await answersOk(`http://127.0.0.1:${ports.temporalUi}/api/v1/namespaces/default`))) ||
