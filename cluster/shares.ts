@@ -11,7 +11,7 @@ const nodesPerShare = 200;
 export const isLarge = ({ nodes }: WithNodes): boolean => nodes.length > smallCluster;
 
 /** Into how many shares a look at all nodes of a large cluster is cut. */
-export const countShares = ({ nodes }: WithNodes): number => Math.ceil(nodes.length / nodesPerShare);
+export const countShares = ({ nodes }: WithNodes): number => Math.max(2, Math.ceil(nodes.length / nodesPerShare));
 
 /** The worker nodes of a share, counted from 0. Neighbours are in different shares: a rack without power delays no share more than others. */
 export function nodesOfShare(

@@ -15,8 +15,7 @@ const sharesAtOnce = 5;
  */
 export async function lookAndDecide(round: Round, shares: number | undefined): Promise<Decision> {
   if (shares === undefined) return lookingActivities.observeAndDecide(round);
-  const input =
-    wantsFullLook(round) && shares > 1 ? { ...round, nodeDigests: await lookAtShares(round, shares) } : round;
+  const input = wantsFullLook(round) ? { ...round, nodeDigests: await lookAtShares(round, shares) } : round;
   try {
     return await onWatchingWorker(round.cluster).observeAndDecide(input);
   } catch (error) {

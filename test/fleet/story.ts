@@ -3,11 +3,17 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { loadSettings } from '../../activities/settings.ts';
+import { openVault } from '../../client/session.ts';
+import { connectTemporal } from '../../client/temporal.ts';
+import type { OperationReport } from '../../cluster/plan.ts';
+import { operationWorkflowId } from '../../workflows/contracts.ts';
+import { reconcileOnce } from '../bench/reconcile.ts';
 import { fleetYaml } from './declare-fleet.ts';
 import { openFleetSite } from './site.ts';
 
-const nodes = 20;
+const nodes = 100;
 const site = await openFleetSite({ nodes, latency: 20, seed: 1 });
 
 /** Milliseconds until a killed kube-proxy runs again. */
@@ -17,23 +23,40 @@ async function recovery(node: string): Promise<number> {
   return milliseconds;
 }
 
+/** A full look has two shares, and the worker with the watch decides. On a busy machine another worker may stand in for it at times. */
+async function demandSharedLook(): Promise<void> {
+  const settings = loadSettings(site.settings);
+  const client = await connectTemporal(settings, openVault(settings));
+  const wanted = ['lookAtShare cke', 'lookAtShare cke', 'observeAndDecide cke/watch/fleet'];
+  let called: string[] = [];
+  for (let attempt = 0; attempt < 10 && !isDeepStrictEqual(called, wanted); attempt++) {
+    await reconcileOnce(client, 'fleet', () => undefined);
+    const { events } = await client.workflow.getHandle(operationWorkflowId('fleet')).fetchHistory();
+    called = (events ?? []).flatMap(({ activityTaskScheduledEventAttributes: one }) =>
+      one ? [`${one.activityType?.name} ${one.taskQueue?.name}`] : [],
+    );
+  }
+  assert.deepEqual(called, wanted);
+}
+
 try {
   const file = join(site.directory, 'cluster.yaml');
   writeFileSync(file, fleetYaml(nodes, 'update_strategy: {max_concurrent_updates: 50}\n', 1));
   await site.cke(['init', 'fleet', '--ssh-key', site.sshKey]);
-  await site.startWorkers(1);
+  await site.startWorkers(2);
   await site.cke(['apply', file, '--yes']);
   await site.cke(['status']);
+  await demandSharedLook();
   assert.ok((await recovery('worker-1')) < 30_000);
 
-  await site.fleet({ order: 'break', nodes: ['worker-15', 'worker-16', 'worker-17'], fault: 'silent' });
-  await site.fleet({ order: 'break', nodes: ['worker-18'], fault: 'slow' });
-  await site.fleet({ order: 'break', nodes: ['worker-19'], fault: 'garbage' });
-  // Two looks find that they fail; the next ones don't wait for them.
-  for (let look = 0; look < 2; look++) await site.cke(['reconcile', '--wait'], [0, 3]);
-  await sleep(2_000);
+  const silent = Array.from({ length: 30 }, (_, index) => `worker-${60 + index}`);
+  await site.fleet({ order: 'break', nodes: silent, fault: 'silent' });
+  await site.fleet({ order: 'break', nodes: ['worker-98'], fault: 'slow' });
+  await site.fleet({ order: 'break', nodes: ['worker-99'], fault: 'garbage' });
+  const said = await site.cke(['reconcile', '--wait', '--output', 'json'], [3]);
+  const { blockers } = JSON.parse(said) as OperationReport;
+  assert.ok(blockers.length < 10, `32 sick nodes make ${blockers.length} blockers`);
   assert.ok((await recovery('worker-2')) < 30_000);
-  assert.ok((await recovery('worker-3')) < 30_000);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;

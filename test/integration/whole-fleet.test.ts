@@ -6,7 +6,7 @@ import { inOwnNetwork } from '../fleet/own-network.ts';
 const patience = { timeout: 600_000, retry: 0 };
 
 test(
-  'the program builds a cluster of 20 hollow nodes, and serves those that are well while others are not',
+  'two workers build a cluster of 100 hollow nodes, and serve those that are well while others are not',
   patience,
   async () => {
     const story = fileURLToPath(import.meta.resolve('../fleet/story.ts'));
