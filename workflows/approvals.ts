@@ -7,7 +7,7 @@ import { refusal } from './refusal.ts';
 /** State of the entity that an answer changes. */
 type Questioned = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: Woken };
 
-/** Something that happened and that no observation covers yet. */
+/** An event or an answer that has woken the entity, and that no observation covers yet. */
 export interface Woken {
   /** Milliseconds since 1970. */
   at: number;
@@ -17,8 +17,8 @@ export interface Woken {
 }
 
 /**
- * A running operation may have asked questions that are not in the last report. So while one runs, the recorded questions are checked with
- * the answer.
+ * A running operation may have asked questions that are not in the last report. So while an operation runs, an unknown fingerprint passes
+ * here, and is checked against the recorded questions when the answer is stored.
  * @throws ApplicationFailure ApprovalRefused unless the last report has this question, and it has not expired
  */
 export function demandQuestion({ cluster, state, lastReport }: Questioned, { fingerprint, by }: Judgement): void {

@@ -6,7 +6,7 @@ import { tell } from './tell.ts';
 
 /**
  * Takes a snapshot of a cluster's etcd, verifies it and keeps it where the declaration says. Started by the Temporal Schedule
- * `cluster/<name>/backup`, which apply makes sure of, and by `cke-client etcd backup`. A failed backup is recorded and reported.
+ * `cluster/<name>/backup`, which apply creates, and by `cke-client etcd backup`. A failed backup is recorded and reported.
  */
 export async function backUpEtcd({ cluster }: { cluster: string }): Promise<BackupOutcome> {
   try {

@@ -25,10 +25,10 @@ import { watch } from './watch.workflow.ts';
 import { showDetails } from './show-details.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
-/** Interval in seconds until the first operation has read the declared one. */
+/** Seconds between operations, used until the first operation has read the declared interval. */
 const firstIntervalSeconds = 60;
 
-/** Pauses after operations that did not converge: short at first, then doubled, up to the interval. */
+/** Seconds to pause after an operation that did not converge. Doubles with each further such operation, up to the interval. */
 const firstRetrySeconds = 5;
 
 export interface ClusterInput {
@@ -210,7 +210,7 @@ async function endWatch(cluster: string): Promise<void> {
     .catch(() => undefined);
 }
 
-/** The watch survives continue-as-new of the entity on purpose. A running one is left alone. */
+/** The watch survives continue-as-new of the entity on purpose. A running watch is left alone. */
 async function startWatch(cluster: string): Promise<void> {
   try {
     await wf.startChild(watch, {

@@ -73,7 +73,7 @@ export interface Ticket {
   ticket: number;
 }
 
-/** A person's request to reconcile now. Refused if it has a saved plan while another one is waiting. */
+/** A person's request to reconcile now. Refused if it brings a saved plan while another saved plan is waiting. */
 export const requestReconcile = defineUpdate<Ticket, [ReconcileRequest]>('requestReconcile');
 
 /** A person's answer to a question that `status` lists. */
@@ -126,7 +126,7 @@ export interface OperationProgress {
   pending?: PendingApproval[];
 }
 
-/** A write into the management etcd by the worker for a person with a login, since approvals depend on the name in it. */
+/** A write that the worker makes in the management etcd on behalf of a logged-in person, since approvals depend on the writer's name. */
 export type PersonalWrite = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }
   | { write: 'inventory template'; text: string; replaces: number }
@@ -259,7 +259,7 @@ export interface KeyChangeProgress {
   /** `secretbox key-1 → secretbox key-2`; absent until it is recorded. */
   change?: string;
   stage: KeyChangeStage | 'beginning' | 'done';
-  /** What it does, or waits for. */
+  /** What the campaign does, or waits for. */
   because: string;
 }
 

@@ -24,9 +24,9 @@ const nodesAtOnce = 50;
 export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionProgress, 'cleaned' | 'left'> };
 
 /**
- * Destroys a whole cluster: ends its reconciliation, then cleans the workers, then the control planes. A node that does not answer holds up
- * no other: it is named at the end, and stays on record. Started by `cke-client destroy`, id `cluster/<name>/destroy`; the request is a
- * record in the management etcd, so that another run goes on where this one was stopped.
+ * Destroys a whole cluster: ends its reconciliation, then cleans the workers, then the control planes. A node that does not answer does
+ * not delay the others: it is reported at the end, and stays on record. Started by `cke-client destroy`, id `cluster/<name>/destroy`; the
+ * request is a record in the management etcd, so that another run goes on where this one was stopped.
  */
 export async function destroyCluster({ carried, ...input }: DestroyClusterInput): Promise<DestructionProgress> {
   const { cluster, by, data } = input;

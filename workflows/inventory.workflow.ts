@@ -33,12 +33,15 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
 }
 
 /**
- * Whether a person has started this run. Runs of the schedule have a time at the end of their id; their input also has a name, that of the
- * person who created the schedule.
+ * Whether a person has started this run. Runs of the schedule have a time at the end of their id; the name in their input is only that of
+ * the person who created the schedule.
  */
 const isOfPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
 
-/** Starts the workflow that follows a recorded repair, so that it has a page in the Web UI like a person's. It is not waited for. */
+/**
+ * Starts the workflow that follows a recorded repair, so that the repair has a page in the Web UI, as if a person had requested it. Does
+ * not wait for that workflow.
+ */
 async function followRepair(order: RepairOrder): Promise<void> {
   const { cluster, machine, operation, by } = order;
   try {
@@ -50,7 +53,7 @@ async function followRepair(order: RepairOrder): Promise<void> {
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });
   } catch (error) {
-    // The workflow of an earlier repair of this machine still runs, and will follow this one.
+    // The workflow of an earlier repair of this machine still runs, and will follow the new repair.
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
   }
 }
@@ -61,8 +64,8 @@ export async function planFromInventory(order: InventoryOrder): Promise<Inventor
 }
 
 /**
- * The same for a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. A type of its own, since only who may set a
- * template may have the worker run the command in it.
+ * Like `planFromInventory`, for a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. A separate workflow type,
+ * because it makes the worker run the template's command: only people who may set a template may start it.
  */
 export async function planFromTemplate(order: TemplateOrder): Promise<InventoryRun> {
   return inventoryActivities.planFromTemplate(order);

@@ -8,10 +8,11 @@ import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.
 const sharesAtOnce = 5;
 
 /**
- * Observes a cluster and plans a round. `shares` is that of the decision before, and absent for a small cluster.
+ * Observes a cluster and plans a round. `shares` comes from the previous decision, and absent for a small cluster.
  *
- * The worker that runs the watch decides for a large cluster, since only it knows which nodes are quiet. All workers help it with a full
- * look: each takes shares of the nodes, and the deciding worker asks only those nodes again whose digest differs from what it knows.
+ * The worker that runs the watch decides for a large cluster, since only it knows which nodes are quiet. All workers take part in a full
+ * look: each observes shares of the nodes. The deciding worker then asks a node again only if the node's digest differs from that of its
+ * own last observation.
  */
 export async function lookAndDecide(round: Round, shares: number | undefined): Promise<Decision> {
   if (shares === undefined) return lookingActivities.observeAndDecide(round);

@@ -20,8 +20,8 @@ export interface NotifyInput {
 }
 
 /**
- * Sends notifications to each webhook that wants them, with separate retries. Started by the cluster's entity and abandoned, since nothing
- * waits for it. Id `cluster/<name>/notify/…`.
+ * Sends notifications to each webhook that wants them, with separate retries. Started by the cluster's entity as an abandoned child
+ * workflow, since nothing waits for the result. Id `cluster/<name>/notify/…`.
  */
 export async function notify({ cluster, stories, webhooks, at }: NotifyInput): Promise<void> {
   showDetails(joinMarkdown(stories.map(describeStory), '\n\n'));

@@ -1,10 +1,13 @@
 import type { Wait } from '../cluster/plan.ts';
 
-/** Seconds for which an operation only waits, checking every second, before it ends. */
+/** An operation that can only wait checks every `shortPause` seconds, and ends after `shortest` seconds. */
 const shortPause = 1;
 const shortest = 25;
 
-/** Seconds for which an operation waits for starting components: machines may be busy. decide() reports them as blockers long before. */
+/**
+ * While components are starting, an operation goes on checking every `longPause` seconds, for up to `longest` seconds: machines may be
+ * busy. decide() reports such components as blockers long before that.
+ */
 const longPause = 5;
 const longest = 600;
 
@@ -17,7 +20,7 @@ export function pauseBeforeLook(waits: readonly Wait[], waited: number): number 
 }
 
 /**
- * Seconds until a campaign for all nodes checks its progress again, after a check of so many milliseconds: 5 to 30. Each check asks every
- * node, and must not take the worker's time from the rollout in a large cluster.
+ * Seconds (5 to 30) until a campaign for all nodes checks its progress again. `milliseconds` is how long the last check took. Each check
+ * asks every node, and must not take the worker's time from the rollout in a large cluster.
  */
 export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

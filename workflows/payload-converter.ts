@@ -15,7 +15,10 @@ export const payloadConverter: PayloadConverter = {
   },
 };
 
-/** Whether a value was encrypted by somebody with the key. All inputs of workflows are objects; without a key nothing is marked. */
+/**
+ * Whether a value was encrypted by somebody with the key. All inputs of workflows are objects; a worker without a key marks no payload as
+ * unencrypted.
+ */
 export function isFromManager(input: unknown): boolean {
   return typeof input === 'object' && input !== null && !unencrypted.has(input);
 }

@@ -27,7 +27,7 @@ import { summaryOf, type ActivityPlace } from './summaries.ts';
 const heartbeatTimeout = '10 seconds';
 
 /**
- * Attempts per activity. The limit is high, because attempts whose worker crashed count as well. Activities that fail themselves are given
+ * Attempts per activity. The limit is high, because attempts whose worker crashed count as well. Activities that throw an error are given
  * up much sooner (asActivities), and errors with the remedy `never` are not retried at all.
  */
 const retry = {
@@ -61,7 +61,7 @@ const trying = proxyActivities<
   retry: { ...retry, maximumAttempts: 3 },
 });
 
-/** The same, with time to download a snapshot from a bucket. */
+/** Like `trying`, with time to download a snapshot from a bucket. */
 const restoring = proxyActivities<RestoreActivities>({
   startToCloseTimeout: '2 hours',
   heartbeatTimeout,
@@ -75,7 +75,7 @@ const acting = proxyActivities<StepActivities & DismantlingActivities>({
   retry,
 });
 
-/** These run commands of the declaration, which has limits for them. */
+/** These run commands of the declaration, which sets its own timeouts for them. */
 const runCommands = ['rebootMachine', 'checkBoot', 'checkRepair', 'repairMachine'] as const;
 
 const commanding = proxyActivities<Pick<StepActivities, (typeof runCommands)[number]>>({
@@ -94,7 +94,7 @@ const pulling = proxyActivities<Pick<StepActivities, (typeof mayPull)[number]> &
   retry,
 });
 
-/** A snapshot of several gigabytes, and its copy over a slow line. */
+/** Time to take a snapshot of several gigabytes, and to copy it over a slow line. */
 const backing = proxyActivities<BackupActivities & DrillActivities & RecoveryActivities>({
   startToCloseTimeout: '2 hours',
   heartbeatTimeout,

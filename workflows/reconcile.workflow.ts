@@ -17,7 +17,7 @@ const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
   cluster: string;
-  /** `Decision.shares` of the look before. */
+  /** `Decision.shares` of the previous look. */
   shares?: number;
   /** Carried over continue-as-new. */
   carried?: { epoch: number; round: number; done: string[]; failed: UnitFailure[]; spent?: string[] };
@@ -26,7 +26,7 @@ export interface ReconcileInput extends ReconcileRequest {
 export interface ReconcileResult {
   report: OperationReport;
   intervalSeconds: number;
-  /** RFC 3339. The report covers everything that happened before. */
+  /** RFC 3339. The report covers everything that happened before this time. */
   observedAt: string;
   /** Webhooks with the events they want; absent when none is declared. */
   webhooks?: Decision['webhooks'];
@@ -88,7 +88,10 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
 /** Repetitions of a unit in one operation after which it is given up: something undoes it, or the observation does not show it. */
 const mostRepeats = 3;
 
-/** A round of 50 nodes adds 900 events for each step. A run still lasts until it would have found a fruitless unit: few titles are carried over. */
+/**
+ * A round of 50 nodes adds 900 events for each step. Even with a long history, a run lasts enough rounds to detect a fruitless unit,
+ * because only the last 100 titles of done units are carried over to the next run.
+ */
 const isRunOver = (rounds: number): boolean =>
   rounds >= roundsPerRun || (rounds > mostRepeats && wf.workflowInfo().continueAsNewSuggested);
 
@@ -147,7 +150,7 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
   return { report, intervalSeconds, observedAt, ...(webhooks && { webhooks }), ...(shares && { shares }) };
 }
 
-/** The first step that a pause holds up, for the person who ends it. */
+/** The first step that a pause delays, shown to the person who resumes the cluster. */
 function nextOf({ steps: [next] }: Plan): Pick<OperationReport, 'nextStep'> {
   return next === undefined ? {} : { nextStep: describeStep(next) };
 }

@@ -61,7 +61,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
     }
     if (seen) tell({ ...(seen.rotation && fromRotation(seen.rotation)), missing: seen.missing, more: seen.more });
     const heard = wishes;
-    // A failed check was slow for another reason than the cluster's size.
+    // The duration of a failed check says nothing about the cluster's size, so a fixed pause follows.
     const pause = seen ? pauseAfterCheck(Date.now() - began) : pauseSeconds;
     if (seen?.state !== 'complete')
       await wf.condition(() => wishes > heard, pause * 1000, { summary: 'reconcile is at work' });

@@ -20,9 +20,9 @@ export interface ChangeSecretsKey {
 }
 
 /**
- * Campaign that changes the key, or the provider, for Secrets. It moves the record of the encryption from stage to stage, each time the one
- * before is complete, and rewrites the stored Secrets in between; reconcile replaces the API servers. Started by `cke-client secrets
- * rotate-key`, id `cluster/<name>/secrets-key`; ends when the old key is dropped. After a terminate the same command continues at the
+ * Campaign that changes the key, or the provider, for Secrets. It moves the record of the encryption from stage to stage, whenever a stage
+ * is complete, and rewrites the stored Secrets in between; reconcile replaces the API servers. Started by `cke-client secrets rotate-key`,
+ * id `cluster/<name>/secrets-key`; ends when the old key is dropped. If the workflow is terminated, the same command continues at the
  * recorded stage.
  */
 export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKey): Promise<KeyChangeProgress> {

@@ -13,7 +13,8 @@ export function headersWithSender(headers: Headers, person: string): Headers {
 
 /**
  * Writes the sender's name into `by` of the inputs, and of each of their parts that names somebody, whatever the client has written.
- * `carried` is left out: a run passes it to its next run. Without a gateway, which names the sender, the client's name stays.
+ * `carried` is left out: a run passes it to its next run. Without a gateway no header names the sender, so the name that the client wrote
+ * stays.
  */
 export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
   const payload = headers[senderHeader];

@@ -7,8 +7,8 @@ import { sshKeyActivities } from './proxies.ts';
 const lanes = 20;
 
 /**
- * Rotates the SSH key on all servers: adds and tests the new key, or removes the old one. Started by `cke-client ssh rotate-key`, once for
- * each. Returns the result of each server; one that does not answer does not delay the others.
+ * Rotates the SSH key on all servers: adds and tests the new key, or removes the old one. Started by `cke-client ssh rotate-key`, once to
+ * add and once to remove. Returns the result of each server; a server that does not answer does not delay the others.
  */
 export async function sshKeyWorkflow({ cluster, change }: ChangeSshKey): Promise<ServerOutcome[]> {
   const { servers, own } = await sshKeyActivities.serversOfSshKey({ cluster });

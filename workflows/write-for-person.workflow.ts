@@ -3,7 +3,7 @@ import { lookingActivities } from './proxies.ts';
 
 /**
  * Writes one thing into the management etcd for a person with a login, in the name of this person. Started by cke-client, id
- * `cluster/<name>/write/<id>`. Returns the revision where it is a declaration.
+ * `cluster/<name>/write/<id>`. For a declaration, returns its revision.
  */
 export async function writeForPerson(order: PersonalWrite): Promise<{ revision: number } | void> {
   switch (order.write) {

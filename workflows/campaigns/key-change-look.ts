@@ -10,7 +10,7 @@ export interface KeyChangeCampaign {
   wake: (because: string) => Promise<void>;
 }
 
-/** How soon to check again: API servers are being replaced, or people or servers are waited for. */
+/** How soon to check again. `busy`: API servers are being replaced. `idle`: the campaign waits for people or servers. */
 export type Pace = 'busy' | 'idle';
 
 /** Checks the present stage, and enters the next one if possible. Never gives up when servers are down. */
