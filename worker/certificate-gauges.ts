@@ -64,7 +64,7 @@ export function certificateGauges(registry: Registry) {
 
 const hour = 3_600_000;
 
-/** A gauge of the manager's own certificates: this worker's, and those that its servers show. They are looked at once an hour. */
+/** A gauge of the manager's own certificates: this worker's, and those that the manager's servers present. They are read once an hour. */
 export function managerCertificateGauge(registry: Registry, settings: Settings): void {
   let looked = 0;
   const gauge = new Gauge({
@@ -75,7 +75,7 @@ export function managerCertificateGauge(registry: Registry, settings: Settings):
     async collect() {
       if (Date.now() - looked < hour) return;
       looked = Date.now();
-      // The other figures have to be had without these.
+      // A failure here must not fail the scrape of the other metrics.
       const found = await managerCertificates(settings, 'the worker').catch(() => []);
       for (const { owner, notAfter } of found) gauge.set({ owner }, notAfter.getTime() / 1000);
     },

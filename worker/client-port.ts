@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { type Server, ServerCredentials, type ServerUnaryCall } from '@grpc/grpc-js';
 
-/** PEM texts: a certificate with its key, and the CA of those on the other side. */
+/** PEM texts: a certificate with its key, and the CA that signs the peers' certificates. */
 export interface Certificate {
   ca: string;
   certificate: string;

@@ -18,7 +18,7 @@ export function drainGauges(registry: Registry) {
   const refused = gauge('cke_drain_refused_pods', 'Pods of a node that could not be evicted at the last attempt');
   const firstRefused = gauge('cke_drain_refused_pod_info', 'The first of these pods; always 1', 'pod');
   const postponed = gauge('cke_drain_postponements', 'Drains before a reboot or a repair that were given up');
-  /** By cluster: each takes away one value that is shown. */
+  /** By cluster: one function per exported series, which removes that series. */
   const shown = new Map<string, (() => void)[]>();
 
   return ({ declaration, observation: { records } }: Look): void => {

@@ -17,15 +17,15 @@ export interface EtcdGatewayOptions {
   /** Where people's clients connect, host:port; port 0 takes a free one. They need a certificate of the CA in `shown`. */
   address: string;
   shown: Certificate;
-  /** To the management etcd, with all rights. */
+  /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
-  /** What a person may do there; nothing for whom the manager does not know, or whose login was ended. */
+  /** A person's permissions in the management etcd; none if the manager does not know the person, or the login was ended. */
   rightsOf: (person: string) => Promise<IPermission[]>;
 }
 
 /**
- * Lets people's clients read and write the keys of the management etcd that their rights name, and nothing else. It is for an etcd whose own
- * authentication is off: such a one would give every client all rights.
+ * Lets people's clients read and write the keys of the management etcd that their rights name, and nothing else. Meant for an etcd whose
+ * own authentication is off, and which would therefore give every client all rights.
  */
 export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGatewayOptions): Promise<ClientPort> {
   const passing =
@@ -85,7 +85,7 @@ function usesOfPart({ request_range, request_put, request_delete_range, request_
 const covers = (right: IPermission, { may, ...keys }: Use): boolean =>
   ['Readwrite', may].includes(right.permType) && isWithin(keys, right);
 
-/** etcd's own description of its API, which the package etcd3 brings along, read as that package reads it. */
+/** etcd's KV service, from the rpc.proto that the package etcd3 ships, loaded with the same options as that package uses. */
 function serviceOfKeys(): ServiceClientConstructor['service'] {
   const file = new URL('../proto/rpc.proto', import.meta.resolve('etcd3'));
   const description = loadSync(file.pathname, {

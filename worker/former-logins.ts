@@ -8,9 +8,9 @@ const minute = 60_000;
 const day = 1_440 * minute;
 
 /**
- * When the last login file of release 0.1.0 has expired, in milliseconds since 1970; 0 where there are none. `begun`: when the manager's CA
- * was made; `renewed`: when its own certificate was. A new manager gets both within a minute. The upgrade from release 0.1.0 renews the
- * certificate. Login files are valid for 30 days at most.
+ * When the last login file of release 0.1.0 has expired, in milliseconds since 1970; 0 where there are none. `begun`: when the manager's
+ * CA was made; `renewed`: when the manager's own certificate was issued. A new manager gets both within a minute. The upgrade from release
+ * 0.1.0 renews the certificate. Login files are valid for 30 days at most.
  */
 export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Date }): number {
   return renewed.getTime() - begun.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
@@ -18,7 +18,7 @@ export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Da
 
 /**
  * Lets clients without TLS through to Temporal, with the manager's certificate: login files of release 0.1.0 lead to a port without TLS.
- * `port` of all addresses of this machine.
+ * Listens on `port` at all addresses of this machine.
  */
 export function admitFormerLogins({ address, tls }: TemporalSettings, port: number): Server {
   const [host = '', temporalPort] = address.split(/:(?=\d+$)/u);

@@ -10,9 +10,10 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// deploy/three/docker-compose.yml runs this on each machine. People's certificates are of a CA of their own, which the servers do not know: with them one
-// gets to these ports only, where everybody has the rights of a role. The users of the management etcd say who has which. Its own authentication
-// stays off, as Patroni would lose its lease whenever a token ends, and with it the lead of PostgreSQL.
+// deploy/three/docker-compose.yml runs this on each machine. People's certificates come from a separate CA, which the servers do not
+// trust. So people can only connect to these gateways, which limit each person to the rights of a role. The users of the management etcd
+// record who has which role. etcd's own authentication stays off: whenever a token expired, Patroni would lose its lease, and with it the
+// leadership of PostgreSQL.
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();

@@ -3,8 +3,8 @@ import process from 'node:process';
 
 /**
  * Where a worker kills itself, in a test. `one`: at the nth call of an activity, before it does anything, or after its nth success, before
- * Temporal is told. A frozen worker continues there on SIGCONT. `each`: at every boundary of an activity that `file` does not name yet. It
- * is added to the file, so that a series of workers is killed once at each.
+ * Temporal is told. A frozen worker continues there on SIGCONT. `each`: at every boundary of an activity that `file` does not name yet.
+ * The boundary is added to the file, so that a series of workers is killed once at each boundary.
  */
 export type KillAt =
   | { at: 'one'; activity: string; when: 'before' | 'after'; nth: number; signal: 'SIGKILL' | 'SIGSTOP' }

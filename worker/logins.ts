@@ -12,7 +12,8 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // docker-compose.yml runs this. It makes the roles and users of the management etcd, switches its authentication on, and lets people's
 // clients use Temporal within their roles. On a manager that release 0.1.0 has started, people may have login files without a user of etcd
-// and without TLS for Temporal. Both doors then stay open until these files have expired.
+// and without TLS for Temporal. Until these files have expired, etcd's authentication then stays off, and Temporal stays reachable without
+// TLS.
 
 /** Where people's clients find Temporal. */
 const gatewayPort = 7232;

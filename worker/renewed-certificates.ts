@@ -3,15 +3,15 @@ import type { Settings } from '../activities/settings.ts';
 
 const tenSeconds = 10_000;
 
-/** The files with the certificates by which a program of the manager is known to its servers. */
+/** The files with the certificates with which a program of the manager authenticates to its servers. */
 export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
   const files = [etcd.cert_file, temporal.tls?.cert_file, vault.cert_file];
   return [...new Set(files.filter((file) => file !== undefined))];
 }
 
 /**
- * Calls `end` once when the certificate in a file has changed. Connections keep the one that they began with, and would fail when it ends: the
- * process has to be started again. Does not keep the process running.
+ * Calls `end` once when the certificate in a file has changed. Connections keep using the old certificate, and would fail when it expires,
+ * so the process has to be restarted. Does not keep the process running.
  */
 export function onRenewal(files: readonly string[], end: (file: string) => void): void {
   const before = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]));
@@ -24,7 +24,7 @@ export function onRenewal(files: readonly string[], end: (file: string) => void)
   timer.unref();
 }
 
-/** Not so for a file that can't be read: somebody may be writing it. */
+/** Whether the file's text has changed. False for a file that is empty or can't be read: somebody may be writing it. */
 function isAnother(file: string, before: string | undefined): boolean {
   try {
     const text = readFileSync(file, 'utf8');

@@ -16,9 +16,9 @@ export interface GatewayOptions {
   /** Where people's clients connect, host:port; port 0 takes a free one. They need a certificate of the CA in `shown`. */
   address: string;
   shown: Certificate;
-  /** Of Temporal, and the manager's own certificate for it. */
+  /** Temporal's address, and the manager's own client certificate for Temporal. */
   temporal: { address: string } & Certificate;
-  /** By the common name of a certificate. Undefined when the manager does not know it, or has ended the login. */
+  /** The role for the common name of a certificate. Undefined when the manager does not know the name, or has ended the login. */
   roleOf: (user: string) => Promise<PersonRole | undefined>;
 }
 
@@ -48,7 +48,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
             const asked = read(call.request);
             if (!mayAsk(role, asked))
               return answer(refused(`${person} has the role ${role}, which does not allow this`));
-            // The manager's own certificate names nobody: there CKE_OPERATOR does.
+            // The manager's own certificate names no person, so the name that the client took from CKE_OPERATOR stays.
             passOn({ upstream, call, request: user === manager ? call.request : inNameOf(person, asked) }, answer);
           })
           // The management etcd does not answer, or the request can't be read.
@@ -84,7 +84,7 @@ interface Passed {
   request: Buffer;
 }
 
-/** The client's deadline holds, and when it gives up, Temporal is told. */
+/** Forwards a request to Temporal with the client's deadline, and cancels it when the client cancels. */
 function passOn({ upstream, call, request }: Passed, answer: sendUnaryData<Buffer>): void {
   const options = { deadline: call.getDeadline() };
   const passed = upstream.makeUnaryRequest(

@@ -33,13 +33,17 @@ const looks = [
   'planFromInventory',
 ];
 
-/** Ids of read-only workflows. All other ids are locks, so that a workflow with such an id would block the worker. */
+/**
+ * Ids of read-only workflows. All other ids are locks: a read-only workflow started under such an id would block the worker's own
+ * workflow.
+ */
 const lookId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;
 
 /**
- * Workflows by which operators change a cluster, or have the worker run a command of theirs (`planFromTemplate`). Only administrators start others: those take a cluster apart, replace its data, change who
- * gets into its nodes, or are steps of an operation, which ask for no approval of their own.
+ * Workflows by which operators change a cluster, or have the worker run a command of theirs (`planFromTemplate`). Only administrators may
+ * start the other workflows, which destroy a cluster, replace its data, change who can log in to its nodes, or are steps of an operation,
+ * which ask for no approval of their own.
  */
 const changes = [
   'applyInventory',

@@ -71,7 +71,9 @@ export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<W
   return Worker.create({ ...parts, ...common, workflowBundle: { code: bundle.code }, workflowFailureErrorTypes });
 }
 
-/** Milliseconds until a task queue is tried again. The SDK refuses a queue that this process has not finished leaving. */
+/**
+ * Milliseconds until a task queue is tried again. The SDK refuses a queue whose previous worker in this process is still shutting down.
+ */
 const queueRetryMilliseconds = 5_000;
 
 /** Runs the activities of one more task queue until the signal aborts, or the process is told to stop. Never throws. */
