@@ -58,7 +58,7 @@ function isWithoutVault(error: unknown): boolean {
   return error instanceof CkeError && ['VaultSealed', 'VaultUnreachable'].includes(error.complaint.code);
 }
 
-/** Turns what an activity threw into what Temporal stores. Of an unexpected error that is only one redacted line. */
+/** Turns what an activity threw into what Temporal stores. For an unexpected error, only one redacted line is stored. */
 export function asFailure(error: unknown, turn: 'may retry' | 'last attempt' = 'may retry'): Error {
   if (error instanceof ApplicationFailure) return error;
   if (error instanceof Error && error.name === 'CancelledFailure') return error;

@@ -28,8 +28,8 @@ export interface Alarms {
 }
 
 /**
- * Collects alarms and wakes the cluster: at once for the first ones of a key, later and later for repeated ones, since a crash loop must
- * not make the cluster reconcile without end.
+ * Collects alarms and wakes the cluster: at once for the first alarms of a key, with a growing delay for repeated alarms, since a crash
+ * loop must not make the cluster reconcile without end.
  */
 export function createAlarms(wake: (because: string) => void, now: () => number = Date.now): Alarms {
   const sources = new Map<string, Source>();

@@ -91,7 +91,7 @@ function leftBehind(declaration: Declaration, { memberships }: Begun): Record<st
   return Object.fromEntries(others.map(([name, one]) => [name, { ...one, state: 'removed' as const }]));
 }
 
-/** The data directories of the cluster that had data. Those of an unfinished restore hold none. */
+/** The data directories that held the cluster's data before the restore. The new directories of an unfinished restore hold no data. */
 function directoriesOf({ state, memberships, restore }: Begun): Record<string, string> {
   if (state === 'started' && restore !== undefined) return restore.before;
   return Object.fromEntries(Object.entries(memberships).map(([node, { directory }]) => [node, directory]));
@@ -108,8 +108,8 @@ export async function demandLostQuorum(ports: RestorePorts, declaration: Declara
 }
 
 /**
- * What is known of the quorum. Control planes that can't be asked are only forgiven where the others are a quorum.
- * @throws CkeError that names them
+ * What is known of the quorum. Unreachable control planes are tolerated only if the other members form a quorum.
+ * @throws CkeError that names the unreachable control planes
  */
 async function factsOf(ports: RestorePorts, declaration: Declaration, { order, known }: Asked): Promise<RestoreFacts> {
   const { loss, lost = [] } = order;

@@ -59,7 +59,10 @@ function allExchanged(wished: Declaration): Declaration {
   return { ...wished, update_strategy: { ...wished.update_strategy, rolling_replace: true } };
 }
 
-/** Drops version problems that the running versions disprove. A downgrade stays refused while an operation runs: it may start the newer version. */
+/**
+ * Drops version problems that the running versions disprove. A downgrade stays refused while an operation runs: the operation may start
+ * the newer version.
+ */
 async function withoutRefuted(
   ports: ChangePorts,
   written: Problem[],

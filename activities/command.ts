@@ -18,7 +18,7 @@ interface CommandOptions {
   /** Attempts after the first one. */
   retries: number;
   intervalSeconds: number;
-  /** Asked before each further attempt: whether the last one has done its work, although it seemed to fail. */
+  /** Asked before each further attempt: whether the previous attempt has done its work, although it seemed to fail. */
   isDone?: () => Promise<boolean>;
   /** Longest accepted output; 1 MiB when absent. */
   mostBytes?: number;
@@ -50,7 +50,10 @@ export async function runCommand(argv: readonly string[], options: CommandOption
   }
 }
 
-/** Runs nothing. @throws CkeError NotHealthy, as `runCommand` does, when the worker can't run the program at all */
+/**
+ * Checks that the command's program is executable, without running it. @throws CkeError NotHealthy, as `runCommand` does, when the worker
+ * can't run the program at all
+ */
 export async function demandProgram(
   argv: readonly string[],
   names: Pick<CommandOptions, 'field' | 'machine'>,

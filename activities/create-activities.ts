@@ -64,7 +64,7 @@ export interface Ports {
   /** Signals the entity of a cluster. */
   wake: (cluster: string, because: string) => Promise<void>;
   takeLooks: WatchPorts['takeLooks'];
-  /** Deletes the schedules of a destroyed cluster; none is fine. */
+  /** Deletes the schedules of a destroyed cluster; succeeds if there are none. */
   endUpkeep: (cluster: string) => Promise<void>;
 }
 

@@ -61,7 +61,10 @@ export async function followNode(input: FollowNode): Promise<void> {
 const shortestPause = 1_000;
 const longestPause = 60_000;
 
-/** The connection remembers a refused login, so that asking again costs none, but tries a new key from Vault at once. */
+/**
+ * Longest pause after a refused login, in milliseconds. It can be short: the connection remembers the refusal, so asking again causes no
+ * further login, but a new key from Vault is tried at once.
+ */
 const longestPauseWhenRefused = 10_000;
 
 /**

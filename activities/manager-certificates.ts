@@ -15,8 +15,8 @@ export interface ManagerCertificate {
 const longestMilliseconds = 5_000;
 
 /**
- * The certificates that the manager's servers show now, and the caller's own by the name `caller`. A server that does not answer, or does
- * without TLS, is left out. Rejects when the caller's own files can't be read.
+ * The certificates that the manager's servers show now, and the caller's own certificate, with `caller` as its owner. A server that does
+ * not answer, or does not use TLS, is left out. Rejects when the caller's own files can't be read.
  */
 export async function managerCertificates(
   { etcd, temporal, vault }: Settings,
@@ -45,12 +45,12 @@ export async function managerCertificates(
 interface Server {
   host: string;
   port: number;
-  /** PEM: etcd and Temporal speak to nobody without a certificate. */
+  /** Client certificate, PEM: etcd and Temporal refuse clients without one. */
   cert: Buffer;
   key: Buffer;
 }
 
-/** Nothing is sent, so that the certificate need not be believed: one that has ended is read, too. */
+/** When the server's certificate expires. No data are sent, so the certificate need not be verified: an expired one is read, too. */
 function endOfShown(server: Server): Promise<Date | undefined> {
   const name = isIP(server.host) === 0 ? { servername: server.host } : {};
   return new Promise((resolve) => {

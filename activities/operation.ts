@@ -117,7 +117,7 @@ async function recordMembers(
   await records.putEtcdRecord(cluster, etcd, { version, epoch });
 }
 
-/** Whether a person asked for this operation. Then nodes that refused a login are tried again at once, since the reason may be fixed. */
+/** Whether a person asked for this operation. If so, nodes that refused a login are tried again at once, since the reason may be fixed. */
 const isAskedFor = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
   !['nobody', 'timer', 'event'].includes(requestedBy);
 

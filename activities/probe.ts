@@ -30,7 +30,7 @@ export async function probeComponent({ declaration, node, component, ca, openLoc
   try {
     const port = await openLocalPort(at.port);
     if (port === 'nobody listens') return notListening(at);
-    // Without a forwarded port it counts as healthy while it runs, like components without a health port.
+    // If sshd does not forward the port, the component counts as healthy while it runs, like components without a health port.
     if (port === 'not forwarded') return { state: 'healthy' };
     const { address: host } = node;
     const createConnection = () => (at.scheme === 'https' ? connect({ socket: port, host, ca }) : port);
@@ -49,7 +49,7 @@ function ask(url: string, at: HealthPort, connection: RequestOptions & { ca?: st
       resolve(status === 200 ? { state: 'healthy' } : { state: 'unhealthy', because: `${at.path} answers ${status}` });
     });
     request.on('error', (error: Error & { code?: string }) =>
-      // A closed port is an answer of the machine; silence proves nothing.
+      // A refused connection proves that nothing listens; a timeout proves nothing.
       resolve(
         error.code === 'ECONNREFUSED'
           ? notListening(at)

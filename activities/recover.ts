@@ -113,7 +113,7 @@ const stillSeconds = 5;
 /**
  * Copies the database of a member, whether it serves clients or not, and appends its SHA-256 as in a snapshot. Returns the path of the
  * copy.
- * @throws CkeError BackupFailed when something writes to it
+ * @throws CkeError BackupFailed when something writes to the database during the copy
  */
 async function copyData(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
   const data = await dataOf(ports, declaration, node);

@@ -4,8 +4,8 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Vault } from './vault/vault.ts';
 
 /**
- * Vault itself verifies the plugin's certificates when it logs in, so its login has to trust the CAs of each stage. Reconcile does not
- * reach it.
+ * Vault itself verifies the plugin's certificates when the plugin logs in, so Vault's login has to trust the CAs of each stage. Reconcile
+ * does not update that login.
  */
 interface LoginPorts {
   vault: Pick<Vault, 'kmsLoginDrift' | 'ensureKmsLoginTrust'>;

@@ -43,7 +43,7 @@ export async function runningMembers(
         return container?.state === 'running' ? [name] : [];
       } catch (error) {
         if (masters.has(name)) silent.push({ name, error });
-        // A former one might still belong to a quorum, unless a person says that its machine is gone for good.
+        // A former control plane might still belong to a quorum, unless a person says that its machine is gone for good.
         return masters.has(name) || lost.includes(name) ? [] : [name];
       }
     }),
@@ -51,7 +51,7 @@ export async function runningMembers(
   return { running: states.flat(), silent };
 }
 
-/** A restore needs every declared control plane. The error names all that don't answer, and the way on without them. */
+/** A restore needs every declared control plane. The error names all that don't answer, and says how to continue without them. */
 export function silentControlPlanes(cluster: string, silent: readonly SilentNode[], lost: readonly string[]): CkeError {
   const given = silent.find(({ name }) => lost.includes(name));
   if (given !== undefined) return stillDeclared(given.name, lost);

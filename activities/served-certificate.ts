@@ -5,7 +5,7 @@ import { ports } from '../cluster/components/endpoint.ts';
 
 const handshakeMilliseconds = 3_000;
 
-/** Where components serve with a certificate that they take up while they run. */
+/** Ports on which components serve a certificate that they reload without a restart. */
 export const served: Partial<Record<Component, { kind: CertificateKind; port: number }[]>> = {
   etcd: [
     { kind: 'etcd-server', port: ports.etcdClient },

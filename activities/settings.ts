@@ -122,7 +122,7 @@ function schema(directory: string) {
       namespace: z.string().min(1).default('default'),
       /** Web UI, shown to people only. */
       ui: z.url().optional(),
-      /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: not at all. */
+      /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: no codec server. */
       codec_server: hostAndPort.optional(),
       /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
       codec_login: z.boolean().optional(),

@@ -14,7 +14,7 @@ interface UpkeepPorts {
 export function vaultUpkeepActivities({ vault, store }: UpkeepPorts): VaultUpkeepActivities {
   return {
     async tidyAuthority({ cluster, authority }) {
-      // With other providers the mount may not exist.
+      // If Vault does not wrap the keys for Secrets, the mount of the plugin's CA may not exist.
       if (authority === pluginAuthority && !(await hasPlugins(store, cluster))) return;
       await vault.tidy({ cluster, authority });
     },

@@ -19,7 +19,7 @@ export interface WatchPorts {
   quiet: QuietNodes;
   /** Raises an alarm when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
-  /** Has this worker take the looks at a cluster until the signal aborts. Never throws. */
+  /** Makes this worker run the looks at a cluster, from the cluster's own task queue, until the signal aborts. Never throws. */
   takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
   /** Signals the cluster's entity. */
   wake: (cluster: string, because: string) => Promise<void>;
@@ -48,7 +48,7 @@ export function watchActivities({
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
           if (isLarge(declaration)) looks ??= takeLooks(cluster, signal);
         } catch {
-          // Nothing is declared yet, or the management etcd is down. Then its watch reports when it is back.
+          // Nothing is declared yet, or the management etcd is down. The watch of the management etcd calls this again when that changes.
         }
       };
       await refresh();

@@ -45,7 +45,7 @@ export interface CampaignActivities {
   /** Adds a node to the reboot queue. Throws InvalidRequest for an undeclared node. */
   askForReboot(input: { cluster: string; node: string; by: string }): Promise<void>;
   lookAtReboot(input: { cluster: string; node: string }): Promise<RebootLook>;
-  /** Takes a node out of the reboot queue; it takes pods again. */
+  /** Takes a node out of the reboot queue; the node becomes schedulable again. */
   cancelReboot(input: { cluster: string; node: string }): Promise<void>;
   /**
    * Adds a machine to the repair queue. Throws InvalidRequest when the declaration has no such operation for its machine type, or when the
@@ -53,7 +53,7 @@ export interface CampaignActivities {
    */
   askForRepair(input: RepairOrder): Promise<void>;
   lookAtRepair(input: MachinePlace): Promise<RepairLook>;
-  /** Cancels an unfinished repair; the node takes pods again. */
+  /** Cancels an unfinished repair; the node becomes schedulable again. */
   cancelRepair(input: MachinePlace & { by: string }): Promise<void>;
 }
 
@@ -124,7 +124,10 @@ export interface RotationActivities {
   lookAtRotation(input: RotationPlace): Promise<RotationLook>;
   /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last one. Idempotent. */
   advanceRotation(input: RotationPlace & { stage: RotationStage }): Promise<void>;
-  /** Where the stage needs it: restarts workloads, removes the old CA from what API servers publish, updates the CA by which Vault lets plugins in. */
+  /**
+   * Where the stage needs it: restarts workloads, removes the old CA from what API servers publish, updates the CAs that Vault trusts for
+   * the plugins' login.
+   */
   settleHolders(input: RotationPlace): Promise<void>;
 }
 

@@ -81,7 +81,7 @@ export interface TellWebhook {
 }
 
 export interface NotifyActivities {
-  /** Posts one story to one webhook; nothing when it is not declared any more. Throws NotificationFailed. */
+  /** Posts one story to one webhook; does nothing when the webhook is not declared any more. Throws NotificationFailed. */
   tellWebhook(input: TellWebhook): Promise<void>;
 }
 
@@ -166,7 +166,10 @@ export interface RecoveryActivities {
    * `place`
    */
   lookAtSurvivors(input: SurvivorsOrder): Promise<Survivor[]>;
-  /** Copies the data of member `from` to the worker's machine, and orders a restore from them. @throws the errors of the two above */
+  /**
+   * Copies the data of member `from` to the worker's machine, and orders a restore from them. @throws the errors of `lookAtSurvivors` and
+   * `beginRestore`
+   */
   beginRecovery(input: RecoveryOrder): Promise<void>;
 }
 

@@ -37,7 +37,7 @@ export interface EtcdActivities {
   /** Waits until every member is in sync, and records the end of the bootstrap. */
   concludeBootstrap(input: Mandate): Promise<void>;
   moveLeaderAway(input: NodeMandate): Promise<void>;
-  /** Pulls the image, checks on fresh facts that the quorum bears a restart, and replaces or starts the voter's container. */
+  /** Pulls the image, checks on fresh facts that the quorum survives a restart, and replaces or starts the voter's container. */
   restartMember(input: NodeMandate & { containerId?: string }): Promise<void>;
   /** Starts the stopped container of a voter unchanged, if its data directory is intact; also on a node that is leaving. */
   startMember(input: NodeMandate & { containerId: string }): Promise<void>;
@@ -66,7 +66,7 @@ export interface EtcdActivities {
   dropMembership(input: NodeMandate): Promise<void>;
 }
 
-/** Activities on nodes that have left the declaration. All but the first refuse a declared node. */
+/** Activities on nodes that have left the declaration. All except `evictPods` refuse a declared node. */
 export interface DepartureActivities {
   /**
    * Cordons the node and asks each of its pods once to leave (Eviction API). Refusals are recorded with their reasons. A declared node is

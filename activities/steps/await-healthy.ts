@@ -11,20 +11,20 @@ import { pauseAfter } from './look-again.ts';
 import type { NodePlace, Places } from './places.ts';
 import { crashLoopError, notRunning, startupOf } from './startup.ts';
 
-/** A component without a health endpoint has proven itself after being seen running so often without a restart. */
+/** A component without a health endpoint counts as healthy if it is running after this many looks. */
 const provenLooks = 4;
 
 interface HealthPorts {
   places: Places;
   credentials: OwnCredentials;
   kubernetes: Pick<Kubernetes, 'probe'>;
-  /** After this the operation goes on, and its next looks wait for what is still starting. */
+  /** After this time the operation goes on, and its next looks wait for a component that is still starting. */
   patienceMilliseconds?: number;
 }
 
 /**
- * Waits until a component serves; fails early, with its last log lines, when it keeps crashing. One that is still starting when the time is
- * over has not failed: its machine may be slow or busy.
+ * Waits until a component serves; fails early, with its last log lines, when it keeps crashing. A component that is still starting at the
+ * timeout has not failed: its machine may be slow or busy.
  */
 export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, 'awaitHealthy'> {
   const { patienceMilliseconds = 45_000 } = ports;
@@ -56,7 +56,7 @@ interface HealthInput {
   place: NodePlace;
   mandate: ComponentMandate;
   container: InspectedContainer | undefined;
-  /** How often it was looked at. */
+  /** How many times the container has been inspected. */
   looks: number;
 }
 

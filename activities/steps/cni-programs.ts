@@ -11,8 +11,8 @@ interface Bringing {
 }
 
 /**
- * Installs CNI programs on a node that lacks `loopback`, which every pod needs, or one that its declared configuration names. If none is
- * declared, a failed pull of the image is ignored, since network add-ons install their own programs.
+ * Installs CNI programs on a node that lacks `loopback`, which every pod needs, or a program that its declared CNI configuration names. If
+ * no program is declared, a failed pull of the image is ignored, since network add-ons install their own programs.
  */
 export async function bringCniPrograms({ place, fence, mandate }: Bringing): Promise<void> {
   const { declaration, node, docker, files } = place;

@@ -24,7 +24,7 @@ interface DestructionPorts {
 
 const stopSeconds = 30;
 
-/** Attempts to change the record; there are fewer control planes. */
+/** Attempts to change the etcd record: more than there are control planes, whose writes can conflict. */
 const conflicts = 10;
 
 /**
@@ -72,7 +72,8 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     },
 
     async concludeDestruction({ cluster, revision, epoch, by, done, left }) {
-      // Deleted before the result is recorded: after that, a new cluster of this name could be created, and would lose its schedules.
+      // The schedules are deleted before the result is recorded: after that, a new cluster of this name could be created, and would lose
+      // its schedules.
       if (left.length === 0) await ports.endUpkeep(cluster);
       const { at, finishedAt = at } = await store.destructions.conclude(cluster, { left, epoch });
       const failed = left.map(({ node, because }) => ({

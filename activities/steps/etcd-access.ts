@@ -11,7 +11,7 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { Places } from './places.ts';
 
-/** Looks, one per second: twice the time for which members have to be stable (I-04). */
+/** Most looks while waiting, one per second: together twice the time for which members have to be stable (I-04). */
 const mostLooks = 20;
 const longestMilliseconds = 30_000;
 
@@ -58,7 +58,7 @@ interface Waiting {
   observe: () => Promise<ObservedEtcd>;
   /** The rule for the planned change. */
   may: (etcd: ObservedEtcd) => Verdict;
-  /** Lets so many seconds pass. */
+  /** Waits for some seconds. */
   pause: (seconds: number) => Promise<void>;
 }
 

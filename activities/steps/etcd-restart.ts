@@ -46,8 +46,8 @@ async function handOver({ fence, etcd }: EtcdPorts, mandate: NodeMandate, { reac
 }
 
 /**
- * I-03, W-05, W-06 on fresh facts: a voter is started only on an intact data directory, and a running one is not stopped if its directory
- * was emptied. It is stopped only if the quorum bears that, and one more failure.
+ * I-03, W-05, W-06 on fresh facts: a voter is started only on an intact data directory, and a running voter is not stopped if its
+ * directory was emptied. A voter is stopped only if the quorum survives both that stop and one more failure.
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
   const place = await ports.places.ofMember(mandate);
@@ -99,7 +99,10 @@ async function standingMembership({ store }: EtcdPorts, { cluster, node }: NodeM
   return membership;
 }
 
-/** Waits until the others can do without this member. If it leads again by then, moves leadership away, and checks once more. */
+/**
+ * Waits until the other members can keep the quorum without this member. If this member is the leader again by then, moves leadership
+ * away, and checks once more.
+ */
 async function demandRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);
   const look = async () => {

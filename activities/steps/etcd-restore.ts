@@ -11,7 +11,7 @@ import type { EtcdPorts } from './etcd-access.ts';
 import { staleBootstrap } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-/** Stops everything of the old cluster: writes that it still accepted would be lost. */
+/** Stops the node's API server and old etcd member: writes that they still accepted would be lost. */
 export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await places.at(mandate);
   await restoreOf(store, mandate);
@@ -122,7 +122,7 @@ async function endOf({ pause }: EtcdPorts, { docker }: NodePlace, id: string): P
   }
 }
 
-/** Without data, etcd would found an empty cluster. */
+/** The error for a restored directory without data, on which etcd would bootstrap an empty cluster. */
 function notWhole(node: string, directory: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',

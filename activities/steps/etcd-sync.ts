@@ -31,7 +31,7 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
 }
 
 /**
- * Waits a while until a restarted member is in sync; one that catches up slowly is waited for by the operation's next looks.
+ * Waits a while until a restarted member is in sync; if it catches up slowly, the operation's next looks go on waiting.
  * @throws CkeError CrashLoop, at once, when it keeps crashing
  */
 export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {

@@ -23,7 +23,7 @@ interface Source {
 
 /**
  * Adds the data of a Secret, the CA for webhooks that ask for it, and a new certificate if one is requested.
- * @throws CkeError Vault…; VaultFailed where this object alone is concerned
+ * @throws CkeError Vault…; VaultFailed when the failure concerns only this object
  */
 export async function filledIn(source: Source, { object, secretVersion = 0 }: StoredResource): Promise<Filled> {
   if (wantsAuthority(object)) return withAuthority(source, object);

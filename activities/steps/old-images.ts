@@ -13,8 +13,9 @@ export function previousImage(standing: Standing | undefined, image: string): st
 }
 
 /**
- * The image that is not needed any more after a replacement: the present and the previous one are kept, and the one before is removed. It
- * was ours, since a label of our container names it. Undefined while any of our containers on the node uses it, or names it as previous.
+ * The image that is not needed any more after a replacement: the present and the previous image are kept, and the third newest is removed.
+ * That image is ours, since a label of our container names it. Undefined while any of our containers on the node uses it, or names it as
+ * previous.
  */
 export function needlessImage(standing: Standing | undefined, listed: readonly ListedContainer[]): string | undefined {
   const oldest = standing && readLabels(standing.labels).previousImage;
@@ -27,7 +28,7 @@ interface Dropping {
   docker: Pick<NodeDocker, 'list' | 'removeImage'>;
   fence: Fence;
   mandate: Mandate;
-  /** Labels of the container before this one. */
+  /** The container that was replaced. */
   standing: Standing | undefined;
 }
 

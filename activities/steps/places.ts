@@ -43,7 +43,7 @@ export interface Places {
   at(mandate: NodeMandate): Promise<NodePlace>;
   /**
    * A node that has left the declaration, or any node of a cluster that this mandate destroys.
-   * @throws CkeError StalePlan for one that is declared, or is not on record
+   * @throws CkeError StalePlan for a node that is declared, or is not on record
    */
   departed(mandate: NodeMandate): Promise<BarePlace>;
   /** A declared node, or one that has left. */

@@ -14,6 +14,9 @@ export function postponement(before: Postponement | undefined, because: string):
   return { times, because, until: new Date(Date.now() + seconds * 1000).toISOString() };
 }
 
-/** Whether it is postponed already: an earlier attempt of this activity did that, and its worker crashed before it could report. */
+/**
+ * Whether the reboot or repair is postponed already: an earlier attempt of this activity did that, and its worker crashed before it could
+ * report.
+ */
 export const isPostponed = ({ postponed }: { postponed?: Postponement }): boolean =>
   postponed !== undefined && Date.parse(postponed.until) > Date.now();

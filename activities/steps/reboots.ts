@@ -42,7 +42,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   const update = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
-  /** Whether an earlier attempt, whose worker crashed, has told the machine to reboot, and it goes down or has done so. */
+  /** Whether an earlier attempt, whose worker crashed, has told the machine to reboot, and the machine is going down or has rebooted. */
   const hasObeyed = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (let left = goingDownSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
@@ -100,7 +100,10 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   };
 }
 
-/** Asked before a drain, which would be for nothing. @throws CkeError, after postponing the reboot, when its command can't be run */
+/**
+ * Checks before a drain that the reboot command can be run: otherwise the drain would be wasted. @throws CkeError, after postponing the
+ * reboot, when its command can't be run
+ */
 export async function demandRebootCommand(
   { fence, store }: Pick<RebootPorts, 'fence' | 'store'>,
   mandate: NodeMandate,
@@ -128,7 +131,10 @@ const stillUp = (seconds: number): string => `told to reboot, it was still up af
 
 const notThere = (): string => 'not there';
 
-/** They are updated by the reboot. It does not wait for those that can't be deleted. */
+/**
+ * Deletes the node's pods of OnDelete DaemonSets, so that the reboot updates them. The reboot does not wait for pods that can't be
+ * deleted.
+ */
 async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, place: NodePlace): Promise<void> {
   const node = place.node.name;
   try {
@@ -140,7 +146,9 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
   }
 }
 
-/** Remembers the boot id that the machine had when it was told to reboot: if it has another one later, it is not told again. */
+/**
+ * Remembers the boot id that the machine had when it was told to reboot: if the boot id differs later, the machine is not rebooted again.
+ */
 function postponed(
   { by, at, begun, postponed: before }: RebootRecord,
   { because, ...needs }: Pick<Postponement, 'because' | 'needs'>,

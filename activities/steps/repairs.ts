@@ -101,7 +101,7 @@ function unchecked(record: RepairRecord, because: string): RepairRecord {
   return record.command ? { ...record, postponed } : withoutTurn(record, postponed);
 }
 
-/** The health check can be run again. */
+/** The record after a health check could be run: drops a postponement that waited for a person. */
 function checked(record: RepairRecord): RepairRecord {
   const { postponed, ...rest } = record;
   return postponed?.needs ? rest : record;

@@ -40,7 +40,7 @@ export function recordAfterAttempt(
   };
 }
 
-/** The record with one more refusal; of a deletion when there is no revision. */
+/** The record with one more refusal. Without `revision`, a deletion was refused. */
 export function refusedRecord(record: AppliedResource, because: string, revision?: string): AppliedResource {
   const before = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
   const refused: ResourceRefusal = {

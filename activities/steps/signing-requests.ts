@@ -51,7 +51,7 @@ export function signingActivities({
           return [error];
         }
       });
-      // Each is completed by itself, so that a failure does not affect the others.
+      // Each request is completed separately, so that a failure does not affect the others.
       const [first] = failures.flat();
       if (first !== undefined) throw first;
     },
