@@ -79,7 +79,7 @@ export async function readLargeFile(engine: Engine, { from, to, milliseconds }: 
   });
 }
 
-/** A file of the node; undefined when it is not there, or the file container is not. */
+/** A file of the node; undefined when the file or the file container does not exist. */
 export async function readArchive(engine: Engine, path: string): Promise<Buffer | undefined> {
   return withArchive(engine, path, async (stream) => {
     const reader = stream.pipe(extract());

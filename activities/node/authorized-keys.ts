@@ -15,7 +15,7 @@ export interface AuthorizedKeys {
 }
 
 /**
- * A constant script for `sh -c`, with verb, file and key line as its arguments. It keeps the lines of others, and never leaves the file
+ * A constant script for `sh -c`, with verb, file and key line as its arguments. It keeps all other lines, and never leaves the file
  * without any key. If the directory is not writable, the file is rewritten in place.
  */
 const script = `exec 2>&1

@@ -3,7 +3,7 @@ import type { ClientChannel } from 'ssh2';
 
 /**
  * An SSH channel that behaves as Node's HTTP client expects of a socket. ssh2's own channel only ends when the server confirms it, which a
- * dead server never does; this one ends at once when it is destroyed.
+ * dead server never does; this socket ends at once when it is destroyed.
  */
 export class ChannelSocket extends Duplex {
   readonly #channel: ClientChannel;

@@ -15,7 +15,7 @@ export type Opened =
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254): sshd has tried to connect. */
 const connectFailed = 2;
 
-/** sshd always refuses to connect to a directory, at once. That proves that it still answers. */
+/** sshd always refuses to connect to a directory, at once. The refusal proves that sshd still answers. */
 export const askNothing: Ask = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
 /** Opens a channel within so many milliseconds. Never throws. */

@@ -44,7 +44,7 @@ export interface NodeConnection {
   isQueued: () => boolean;
   /** Whether a connection is open. */
   isOpen: () => boolean;
-  /** Whether the server still answers on the open connection. If not, it is closed, long before keepalive notices. */
+  /** Whether the server still answers on the open connection. If not, the connection is closed, long before keepalive notices. */
   isAnswering: () => Promise<boolean>;
   close: () => void;
 }
@@ -66,7 +66,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     dialling = undefined;
   };
 
-  /** Reads keys from Vault and the management etcd for a server that answers, and not at each attempt to reach one that is down. */
+  /** Logs in. Keys are read from Vault and the management etcd only once the server answers, not at each attempt while it is down. */
   const logIn = async (): Promise<Login> => {
     if (!isSilence(failure)) return sshLogin({ ...options, ticket }, stream);
     const first = await openWhenGreeted(stream, options);
@@ -167,7 +167,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       if ('stream' in result) return result.stream;
       const said = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
       const error = diagnose(target, said, result.refusal);
-      // sshd uses the user's groups and its own configuration as they were at the login, so a new one is needed.
+      // sshd uses the user's groups and its own configuration as they were at the login, so a new login is needed.
       if (live?.client === result.client && ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code))
         drop(live);
       throw error;
@@ -191,7 +191,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   };
 }
 
-/** Milliseconds for a server to refuse a connection, when it is only asked whether it is there. */
+/** Milliseconds in which a server has to answer the liveness check of `isAnswering`, by refusing a channel. */
 const answerMilliseconds = 2_000;
 
 interface Failure {

@@ -59,7 +59,7 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
 }
 
 /**
- * Overrides settings of the daemon: with `userns-remap` it would refuse the host's namespaces and map root to another user, and with
+ * Overrides settings of the daemon: with `userns-remap` Docker would refuse the host's namespaces and map root to another user, and with
  * another log driver the logs could not be read.
  */
 const whateverTheDaemonSays: Docker.HostConfig = { UsernsMode: 'host', LogConfig: rotatedLog };
@@ -97,7 +97,8 @@ export async function startContainer(engine: Engine, id: string): Promise<'start
   });
   if (answer.state === 'answered') return 'started';
   if (answer.refusal.status === 304) return 'already-running';
-  // A missing program or mount source also has status 404 or 400; the message tells it from a late call.
+  // A missing program or mount source also has status 404 or 400; only the message distinguishes that from a container that is already
+  // gone.
   if (answer.refusal.status === 404 && /no such container/i.test(answer.refusal.because)) return 'gone';
   throw dockerRefused(engine.target, doing, answer.refusal);
 }

@@ -19,7 +19,7 @@ export interface DialOptions {
   deadlines: Deadlines;
   /** Opens the byte stream to the server; called once per handshake. */
   stream: () => Promise<Duplex>;
-  /** The server's last answer to the same login. It is thrown while the server locks our address out. */
+  /** The server's last answer to the same login. This refusal is thrown again while the server blocks our address. */
   lastRefusal?: CkeError | undefined;
   ticket: LoginTicket;
 }
@@ -30,7 +30,7 @@ export interface Dialled {
   hostKey: Buffer;
 }
 
-/** Logins of this process that are open. */
+/** Number of SSH connections that this process has open. */
 let openLogins = 0;
 
 /**
@@ -120,8 +120,8 @@ function handshake(
 }
 
 /**
- * Whether sshd closed the connection before it sent its version. It does so with addresses that it has penalised, and with anybody while
- * too many are logging in. Its explanation is often lost with the connection.
+ * Whether sshd closed the connection before it sent its version. It does so with addresses that it has penalised, and with every client
+ * while too many are logging in. Its explanation is often lost with the connection.
  */
 function isTurnedAway(greeting: string, { message }: Error): boolean {
   return !greeting.startsWith('SSH-') && /ECONNRESET|EPIPE|lost before handshake|was closed/.test(message);

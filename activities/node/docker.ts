@@ -28,10 +28,10 @@ export interface ListedContainer {
   image: string;
   labels: Record<string, string>;
   state: ContainerState;
-  /** Since it was started, rounded down as Docker's list rounds; 0 when it is not running. */
+  /** Seconds since the container was started, rounded down as Docker's list rounds; 0 when it is not running. */
   upSeconds: number;
   exitCode?: number;
-  /** Since it ended by itself, rounded down as Docker's list rounds. */
+  /** Seconds since the container ended by itself, rounded down as Docker's list rounds. */
   endedSeconds?: number;
 }
 
@@ -45,7 +45,7 @@ export interface InspectedContainer {
   /** RFC 3339; absent when it was never started. */
   startedAt?: string;
   exitCode: number;
-  /** By the engine's restart policy, since it was created. */
+  /** Restarts by Docker's restart policy since the container was created. */
   restarts: number;
   /** Docker's error message if it could not be started. */
   startFailure?: string;
@@ -59,7 +59,7 @@ export interface CreateContainer {
 
 /**
  * Docker on one node. All methods throw CkeError: NodeUnreachable, NodeAuthentication, NodeHostKeyChanged, DockerMissing, DockerDenied,
- * DockerForwardingOff, DockerFailed. A call that comes too late to have an effect returns that instead of throwing.
+ * DockerForwardingOff, DockerFailed. A call that comes too late to have an effect returns a result such as `gone` instead of throwing.
  */
 export interface NodeDocker {
   /** All containers with our names, running or not, ours or not. */
@@ -88,7 +88,10 @@ export interface NodeDocker {
 /** Docker's calls over one engine. */
 export function createNodeDocker(engine: Engine): NodeDocker {
   let last: ListedContainer[] = [];
-  /** Labels never change, and have kilobytes. With those of the last list, the new copies are garbage at once, which is cheap to collect. */
+  /**
+   * Reuses the labels of the last list: they never change, and take kilobytes. The new copies then become garbage at once, which is cheap
+   * to collect.
+   */
   const list = async () => {
     const found = await listContainers(engine);
     last = found.map((one) => ({ ...one, labels: last.find(({ id }) => id === one.id)?.labels ?? one.labels }));

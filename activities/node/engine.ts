@@ -12,7 +12,7 @@ import type { NodeTarget } from './target.ts';
 export interface Call<T> {
   /** Completes "Docker could not …". */
   doing: string;
-  /** `agent` is for a request that goes around dockerode. */
+  /** `agent` is for a request that bypasses dockerode. */
   use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
   /** Milliseconds for the whole call; by default those of an ordinary call. */
   milliseconds?: number;

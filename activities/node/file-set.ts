@@ -25,7 +25,7 @@ export interface FileSet {
   root: string;
   files: FileToInstall[];
   manifest: Manifest;
-  /** The operation that writes it. Files that a later operation of the same cluster has published are left alone (E-02). */
+  /** The operation that writes it. Files that a newer operation of the same cluster has published are left alone (E-02). */
   by: Writer;
 }
 
@@ -87,7 +87,7 @@ export function generationOf(set: FileSet): Generation {
   };
 }
 
-/** One line per file for the publishing script. */
+/** The writer as the publishing script reads it: cluster name and epoch. */
 export const writerText = ({ cluster, epoch }: Writer): string => `${cluster} ${epoch}`;
 
 /** Target of the symbolic link at a public path. It leads into the published generation, whatever that is, and never changes. */

@@ -145,7 +145,7 @@ interface Installation {
   turns: Turns;
 }
 
-/** Uploads a generation, publishes it with all other pending ones, and checks that it is published. */
+/** Uploads a generation, publishes it with all other pending ones, and checks that this generation is the published one. */
 async function install({ engine, options, turns }: Installation, set: FileSet): Promise<{ generation: string }> {
   const { name, entries } = generationOf(set);
   const id = await turns.inTurn(async () => {

@@ -21,11 +21,14 @@ export async function openWhenGreeted(
   const answers = await isHeard(stream, deadlines.handshake);
   stream.destroy();
   if (answers) return open();
-  // In ssh2's words, so that the node's blocker stays the same.
+  // The same message as ssh2's, so that the node's blocker stays the same.
   throw unreachable(target, 'Timed out while waiting for handshake');
 }
 
-/** Reads nothing. A stream that ends or breaks counts as heard: the login then finds out why. */
+/**
+ * Whether the server sends something in time; consumes no data. A stream that ends or breaks counts as heard: the login then finds out
+ * why.
+ */
 function isHeard(stream: Duplex, milliseconds: number): Promise<boolean> {
   return within(milliseconds, once(stream, 'readable')).then(
     () => true,

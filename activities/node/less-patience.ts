@@ -7,7 +7,7 @@ const patienceMilliseconds = 1_000;
 
 /**
  * Asks a server, but waits only a second after it has failed twice in a row: callers then get the last failure, so that a slow node does
- * not delay all others. The next answer, however late, ends that.
+ * not delay all others. The next successful answer, however late, restores the normal deadline.
  */
 export function withLessPatience<T>(ask: () => Promise<T>): () => Promise<T> {
   let failures = 0;

@@ -18,8 +18,8 @@ const waiting: Waiting[] = [];
 let running = 0;
 
 /**
- * Runs logins a few at a time, first those that a call waits for. `giveWay` lets the next one begin before this one has ended, because a
- * silent server costs this process nothing.
+ * Runs logins a few at a time, first those that a call waits for. `giveWay` lets the next login begin before the current login has ended,
+ * because a silent server costs this process nothing.
  */
 export async function loginInTurn<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
   ticket.state = 'queued';

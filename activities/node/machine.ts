@@ -16,16 +16,22 @@ import { dockerFailed } from './node-errors.ts';
 export interface NodeHost {
   /** The kernel's boot id; each boot has a new one. */
   bootId(): Promise<string>;
-  /** Reboots the machine through its own system. Returns when that has accepted the order. */
+  /** Reboots the machine through its own system. Returns when systemd has accepted the order. */
   reboot(): Promise<void>;
 }
 
 const containerName = 'cke-reboot';
 
-/** Milliseconds: systemd answers before it stops anything. A later answer was cut off by the shutdown. */
+/**
+ * Milliseconds to wait for `systemctl reboot`. systemd answers before it stops anything, so a timeout means that the shutdown cut the
+ * answer off.
+ */
 const agreeMilliseconds = 20_000;
 
-/** Runs a command in a privileged container, since our user may not be root. `image` needs a shell and chroot: that of rivers. */
+/**
+ * Runs a command in a privileged container, since our user may not be root. `image` needs a shell and chroot; the image of rivers has
+ * both.
+ */
 export function createMachine(connection: NodeConnection, engine: Engine, image: string): NodeHost {
   return {
     bootId: async () => (await connection.run('cat /proc/sys/kernel/random/boot_id')).trim(),

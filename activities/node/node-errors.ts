@@ -127,7 +127,7 @@ export function dockerFailed(target: NodeTarget, doing: string, got: string): Ck
   });
 }
 
-/** @param fix where Docker's words name another cure than the usual */
+/** @param fix replaces the usual fix, when Docker's message calls for another */
 export function imageMissing(
   target: NodeTarget,
   { image, got, fix }: { image: string; got: string; fix?: string },
@@ -161,7 +161,7 @@ export interface RegistryRefusal {
   cure?: string | undefined;
 }
 
-/** The first line with content, shortened, since it comes from another program. */
+/** A text of another program as one line of at most 400 characters. */
 export function oneLine(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim();
   return line.length > 400 ? `${line.slice(0, 397)}…` : line;

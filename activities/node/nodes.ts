@@ -118,7 +118,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   };
 }
 
-/** Checked whenever a node is added: nodes leave about as often. */
+/** Closes unused connections. Called whenever a node is added, since nodes leave about as often as they are added. */
 function shutUnused(entries: Map<string, Entry>): void {
   for (const [name, entry] of entries) {
     if (Date.now() - entry.usedAt < unusedMilliseconds) continue;

@@ -31,7 +31,7 @@ export async function preflightNode(
     HostConfig: {
       NetworkMode: 'host',
       PidMode: 'host',
-      // Not confined by SELinux, which would hide the node's files. Relabelling these would lock out everybody else.
+      // Not confined by SELinux, which would hide the node's files. Relabelling these files would lock out all other programs.
       SecurityOpt: ['label=disable'],
       Binds: ['/etc', '/run', '/usr', '/var/lib'].map((path) => `${path}:/host${path}:ro`),
     },

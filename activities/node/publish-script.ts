@@ -34,15 +34,17 @@ export const operationsFile = '/cke/operations';
 /**
  * What the file container runs: first the operations, then every pending generation. A fixed text: nothing of a declaration is in it.
  *
- * A generation lies below ROOT/.sets/SET and has beside its files `.sums` (checksums of them all: an upload that was cut off or lost
- * with the power is never published) and `.paths` (the public path and the link to it, one a line). It is published by one rename
- * of the symlink `..data`, after it is on disk. The current generation and the one before it stay, older ones go. The files of the
- * old one are touched: programs that watch their certificates look at the file behind the links, which would never change.
+ * A generation lies below ROOT/.sets/SET and has beside its files `.sums` (checksums of them all: an upload that was cut off or lost with
+ * the power is never published) and `.paths` (the public path and the link to it, one a line). It is published by one rename of the
+ * symlink `..data`, after it is on disk. The current and the previous generation stay; older generations are deleted. The files of the
+ * previous generation are touched: programs that watch their certificates look at the file behind the links, which would never change.
  *
- * What a newer operation of the same cluster has published (`.epoch`: its name and number) is neither replaced nor withdrawn.
+ * A generation that a newer operation of the same cluster has published (`.epoch`: cluster name and epoch) is neither replaced nor
+ * withdrawn.
  *
- * Asked for a check it publishes nothing; otherwise it checks when nobody has for ten minutes. A check compares what is published with its checksums, its modes and owners (`.modes`) and its links,
- * and whether the kubelet's configuration names the file that lists the node's resolvers.
+ * When asked for a check, the script publishes nothing; otherwise it also checks if the last check is over ten minutes old. A check
+ * compares what is published with its checksums, its modes and owners (`.modes`) and its links, and whether the kubelet's configuration
+ * names the file that lists the node's resolvers.
  */
 export const publishScript = `set -u
 failed=0

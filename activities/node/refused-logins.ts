@@ -4,7 +4,7 @@ import type { NodeTarget } from './target.ts';
 
 /**
  * Since OpenSSH 9.8 sshd blocks an address whose penalties exceed 15 s (PerSourcePenalties in sshd_config): 5 s for a refused login, 1 s
- * for a connection that ends without one. That hits everybody at the manager's address, also its operator.
+ * for a connection that ends without one. The block hits everybody at the manager's address, including the operator.
  */
 const penaltyMilliseconds = 5_000;
 
@@ -24,8 +24,8 @@ export interface RefusedLogins {
   /** The server's last answer to the same login, if it was a refusal. */
   last: (attempt: Attempt) => CkeError | undefined;
   /**
-   * The same, while it is too early for another attempt. With a new private key, or another expected host key, an attempt may be made at
-   * once.
+   * Like `last`, but only while it is too early for another attempt. With a new private key, or another expected host key, an attempt may
+   * be made at once.
    */
   standing: (attempt: Attempt) => CkeError | undefined;
   /** Records the result of a login. */

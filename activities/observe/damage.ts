@@ -35,7 +35,7 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, examinat
   if (what.startsWith('mode')) return `${path} has ${what}`;
   if (file?.content === 'certificate') {
     const link = `${spec.root}/${path}`;
-    // The content counts in the published generation; where the link was replaced, what is at its path now.
+    // Reads the file in the published generation; if the link was replaced, reads the file that is now at the link's path.
     const place = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
     const verdict = await explainCertificate({ ...file, path: place }, what, examination);
     return `${path} ${verdict}`;

@@ -51,7 +51,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = healthSource({ ports, declaration, etcd, servers });
-  // Kubelets that refuse cgroup version 1 were configured to accept it, or don't run there.
+  // Cgroups are only asked for while the declared Kubernetes accepts version 1. Kubelets of later versions were configured to accept it,
+  // or don't run on such nodes.
   const mayMind = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = mayMind ? 'asked for' : 'not asked for';
   const ask = askNode(ports, { declaration, records, fileCheck: files, cgroups }, health);

@@ -20,9 +20,12 @@ export type LookAtNode = (
  * them again. Without the watch in this process all nodes are asked.
  */
 export interface QuietNodes {
-  /** The watch follows a node until `signal` aborts. It calls the result at each event, and when its stream opens or breaks. */
+  /**
+   * The watch follows a node until `signal` aborts. The watch calls the returned function at each event, and when its stream opens or
+   * breaks.
+   */
   follow: (node: Pick<NodeTarget, 'cluster' | 'name'>, signal: AbortSignal) => (stream: EventStream) => void;
-  /** Has these nodes asked at the next look. For the nodes of steps, whose events may still be on their way then. */
+  /** Makes the next look ask these nodes. Called for the nodes that steps change, since their events may not have arrived by that look. */
   forget: (cluster: string, nodes: readonly string[]) => void;
   askAll: LookAtNode;
   /** Asks a quiet node only when its observation is older than `validSeconds`, or of another revision. */
@@ -31,7 +34,7 @@ export interface QuietNodes {
   askUnconfirmed: (digests: readonly string[]) => LookAtNode;
 }
 
-/** Replaced at each event: an answer that was on its way then is stored in an entry that nobody reads. */
+/** Replaced at each event: an answer that was in flight during the event is stored in an entry that nobody reads. */
 interface Followed {
   stream: EventStream;
   last?: LastLook;
@@ -41,7 +44,7 @@ interface Followed {
 interface LastLook {
   declaration: Declaration;
   seen: NodeObservation;
-  /** Result of the look before, unless an event came in between. */
+  /** Result of the previous look, unless an event came in between. */
   before: NodeObservation['state'] | undefined;
   at: number;
   /** When any worker last found the node like this. */
@@ -117,8 +120,8 @@ const hasReboots = memoByIdentity(({ reboots = {} }: ClusterRecords) => Object.k
 const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
 
 /**
- * Safety rules read the state of control planes, of former ones, and of nodes that are drained or repaired. A reboot begins only
- * while few enough other nodes are unreachable.
+ * Whether every look has to ask this node. Safety rules read the state of present and former control planes, and of nodes that are drained
+ * or repaired. A reboot begins only while few enough other nodes are unreachable.
  */
 function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
   if (!isLarge(declaration) || node.control_plane) return true;
@@ -148,7 +151,7 @@ function validSeconds({ declaration, seen }: LastLook): number {
   return Math.min(declaration.reconcile.interval_seconds, ...young);
 }
 
-/** Rules that give a kubelet time to register read for how long it has run. */
+/** Adds `seconds` to the uptime of each container: rules that give a kubelet time to register read its uptime. */
 function olderBy(seconds: number, seen: NodeObservation): NodeObservation {
   if (seen.state === 'unreachable') return seen;
   const containers = Object.entries(seen.containers).map(

@@ -1,6 +1,6 @@
 import type { CertificateRequest } from '../../../cluster/certificates/certificate.ts';
 
-/** What the scheduler of cp-1 is to hold. */
+/** The certificate that the scheduler on cp-1 should have. */
 export const certificate: CertificateRequest = {
   kind: 'scheduler',
   authority: 'kubernetes',
