@@ -31,7 +31,7 @@ export async function taintBootedNodeAt(server: ApiServer, { node, taints, bootI
   }
 }
 
-/** Key and effect name a taint: one with another value gets the declared value. */
+/** Key and effect identify a taint: a live taint with another value gets the declared value. */
 export function withTaints(live: NodeTaint[], taints: Taint[]): NodeTaint[] {
   const isDeclared = ({ key, effect }: NodeTaint) => taints.some((one) => one.key === key && one.effect === effect);
   const declared = taints.map(({ value, ...taint }) => ({ ...taint, ...(value !== '' && { value }) }));

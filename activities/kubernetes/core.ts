@@ -3,7 +3,7 @@ import { fieldManager } from '../../cluster/resources/object-drift.ts';
 import { pathOf } from './discovery.ts';
 import type { ApiServer } from './servers.ts';
 
-/** An object as JSON has it: moments are text. */
+/** An object in its JSON form: dates are strings. */
 export type AsJson<T> = T extends Date ? string : T extends object ? { [K in keyof T]: AsJson<T[K]> } : T;
 
 export type Node = AsJson<V1Node>;
@@ -60,7 +60,7 @@ export async function readCore<K extends keyof Core>({ send }: Server, plural: K
   return (await send({ method: 'GET', path: corePath(plural, place) })) as Core[K];
 }
 
-/** A merge patch: `null` takes a field away, and a list replaces the one that is there. */
+/** A merge patch: `null` removes a field, and a list replaces the existing list. */
 export async function patchCore({ send }: Server, plural: keyof Core, place: ObjectName, body: object): Promise<void> {
   const query = { fieldManager };
   await send({ method: 'PATCH', path: corePath(plural, place), query, contentType: mergePatch, body });

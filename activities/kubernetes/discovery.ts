@@ -28,7 +28,7 @@ export function discoveryOf(send: ApiServer['send']): Discovery {
   };
 }
 
-/** The same, with the declared `trusted_rest_mappings` for kinds that the API server does not know. */
+/** Discovery that falls back to the declared `trusted_rest_mappings` for kinds that the API server does not know. */
 export function withMappings(discover: Discovery, mappings: readonly TrustedRestMapping[]): Discovery {
   return async (apiVersion, kind) => {
     const found = await discover(apiVersion, kind);
@@ -46,7 +46,7 @@ const versionPath = (apiVersion: string): string =>
 interface Located {
   apiVersion: string;
   plural: string;
-  /** Absent: of all namespaces, or of none. */
+  /** Absent: all namespaces, or a cluster-scoped kind. */
   namespace?: string;
   /** Name of an object; absent: the path of the list. */
   name?: string;
@@ -59,7 +59,7 @@ export function pathOf({ apiVersion, plural, namespace, name }: Located): string
   return [versionPath(apiVersion), ...words.map(encodeURIComponent)].join('/');
 }
 
-/** What tells one object from all others. */
+/** The fields that identify an object. */
 export type Named = Pick<KubernetesObject, 'apiVersion' | 'kind' | 'metadata'>;
 
 /** Path of an object, in the namespace `default` unless it names another; undefined when its kind is unknown. */

@@ -12,7 +12,7 @@ export interface RefusedEviction {
   because: string;
 }
 
-/** Milliseconds for one round of a drain, which asks as many pods as it can. The next round follows soon. */
+/** Milliseconds for one round of a drain, which tries to evict as many pods as it can. The next round follows soon. */
 const roundMilliseconds = 20_000;
 
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;

@@ -26,8 +26,8 @@ const firstPause = 1_000;
 const longestPause = 30_000;
 
 /**
- * Raises an alarm when an approved CertificateSigningRequest awaits its certificate. One stream to one API server, to another one when it
- * breaks; each begins with all requests that there are, so that none is missed in between. Ends with `signal`.
+ * Raises an alarm when an approved CertificateSigningRequest awaits its certificate. Watches one API server, and switches to another when
+ * the stream breaks. Each stream begins with all existing requests, so that none is missed in between. Ends with `signal`.
  */
 export async function followSigningRequests({ servers, alarms, signal }: FollowSigningRequests): Promise<void> {
   const onEvent = (line: unknown) => {

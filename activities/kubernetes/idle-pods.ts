@@ -13,7 +13,7 @@ interface Explain {
   readyNodes: readonly string[];
 }
 
-/** Adds the reason when something does not serve. Costs more requests, and only then. */
+/** Adds the reason when DNS pods do not serve. Only that case costs more requests. */
 export async function explained(server: ApiServer, { health, readyNodes }: Explain): Promise<DnsHealth> {
   const { cluster, nodes } = health;
   const areCached = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);

@@ -2,8 +2,8 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request, type AgentOptions, type RequestOptions } from 'node:https';
 
 /**
- * kube-apiserver closes a connection after 90 s without a request. Ours end before that, and last until the next periodic reconcile, which
- * comes after 60 s unless the declaration says otherwise.
+ * kube-apiserver closes a connection after 90 s without a request. Our idle connections close before that, but last until the next
+ * periodic reconcile, which comes after 60 s unless the declaration says otherwise.
  */
 const idleMilliseconds = 85_000;
 
@@ -13,7 +13,7 @@ export const keepConnections = (options: AgentOptions): Agent =>
 
 /**
  * Sends a request to an API server, and returns the answer as soon as it begins. The request must be idempotent: when the server closes a
- * kept connection just then, it is sent again.
+ * kept connection at the same moment, the request is sent again.
  */
 export function answerTo(url: URL | string, options: RequestOptions, content?: Buffer): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {

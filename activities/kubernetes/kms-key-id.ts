@@ -19,7 +19,7 @@ const deadlineMilliseconds = 10_000;
 /** Metric with the hash of the key id; its value is the time of the plugin's latest answer. */
 const metric = 'apiserver_envelope_encryption_key_id_hash_status_last_timestamp_seconds';
 
-/** Reads it from the metrics of one API server. Never throws. */
+/** Reads the hash of the key id from the metrics of one API server. Never throws. */
 export function kmsKeyIdAt({ address, credentials, agent }: Asked): Promise<KmsKeyId> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   const url = `https://${endpoint(address, ports.apiServer)}/metrics`;

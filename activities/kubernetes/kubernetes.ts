@@ -218,7 +218,7 @@ async function builtInAt(server: ApiServer, declaration: Declaration): Promise<K
   return builtInObjects({ declaration, upstreams: await upstreamsAt(server, declaration) });
 }
 
-/** The built-in objects that are outdated, and how much of their pods serves, from the same lists. */
+/** The built-in objects that are outdated, and how many of their pods serve, from the same lists. */
 async function lookAtBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
   const wanted = await builtInAt(server, declaration);
   const live = await labelledAt(server, wanted, builtIn);

@@ -12,7 +12,7 @@ export async function applyAt(server: ApiServer, object: KubernetesObject): Prom
   await server.send({ method: 'PATCH', path: await pathAt(server, object), query, contentType, body: object });
 }
 
-/** A merge patch of the object that is named, as ours. */
+/** Sends `object` as a merge patch to the live object of the same name, with our field manager. */
 export async function mergeAt(server: ApiServer, object: KubernetesObject): Promise<void> {
   const path = await pathAt(server, object);
   await server.send({ method: 'PATCH', path, query: { fieldManager }, contentType: mergePatch, body: object });
@@ -28,7 +28,7 @@ export async function readAt(server: ApiServer, object: Named): Promise<unknown>
   }
 }
 
-/** Throws Error when the API server does not know the kind; another one may. */
+/** Throws Error when the API server does not know the kind; another API server may know it. */
 async function pathAt({ discover }: ApiServer, object: Named): Promise<string> {
   const place = await placeOf(discover, object);
   return place?.path ?? unknownKind(object);

@@ -4,7 +4,9 @@ import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { answerTo } from './kept-connections.ts';
 
-/** Milliseconds for an API server to answer. A healthy one needs a few; a longer deadline would delay every observation. */
+/**
+ * Milliseconds for an API server to answer. A healthy server needs a few milliseconds; a longer deadline would delay every observation.
+ */
 const deadlineMilliseconds = 1_500;
 
 interface ProbeInput {
@@ -15,7 +17,7 @@ interface ProbeInput {
 
 /**
  * Asks an API server whether it is ready, by the same path as rivers, but with a client certificate, since anonymous requests may be
- * disabled. An API server that is not ready may be waiting for its KMS plugin, so that is asked about as well. Never throws.
+ * disabled. An API server that is not ready may be waiting for its KMS plugin, so the plugin's readiness is checked as well. Never throws.
  */
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await ask(probe, readyPath);
@@ -72,7 +74,7 @@ function healthOfAnswer(status: number, body: string): Health {
   return { state: 'unhealthy', because: `/readyz answers ${status}${detail}` };
 }
 
-/** A closed port is an answer of the machine; silence proves nothing. */
+/** A refused connection proves that nothing listens; a timeout proves nothing. */
 function healthOfError(error: Error & { code?: string }): Health {
   if (error.code === 'ECONNREFUSED')
     return { state: 'unhealthy', because: `nothing listens on port ${ports.apiServer} yet` };

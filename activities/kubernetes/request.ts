@@ -29,7 +29,7 @@ export class ApiRefusal extends Error {
   }
 }
 
-/** Milliseconds after which another API server is asked: simple requests take a few. */
+/** Milliseconds after which another API server is asked: simple requests take a few milliseconds. */
 const deadlineMilliseconds = 5_000;
 
 /** Largest accepted answer: more than any list of a thousand nodes. */

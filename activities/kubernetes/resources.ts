@@ -83,7 +83,7 @@ export async function deleteResourceAt(
   const { kind, name } = nameOf(key);
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
-    // An object that was never seen applied has no recorded namespace, so the one of its definition counts.
+    // An object that was never seen applied has no recorded namespace, so the namespace of its definition is used.
     const within = namespace ?? nameOf(key).namespace;
     const object = { apiVersion, kind, metadata: { name, ...(within !== undefined && { namespace: within }) } };
     const at = (await placeOf(server.locate, object))?.path;

@@ -28,7 +28,7 @@ export interface ApiServer {
 export interface ServerPool {
   /**
    * Calls the server that answered last, and the next one if it does not answer. The call must be idempotent.
-   * @throws CkeError KubernetesUnavailable when none answers, KubernetesRefused when one says no
+   * @throws CkeError KubernetesUnavailable when none answers, KubernetesRefused when a server refuses the request
    */
   call<T>(servers: ApiServers, what: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
   /** Reads from any API server, and does not wait for a silent server while another one answers. */
@@ -53,7 +53,7 @@ export function createServerPool(): ServerPool {
     return { ...server, locate: withMappings(server.discover, mappings) };
   }
 
-  /** The one that answered last comes first. */
+  /** The server that answered last comes first. */
   function inOrder({ cluster, addresses }: ApiServers): string[] {
     const first = preferred.get(cluster);
     return [...addresses].sort((a, b) => Number(b === first) - Number(a === first));

@@ -109,7 +109,7 @@ function askedIn({ spec: { request, signerName, usages, expirationSeconds } }: R
 /** The answer to a request: a certificate, or the condition Failed. Both are final. */
 export type SigningAnswer = { certificate: string } | { failed: string };
 
-/** Throws what the API server says no to: a conflict when the request was answered meanwhile. */
+/** Throws the API server's refusal, such as a conflict when the request was answered meanwhile. */
 export async function answerRequestAt(
   { send }: ApiServer,
   { name, resourceVersion, conditions }: OpenRequest,

@@ -8,7 +8,7 @@ import type { ApiServer } from './servers.ts';
 /** ConfigMap with the CA of the API servers for pods. The controller-manager maintains it in each namespace. */
 const publishedCa = 'kube-root-ca.crt';
 
-/** Milliseconds until a changed ConfigMap reaches every running pod that mounts it. */
+/** Seconds until a changed ConfigMap reaches every running pod that mounts it. */
 const mountSeconds = 120;
 
 const pageSize = '500';
@@ -122,8 +122,8 @@ export async function restartWorkload(
 }
 
 /**
- * Removes a CA from what API servers publish for extension servers and for health ports of the control plane. API servers only add to it.
- * It must be done after the last one with the old CA has stopped, or that would publish it again.
+ * Removes a CA from what API servers publish for extension servers and for health ports of the control plane. API servers only add CAs
+ * there. Call this only after the last API server with the old CA has stopped, or that server would publish the CA again.
  */
 export async function unpublishClientCa(
   server: ApiServer,
