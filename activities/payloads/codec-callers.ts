@@ -12,9 +12,12 @@ export interface CodecCallers {
   address: string;
   /** `ui`: the only website whose pages may use it in a browser. */
   ui?: string | undefined;
-  /** What `codec_token_file` holds: opens it as a pass does. */
+  /** The token in `codec_token_file`. It gives access to the codec server, as a pass does. */
   token?: string | undefined;
-  /** `codec_login`: nobody else gets an answer. Otherwise programs on this machine may have payloads decrypted, unless there is a token. */
+  /**
+   * `codec_login`: only callers with a pass or the token get an answer. Otherwise programs on this machine may have payloads decrypted,
+   * unless there is a token.
+   */
   login?: boolean | undefined;
 }
 
@@ -39,8 +42,8 @@ const cookieOf = ({ headers }: IncomingMessage): string | undefined =>
     ?.slice(cookieName.length + 1);
 
 /**
- * Why a request is refused, with the command or the setting that allows it; undefined when it may be answered. A preflight bears no token in
- * its headers.
+ * Why a request is refused, with the command or the setting that allows it; undefined when it may be answered. A CORS preflight carries no
+ * token in its headers.
  */
 export async function codecRefusal(
   asked: IncomingMessage,
@@ -103,7 +106,7 @@ export function defaultGateway(routes: string): string | undefined {
   return gateway && [...Buffer.from(gateway, 'hex')].toReversed().join('.');
 }
 
-/** @throws CkeError SettingsInvalid when the file can't be read, or its token is none that an address can hold */
+/** @throws CkeError SettingsInvalid when the file can't be read, or its token is too short or has characters that don't fit into a URL */
 export function readCodecToken(path: string): string {
   const token = textOf(path).trim();
   if (/^[\w-]{16,}$/u.test(token)) return token;

@@ -18,7 +18,7 @@ const request = z.object({
 
 const largestRequest = 16 * 1024 * 1024;
 
-/** How long a browser that has opened the link of `cke-client web-ui` is answered. */
+/** How long a browser stays logged in after opening the link of `cke-client web-ui`. */
 const loginSeconds = 12 * 3_600;
 
 export interface CodecServerOptions {
@@ -62,13 +62,16 @@ async function respond(exchange: Exchange): Promise<void> {
   answer.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ payloads: payloads.map(asJson) }));
 }
 
-/** The Web UI's pages send the cookie, as ports of one host are one site. No other site's pages can, and no script reads it. */
+/**
+ * Sets the login cookie. The Web UI's pages send it, since all ports of a host count as one site. Pages of other sites can't send it, and
+ * no script can read it.
+ */
 async function logIn({ keyring, callers: { ui }, asked, answer }: Exchange): Promise<void> {
   const { path, token = '' } = codecRequest(asked);
   if (ui === undefined || path !== '' || !(await isPass(token, 'link', keyring)))
     return void answer.writeHead(404).end();
   const pass = makePass({ use: 'cookie', until: Date.now() + loginSeconds * 1000 }, await keyring.current());
-  // Other servers on the same host, such as the Web UI's own, are not told.
+  // Limited to these paths, so that other servers on the same host, such as the Web UI's own, don't get the cookie.
   const cookies = ['/decode', '/encode'].map(
     (place) => `${cookieName}=${pass}; Path=${place}; Max-Age=${loginSeconds}; HttpOnly; SameSite=Strict`,
   );
@@ -76,7 +79,7 @@ async function logIn({ keyring, callers: { ui }, asked, answer }: Exchange): Pro
   answer.writeHead(303, { ...headers, 'set-cookie': cookies }).end();
 }
 
-/** What cannot be decrypted is shown as it is, and hides nothing else. */
+/** A payload that cannot be decrypted is returned unchanged, so that the other payloads are still shown. */
 function decodeEach(codec: PayloadCodec): PayloadCodec['decode'] {
   return (payloads) =>
     Promise.all(

@@ -15,14 +15,14 @@ export interface Access {
    */
   setUp(manager: string): Promise<void>;
   /**
-   * While authentication is `off`, every certificate of the manager's CA has all rights. `no roles`: nobody called `setUp` for this etcd, whose
-   * authentication is its owner's.
+   * While authentication is `off`, every certificate of the manager's CA has all rights. `no roles`: nobody called `setUp` for this etcd,
+   * so its owner manages its authentication.
    */
   state(): Promise<Authentication>;
   switchOn(): Promise<void>;
   /**
-   * Gives a person the rights of one role, in the place of those of another. `clusters` are those that operators and administrators may
-   * change. Returns the common name for the person's certificates. An etcd that has no such roles, because nobody called `setUp`, stays as it is.
+   * Gives a person the rights of one role, replacing any other role. `clusters` are those that operators and administrators may change.
+   * Returns the common name for the person's certificates. An etcd that has no such roles, because nobody called `setUp`, stays as it is.
    * @throws CkeError InvalidRequest for the name of one of the manager's own certificates
    */
   admit(person: string, role: PersonRole, clusters: readonly string[]): Promise<string>;
@@ -44,18 +44,22 @@ const etcdRole = (role: PersonRole | 'worker'): string => `cke-${role}`;
 /** The common name that deploy/prepare.sh gives to the worker's certificate. */
 const workerUser = 'worker';
 
-/** The common name of the manager's own certificate in earlier releases. Copies of that are valid for two years. */
+/** The common name of the manager's own certificate in earlier releases. Copies of that certificate are valid for two years. */
 const formerManager = 'client';
 
-/** All clusters, as one worker keeps them. It can't make users, widen roles, switch authentication off or change etcd's members. */
+/**
+ * The worker may write the keys of all clusters, since one worker manages them all. It can't create users, widen roles, switch
+ * authentication off or change etcd's members.
+ */
 const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: root }];
 
 /** Whether these roles belong to one of the manager's own users. */
 const isOwn = (roles: readonly string[]): boolean => roles.includes('root') || roles.includes(etcdRole('worker'));
 
 /**
- * The management etcd holds no secrets, so everybody reads all of it: `status`, `plan` and `history` do. What approvals are judged by is written by
- * the worker alone, such as declarations and answers: it takes names from certificates, and a person could write any name.
+ * The management etcd holds no secrets, so everybody reads all of it: `status`, `plan` and `history` do. Only the worker writes the
+ * records that approvals depend on, such as declarations and answers: the worker takes names from certificates, whereas a person could
+ * write any name.
  */
 function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
   switch (role) {

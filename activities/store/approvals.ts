@@ -41,7 +41,7 @@ export interface ApprovalRecords {
   list(cluster: string): Promise<ApprovalRecord[]>;
   /**
    * Records the questions that are not open yet. A question that has expired, or whose answer was used, is asked again.
-   * @returns the records of all that was asked
+   * @returns the records of all `questions`
    */
   request(cluster: string, questions: PendingApproval[], asked: AskedBy): Promise<ApprovalRecord[]>;
   /** @throws CkeError ApprovalRefused with the reason */

@@ -15,7 +15,7 @@ export interface StoreOptions {
   person?: Person | undefined;
   /** Paths of the credentials, for the command that an error recommends. */
   files?: Omit<ManagementEtcdSettings, 'endpoints'> | undefined;
-  /** Deadline of each call, in milliseconds; 3000 unless told. */
+  /** Deadline of each call, in milliseconds; 3000 by default. */
   timeoutMs?: number;
 }
 
@@ -28,8 +28,8 @@ export interface StoreConnection {
   read<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
   /**
    * Sends a write once, to the endpoint that answered last.
-   * @throws CkeError StoreUnavailable when its outcome is not known: read before trying again; InvalidRequest when the person's role may
-   * not
+   * @throws CkeError StoreUnavailable when its outcome is not known: read before trying again; InvalidRequest when the person's role does
+   * not allow the write
    */
   write<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
   /** Sends a transaction once, to the endpoint that answered last. Returns whether its comparisons held. */
@@ -113,7 +113,7 @@ function unanswered({ endpoints, files, because }: Pick<StoreOptions, 'endpoints
   });
 }
 
-/** Every role may read everything. */
+/** The error for a refused read. Every role may read everything, so etcd has no user for this person. */
 function withoutUser(person: Person): CkeError {
   return new CkeError({
     code: 'InvalidRequest',

@@ -14,11 +14,11 @@ export interface StoredDeclaration {
   revision: number;
   /** The YAML as the user wrote it. */
   text: string;
-  /** Exact version of Kubernetes with which it was accepted. It is valid if the text names none. Release 0.1.0 stored none. */
+  /** Exact version of Kubernetes with which the text was accepted. Applies if the text names none. Release 0.1.0 stored none. */
   kubernetesVersion?: string;
   /** Tag of the etcd image that belonged to that version, e.g. `v3.7.4`. Release 0.1.0 stored none. */
   etcd?: string;
-  /** Generation of defaults with which it was accepted. It is valid if the text names none. The first one if none is stored. */
+  /** Generation of defaults with which the text was accepted. Applies if the text names none. Absent: the first generation. */
   defaults?: number;
   /** Who applied it, e.g. `alice@bastion`, or rotated a CA. */
   by: string;
@@ -49,8 +49,8 @@ export type PutTrust = Required<Pick<PutDeclaration, 'by' | 'expectedRevision'>>
 /** The declarations of each cluster. The last 50 revisions are kept. */
 export interface Declarations {
   /**
-   * Stores a declaration as the next revision; a text equal to the latest one is the latest one, so that a repeated call does no harm.
-   * After a destroyed cluster it begins a new one, whose revisions go on counting; `expectedRevision` is 0 then.
+   * Stores a declaration as the next revision. If the text equals the latest revision's, returns that revision, so that a repeated call
+   * does no harm. For a destroyed cluster the call begins a new cluster, whose revision numbers continue; `expectedRevision` is 0 then.
    * @throws CkeError StoreConflict when `expectedRevision` is not the latest, or someone else wrote at the same time; ClusterDestroyed
    * while the cluster is being destroyed
    */

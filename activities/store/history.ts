@@ -86,7 +86,10 @@ export function storeHistory(connection: StoreConnection): History {
   };
 }
 
-/** Older workers, which may run beside this one or return, only know waits for an approval. */
+/**
+ * Older workers, which may run beside this worker or after a rollback, can only read `until: 'approval'`, so other values of `until` are
+ * dropped.
+ */
 function storedForm(entry: HistoryEntry): HistoryEntry {
   const waits = entry.report.waits.map(({ until, ...wait }) => (until === 'approval' ? { ...wait, until } : wait));
   return { ...entry, report: { ...entry.report, waits } };

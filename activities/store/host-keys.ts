@@ -8,7 +8,7 @@ export interface HostKeys {
   get(cluster: string, address: string): Promise<string | undefined>;
   /** Pins a key, unless one is pinned. Returns the pinned key, which has to be compared with the one that was seen. */
   pin(cluster: string, address: string, key: string): Promise<string>;
-  /** Replaces the pinned key, on a person's word. Returns the former one. */
+  /** Replaces the pinned key, at a person's request. Returns the former key. */
   accept(cluster: string, address: string, accepted: { key: string; by: string }): Promise<string | undefined>;
 }
 

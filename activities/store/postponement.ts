@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Postponement } from '../../cluster/observation.ts';
 
-/** How reboots and repairs are stored that were given up for a while. */
+/** The stored form of a postponement of a reboot or a repair. */
 export const postponementSchema = z.object({
   times: z.number(),
   because: z.string(),
@@ -10,8 +10,8 @@ export const postponementSchema = z.object({
 });
 
 /**
- * A request that a person has repeated: its next attempt may begin now. What else is on record about earlier attempts stays, such as what
- * the machine was told. Returns the record itself when it was not postponed.
+ * A request that a person has repeated: its next attempt may begin now. The rest of the record about earlier attempts stays, such as when
+ * the machine was told to reboot. Returns the record itself when it was not postponed.
  */
 export function withoutDelay<R extends { postponed?: Postponement }>(record: R, now: Date): R {
   const { postponed } = record;

@@ -11,12 +11,12 @@ import { readValue, readValues } from './value.ts';
 /** The repair queue, with one entry per machine address. Entries of finished repairs stay until a person deletes them. */
 export interface Repairs {
   get(cluster: string, address: string): Promise<RepairRecord | undefined>;
-  /** Adds an entry. If there is an unfinished one, it stays, and the postponement of the same repair ends. Returns the recorded one. */
+  /** Adds an entry. An unfinished entry stays instead; if it is for the same repair, its postponement ends. Returns the recorded entry. */
   ask(cluster: string, wish: RepairWish): Promise<RepairRecord>;
   /**
-   * Adds entries for an inventory. Skips machines that have an entry, also where their repair is over. Adds none when the cluster would have
-   * more than `most` entries then (`constraints.maximum_repair_queue_entries`).
-   * @returns addresses of the machines that were added, and how many there were too many
+   * Adds entries for an inventory. Skips machines that have an entry, also where their repair is over. Adds none when the cluster would
+   * have more than `most` entries then (`constraints.maximum_repair_queue_entries`).
+   * @returns addresses of the machines that were added, and by how many entries the limit would have been exceeded
    */
   askForInventory(
     cluster: string,

@@ -39,8 +39,8 @@ export interface Resources {
     keys?: readonly ResourceKey[],
   ): Promise<Map<ResourceKey, { resource: StoredResource; revision: string }>>;
   /**
-   * Stores a person's change and tells whoever watches; in parts where it is large, each can be repeated.
-   * @throws CkeError ClusterDestroyed for a cluster that is being destroyed, or was
+   * Stores a person's change and notifies the watch. A large change is written in several transactions, each of which can be repeated.
+   * @throws CkeError ClusterDestroyed for a cluster that is being destroyed or was destroyed
    */
   change(cluster: string, change: ResourceChange): Promise<void>;
   applied(cluster: string): Promise<Map<ResourceKey, AppliedResource>>;

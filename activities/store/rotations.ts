@@ -12,7 +12,7 @@ export interface Rotations {
   list(cluster: string): Promise<ReissueOrder[]>;
   /**
    * Records an order. Idempotent by id. Earlier orders that the new one covers are deleted.
-   * @returns the generation that certificates get by it
+   * @returns the generation of the certificates that this order renews
    */
   ask(cluster: string, wish: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }
