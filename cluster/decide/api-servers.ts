@@ -105,7 +105,7 @@ function whyTooNew({ declaration, observation, readImage }: Facts): string | und
  * Why the new version of a component may not even be started: an API server runs an older minor, or can't be observed and may run an older
  * minor. No component may be newer than an API server (S-02).
  */
-export function blockUntilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
+export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
   // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
   const old = apiServerPlacements(facts).find(
@@ -174,7 +174,7 @@ export function someApiServerServes(facts: Facts): boolean {
  * Why a component that is updated after the API servers must keep its old spec for now (S-02, S-03). While a control plane can't be
  * observed only a new image is held back: the API server on that control plane may be the oldest.
  */
-export function blockUntilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
+export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
   const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || !isHealthy(one));
   const unseen = missingControlPlanes(facts);
   return ({ drift }) => {

@@ -2,7 +2,8 @@ import type { Component } from '../components/component.ts';
 import type { Plan } from '../plan.ts';
 import { askForApproval, openPolicyChange } from './approvals.ts';
 import { withoutClashes } from './clashes.ts';
-import { apiServers } from './api-servers.ts';
+import { apiServers, untilApiServersAreDone, untilApiServersAreUpgraded } from './api-servers.ts';
+import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
 import { dnsServes } from './dns.ts';
 import { withoutLeased } from './leases.ts';
@@ -11,12 +12,12 @@ import { decideEtcd } from './etcd.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
 import { combine, type Contribution, type Facts, type PhaseRule } from './facts.ts';
 import { kmsPlugins } from './kms-plugins.ts';
-import { firstApiServer, kubelets, kubeProxies, leaderElected } from './kubernetes-components.ts';
+import { firstApiServer, kubelets, kubeProxies, leaderElected, untilOthersRun } from './kubernetes-components.ts';
 import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
 import { planOf } from './plan-of.ts';
 import { prepare } from './prepare.ts';
-import { etcdRivers, rivers } from './proxies.ts';
+import { etcdRivers, rivers, untilOtherApiServersServe, whileItMayRecover } from './proxies.ts';
 import { reachability } from './reachability.ts';
 import { openDeletions, userResources } from './resources.ts';
 import { reboots } from './reboots.ts';
@@ -25,12 +26,17 @@ import { renewals } from './renewals.ts';
 import { withoutSetAside } from './set-aside.ts';
 import { signingRequests } from './signing-requests.ts';
 import { unexpectedComponents } from './unexpected-components.ts';
+import { untilDrained } from './upgrade-drains.ts';
 
 /*
  * The policy, in the order of work. Every rule is asked in every round, and the steps that they plan run side by side: a step that has to
- * wait is planned in a later round. The comments say what holds a component back. `rollOut` holds back all components alike: a new spec
- * goes to one node first, and to others only once it is healthy there.
+ * wait is planned in a later round. `newSpec` lists what keeps a component's new spec off a node, `replacement` what keeps a running
+ * container from being replaced. Beyond that, `rollOut` gives each new spec to one node first, and to others once it is healthy there.
  */
+
+/** No component is newer than an API server (S-02), and API servers are replaced first (S-03). */
+const afterApiServers: Blocks = { newSpec: [untilApiServersAreUpgraded], replacement: [untilApiServersAreDone] };
+const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAreDone, untilOthersRun] };
 
 const beforeEtcd: Rules<BeforeEtcd> = {
   // 1. Report nodes that can't be reached: `converged` must not hide them.
@@ -39,8 +45,8 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
   rivers,
-  // 4. Run etcd-rivers, one at a time and not while another node's API server is down: this node's API server loses etcd meanwhile (A-02).
-  'etcd-rivers': etcdRivers,
+  // 4. Run etcd-rivers, on one control plane at a time: its API server loses etcd meanwhile (A-02).
+  'etcd-rivers': etcdRivers({ newSpec: [whileItMayRecover], replacement: [untilOtherApiServersServe] }),
   // 5. Run the KMS plugin, one at a time, before the API servers that ask it for the keys of Secrets.
   'vault-kms': kmsPlugins,
   // 6. Renew certificates that need no restart: an expired one may be why etcd or an API server does not serve.
@@ -60,13 +66,16 @@ const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
   kubernetesObservability,
   firstApiServer,
-  // Rules 13 and 14 start a component once an API server serves, never newer than any API server (S-02), and replace it after them (S-03).
-  // 13. Run controller manager and scheduler, one at a time and only while the others run: one of them holds the lease (A-04).
-  'kube-controller-manager': leaderElected('kube-controller-manager'),
-  'kube-scheduler': leaderElected('kube-scheduler'),
-  // 14. Run kubelet and kube-proxy. Where it is declared, a node is drained before its kubelet gets another version.
-  kubelet: kubelets,
-  'kube-proxy': kubeProxies,
+  // 13. Once an API server serves, run controller manager and scheduler. One instance of each holds the lease (A-04).
+  'kube-controller-manager': leaderElected('kube-controller-manager', oneAtATime),
+  'kube-scheduler': leaderElected('kube-scheduler', oneAtATime),
+  // 14. Once an API server serves, run kubelet and kube-proxy. Where it is declared, a node is drained before its kubelet is upgraded.
+  kubelet: kubelets({
+    ...afterApiServers,
+    drain: [untilApiServersAreDone],
+    replacement: [untilApiServersAreDone, untilDrained],
+  }),
+  'kube-proxy': kubeProxies(afterApiServers),
   // 15. Apply built-in objects, the addresses of etcd and the objects of users, and sign approved certificate requests.
   kubernetesObjects,
   etcdEndpoints,

@@ -1,6 +1,7 @@
 import { componentsOf } from '../components/component-spec.ts';
 import { controlPlanes, workers } from '../declaration/nodes.ts';
 import { apiServerPlacements } from './api-servers.ts';
+import { limitsOf, type Block, type Blocks } from './blocks.ts';
 import { combine, missingControlPlanes, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
 import { isHealthy, isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
@@ -12,25 +13,26 @@ export const rivers: PhaseRule = (facts) => {
 };
 
 /** Rolls etcd-rivers out to control planes, whose API servers need it, and to workers if `on_workers` is set. */
-export const etcdRivers: PhaseRule = (facts) => {
-  const { declaration } = facts;
-  const below = workers(declaration).filter((node) => componentsOf(declaration, node).includes('etcd-rivers'));
-  const masters = placements(facts, 'etcd-rivers', controlPlanes(declaration));
-  return combine([
-    rollOut(masters, {
-      atOnce: 1,
-      blockReplacement: blockUnderLastServer(facts, masters),
-      blockNewSpec: blockWhileRecovering(facts, masters),
-    }),
-    rollOut(placements(facts, 'etcd-rivers', below), { atOnce: declaration.update_strategy.max_concurrent_updates }),
-  ]);
-};
+export const etcdRivers =
+  (onControlPlanes: Blocks): PhaseRule =>
+  (facts) => {
+    const { declaration } = facts;
+    const below = workers(declaration).filter((node) => componentsOf(declaration, node).includes('etcd-rivers'));
+    return combine([
+      rollOut(ofControlPlanes(facts), { atOnce: 1, ...limitsOf(facts, onControlPlanes) }),
+      rollOut(placements(facts, 'etcd-rivers', below), { atOnce: declaration.update_strategy.max_concurrent_updates }),
+    ]);
+  };
+
+const ofControlPlanes = (facts: Facts): Placement[] =>
+  placements(facts, 'etcd-rivers', controlPlanes(facts.declaration));
 
 /**
  * Replacing etcd-rivers cuts the node's API server off from etcd. So it is replaced only while all other API servers are known to serve
  * (A-02). Even if no API server serves, it is replaced on one node at a time, since all of them may recover meanwhile.
  */
-function blockUnderLastServer(facts: Facts, proxiesOfMasters: Placement[]): (one: Placement) => string | undefined {
+export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
+  const proxies = ofControlPlanes(facts);
   const servers = apiServerPlacements(facts);
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
@@ -41,13 +43,13 @@ function blockUnderLastServer(facts: Facts, proxiesOfMasters: Placement[]): (one
       ? `whether API servers need etcd-rivers now can't be observed: ${etcd.because}`
       : undefined;
   return ({ node: { name } }) => {
-    const made = proxiesOfMasters.find((one) => one.node.name !== name && isRecreated(one));
+    const made = proxies.find((one) => one.node.name !== name && isRecreated(one));
     if (made !== undefined) return `waiting for etcd-rivers on ${made.node.name} to be recreated`;
     if (!servers.some((server) => server.node.name === name && ['healthy', 'silent'].includes(server.condition)))
       return unseenEtcd;
     if (unseen.length > 0)
       return `${unseen.join(', ')} can't be observed, and the API server on ${name} may be the only one that serves`;
-    const sick = sickBeside(name, [...servers, ...proxiesOfMasters]);
+    const sick = sickBeside(name, [...servers, ...proxies]);
     return sick && `${sick}, and the API server on ${name} would lose etcd meanwhile`;
   };
 }
@@ -64,8 +66,8 @@ const isRecreated = (one: Placement): boolean => one.drift !== undefined && !isR
  * An etcd-rivers that Docker is about to restart may serve again any moment. Replacing it could then cut off a working API server, so the
  * replacement waits while an API server or etcd-rivers on another node is down.
  */
-function blockWhileRecovering(facts: Facts, proxiesOfMasters: Placement[]): (one: Placement) => string | undefined {
-  const all = [...apiServerPlacements(facts), ...proxiesOfMasters];
+export function whileItMayRecover(facts: Facts): ReturnType<Block> {
+  const all = [...apiServerPlacements(facts), ...ofControlPlanes(facts)];
   return (one) => {
     if (!mayRecover(one)) return undefined;
     const sick = sickBeside(one.node.name, all);

@@ -8,7 +8,7 @@ import { combine, imageOf, nothing, type Contribution, type Facts, type Placemen
 import { isHealthy } from './placement.ts';
 
 /** Why a kubelet keeps its old version for now: its node has to be drained first. */
-export function blockUntilDrained(facts: Facts): (one: Placement) => string | undefined {
+export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
   return (one) => {
     if (!wantsDrain(facts, one)) return undefined;
     return drain(facts, one.node.name) === undefined ? undefined : `${one.node.name} is drained first`;

@@ -43,9 +43,9 @@ export const apiServerGuards: Mutant[] = [
       'A-02',
       'etcd-rivers stops only while all other API servers serve',
       {
-        file: 'cluster/decide/proxies.ts',
-        find: 'blockReplacement: blockUnderLastServer(facts, masters)',
-        put: 'blockReplacement: () => undefined',
+        file: 'cluster/decide/decide.ts',
+        find: 'replacement: [untilOtherApiServersServe]',
+        put: 'replacement: []',
       },
     ],
     [

@@ -16,7 +16,7 @@ export const versionGuards: Mutant[] = inUpkeep([
     'controller-managers and schedulers come after the API servers, when they are replaced',
     {
       file: apiServers,
-      after: 'export function blockUntilApiServersAreDone',
+      after: 'export function untilApiServersAreDone',
       find: 'if (late) return',
       put: 'if (!drift) return',
     },
