@@ -128,7 +128,7 @@ const introduction = `# The declaration: cluster.yaml
 
 <!-- Made from the schema by \`node client/generate-declaration-reference.ts\`. Edits here are lost. -->
 
-One YAML 1.2 (or JSON) document per cluster, at most 1 MiB. \`cke-client validate FILE\` checks it without any server and names all problems
+One YAML 1.2 (or JSON) document per cluster, at most 2 MiB. \`cke-client validate FILE\` checks it without any server and names all problems
 at once; \`--output yaml\` shows it with every default filled in. CKE's own \`cluster.yml\` is accepted as it is; forms of older releases
 are understood, with a warning that names the new one. Unknown fields, duplicate keys, YAML tags and anything that looks like a secret are
 refused. Complete files: [examples/demo.yaml](../examples/demo.yaml), [examples/production.yaml](../examples/production.yaml).`;

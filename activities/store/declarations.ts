@@ -1,3 +1,4 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { ClusterTrust } from '../../cluster/certificates/trust.ts';
 import { rulesOf } from '../../cluster/declaration/minors.ts';
@@ -71,9 +72,14 @@ const kept = 50;
 const longestValue = 1_400_000;
 
 const pointerSchema = z.object({ revision: z.int().positive(), destroyed: z.literal(true).exactOptional() });
+/** A text that would not fit is stored as `{ gzip }`, in base64. Older releases accepted no text of that length. */
+const textSchema = z.union([
+  z.string(),
+  z.object({ gzip: z.base64() }).transform(({ gzip }) => gunzipSync(Buffer.from(gzip, 'base64')).toString()),
+]);
 const declarationSchema = z.object({
   revision: z.int().positive(),
-  text: z.string(),
+  text: textSchema,
   kubernetesVersion: z.string().exactOptional(),
   etcd: z.string().exactOptional(),
   defaults: z.int().positive().exactOptional(),
@@ -150,7 +156,7 @@ async function commitRevision(
   { next, version, destruction }: Commit,
 ): Promise<number> {
   const { revision } = next;
-  const value = JSON.stringify(next);
+  const value = valueOf(next);
   if (Buffer.byteLength(value) > longestValue) throw tooLong(cluster, Buffer.byteLength(value));
   const keys = clusterKeys(cluster);
   const done = await connection.commit((client) =>
@@ -169,6 +175,12 @@ async function commitRevision(
   );
   if (!done) throw conflict(cluster, revision, revision - 1);
   return revision;
+}
+
+function valueOf(stored: StoredDeclaration): string {
+  const plain = JSON.stringify(stored);
+  if (Buffer.byteLength(plain) <= longestValue) return plain;
+  return JSON.stringify({ ...stored, text: { gzip: gzipSync(stored.text).toString('base64') } });
 }
 
 function latestRevision(

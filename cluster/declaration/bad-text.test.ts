@@ -11,10 +11,15 @@ const bomb = [
   }),
 ].join('\n');
 
-/** Nine nodes that share an annotation of 200 kB: small as text, too large as data. */
+/** Nine nodes that share an annotation of 200 kB, and nine that share another one: small as text, too large as data. */
 const sharedAnnotation = nodes(
-  `address: 10.0.0.1, user: cke, control_plane: true, annotations: &shared {note: "${'lorem ipsum '.repeat(17_000)}"}`,
-  ...Array.from({ length: 8 }, (_, index) => `address: 10.0.1.${index + 1}, user: cke, annotations: *shared`),
+  ...[1, 2].flatMap((group) => [
+    `address: 10.0.0.${group}, user: cke, control_plane: ${group === 1}, annotations: &a${group} {note: "${'lorem ipsum '.repeat(17_000)}"}`,
+    ...Array.from(
+      { length: 8 },
+      (_, index) => `address: 10.0.${group}.${index + 1}, user: cke, annotations: *a${group}`,
+    ),
+  ]),
 );
 
 // One line per bad input, with a number of its own.
@@ -28,7 +33,7 @@ const cases = [
   bad('4', 'duplicate key nodes', { source: `${document()}nodes: []\n`, code: 'duplicate-key', path: '/nodes', says: /line 2 and again at line 6/, }),
   bad('5', 'alias bomb', { source: bomb, code: 'alias-expansion', says: /alias expansion limit/ }),
   bad('5', 'an alias that contains itself', { source: 'a: &a [*a]', code: 'alias-expansion' }),
-  bad('6', 'a file of 50 MB', { source: new Uint8Array(50 * 1024 * 1024).fill(0x61), code: 'too-large', says: /1 MiB/ }),
+  bad('6', 'a file of 50 MB', { source: new Uint8Array(50 * 1024 * 1024).fill(0x61), code: 'too-large', says: /2 MiB/ }),
   bad('7', 'depth 10 000', { source: deep(10_000), code: 'too-deep', says: /nesting limit/ }),
   bad('7', 'depth 21', { source: deep(21), code: 'too-deep' }),
   bad('8', '__proto__ as key', { source: `${document()}__proto__: {polluted: true}\n`, code: 'forbidden-key', path: '/__proto__', }),
@@ -36,7 +41,7 @@ const cases = [
   bad('9', 'a YAML tag', { source: `${document()}dns_servers: !!js/function "x"\n`, code: 'yaml-tag', path: '/dns_servers', }),
   bad('2', 'a tab as indentation, told of the line before', { source: document({ nodes: 'nodes:\n\t- address: 10.0.0.1\n    user: cke' }), code: 'yaml-syntax', says: /not with tabs/, }),
   bad('2', 'pasted with its Markdown fence', { source: `\`\`\`yaml\n${document()}\`\`\`\n`, code: 'yaml-syntax', says: /remove the lines/, }),
-  bad('79', 'larger than a record once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /size limit before send/, }),
+  bad('79', 'larger than a record once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /aliases repeat too much/, }),
 ];
 
 describe('the text itself is bad', () => {

@@ -25,8 +25,8 @@ export type DeclarationParsing =
   | { outcome: 'accepted'; declaration: Declaration; warnings: Problem[] }
   | { outcome: 'refused'; problems: Problem[]; warnings: Problem[] };
 
-/** With its aliases expanded, a declaration must fit into a request to etcd (1.5 MiB) and into a Temporal payload (2 MB). Rule D-14. */
-const MAX_NORMALISED_BYTES = 1.5 * 1024 * 1024;
+/** Largest declaration with its aliases expanded and its defaults filled in: a worker keeps two of each cluster in memory. Rule D-14. */
+const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
 /** Versions and defaults of the cluster, for a text that names none. */
 export interface InForce extends VersionsInForce {
@@ -121,7 +121,7 @@ function accepted(declaration: Declaration, placed: (warnings: Problem[]) => Pro
     code: 'too-large',
     got: `${size} bytes with aliases expanded`,
     want: `at most ${MAX_NORMALISED_BYTES} bytes`,
-    hint: 'size limit before send: it would not fit into one record',
+    hint: 'aliases repeat too much: shorten the labels and annotations that many nodes share',
   };
   return { outcome: 'refused', problems: [problemAt([], undefined, finding)], warnings: [] };
 }

@@ -58,6 +58,13 @@ describe('declarations', () => {
     ).toBe(2);
   });
 
+  test('is a text kept that is longer than etcd takes?', async () => {
+    const cluster = newCluster();
+    const text = '- {address: 10.0.0.1, labels: {räck: "7"}}\n'.repeat(45_000);
+    await store.declarations.put(cluster, text, { kubernetesVersion, defaults: 1, by: 'alice' });
+    expect((await store.declarations.get(cluster, 'latest'))?.text === text).toBe(true);
+  });
+
   test('78: does exactly one of many writers of the same revision win?', async () => {
     const cluster = newCluster();
     const writers = Array.from({ length: 8 }, (_, index) =>
