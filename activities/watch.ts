@@ -8,7 +8,7 @@ import { createAlarms, type Alarms } from './alarms.ts';
 import { followNode } from './follow-node.ts';
 import type { NodeDocker } from './node/docker.ts';
 import type { Nodes } from './node/nodes.ts';
-import { nodeTarget } from './node/target.ts';
+import { keyOfTarget, nodeTarget } from './node/target.ts';
 import type { QuietNodes } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
@@ -86,7 +86,7 @@ function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): F
   return (declaration, all) => {
     // A changed address, user or host key needs a new connection.
     const targets = new Map(
-      all.map((node) => nodeTarget(declaration, node)).map((target) => [JSON.stringify(target), target]),
+      all.map((node) => nodeTarget(declaration, node)).map((target) => [keyOfTarget(target), target]),
     );
     for (const [key, controller] of followed) {
       if (targets.has(key)) continue;

@@ -30,14 +30,11 @@ export interface Dialled {
   hostKey: Buffer;
 }
 
-/** Number of SSH connections that this process has open. */
-let openLogins = 0;
-
-/**
- * A connection counts as lost after three keepalives without an answer. They are sent every 5 s, and every 20 s beyond the first 200
- * connections: at 5,000 nodes they would take half of this process's time.
- */
-const keepalive = () => ({ keepaliveInterval: openLogins < 200 ? 5_000 : 20_000, keepaliveCountMax: 3 });
+/** A connection counts as lost after three keepalives without an answer. */
+const keepalive = ({ keepaliveSeconds = 5 }: NodeTarget) => ({
+  keepaliveInterval: keepaliveSeconds * 1000,
+  keepaliveCountMax: 3,
+});
 
 /**
  * Logs in to a server whose host key matches the policy. A server with another key gets only the key exchange. Throws CkeError
@@ -95,8 +92,6 @@ function handshake(
     client.on('ready', () => {
       if (hostKey === undefined) return fail(new Error('the server showed no host key'));
       client.removeAllListeners('close');
-      openLogins += 1;
-      client.once('close', () => (openLogins -= 1));
       resolve({ client, hostKey });
     });
     try {
@@ -106,7 +101,7 @@ function handshake(
         privateKey,
         authHandler: ['publickey'],
         readyTimeout: deadlines.handshake,
-        ...keepalive(),
+        ...keepalive(target),
         algorithms: { serverHostKey: algorithms, hmac: strongMacs },
         hostVerifier: (key: Buffer) => {
           hostKey = key;

@@ -11,7 +11,7 @@ import { createMachine, type NodeHost } from './machine.ts';
 import { preflightNode } from './preflight.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { createRefusedLogins } from './refused-logins.ts';
-import { bastionTarget, nodeTarget, type NodeTarget } from './target.ts';
+import { bastionTarget, keyOfTarget, nodeTarget, type NodeTarget } from './target.ts';
 import { createTurns, type Turns } from './turns.ts';
 
 /** All nodes of all clusters: one SSH connection each, kept for the life of this process. */
@@ -35,6 +35,9 @@ export interface Nodes {
 /** Milliseconds without a call after which a connection is closed: the node has probably left its declaration. */
 const unusedMilliseconds = 60 * 60_000;
 
+/** Least time between two searches for unused connections: a new worker adds thousands in a row. */
+const sweepMilliseconds = 60_000;
+
 interface Entry {
   key: string;
   usedAt: number;
@@ -49,6 +52,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   const refused = createRefusedLogins();
   const common = { ...ports, deadlines, refused };
   const entries = new Map<string, Entry>();
+  let sweptAt = 0;
   const bastions = new Map<string, NodeConnection>();
 
   const bastionOf = (target: NodeTarget): NodeConnection | undefined => {
@@ -68,14 +72,17 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
 
   const entryOf = (target: NodeTarget): Entry => {
     const name = `${target.cluster}/${target.name}`;
-    const key = JSON.stringify(target);
+    const key = keyOfTarget(target);
     const known = entries.get(name);
     if (known?.key === key) {
       known.usedAt = Date.now();
       return known;
     }
     if (known) shut(known);
-    shutUnused(entries);
+    if (Date.now() - sweptAt > sweepMilliseconds) {
+      shutUnused(entries);
+      sweptAt = Date.now();
+    }
     const fresh = open(target, key);
     entries.set(name, fresh);
     return fresh;

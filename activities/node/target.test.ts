@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { accepted, document, worker } from '../../cluster/declaration/testing/minimal.ts';
-import { bastionTarget, nodeTarget } from './target.ts';
+import { declareFleet } from '../../test/fleet/declare-fleet.ts';
+import { bastionTarget, keyOfTarget, nodeTarget } from './target.ts';
 
 function targetOf(text: string) {
   const declaration = accepted(text);
@@ -29,4 +31,11 @@ test('a node with a host key, behind a bastion', () => {
     cluster: 'demo',
     address: '192.0.2.1',
   });
+});
+
+test('only worker nodes of a large cluster get rare keepalives, and a cluster that grows keeps its connections', () => {
+  const targetsOf = (declaration: Declaration) => declaration.nodes.map((node) => nodeTarget(declaration, node));
+  const [small, large] = [targetsOf(declareFleet(50)), targetsOf(declareFleet(51))];
+  expect([small[3], large[0], large[3]].map((target) => target?.keepaliveSeconds)).toEqual([undefined, undefined, 20]);
+  expect(large.slice(0, 50).map(keyOfTarget)).toEqual(small.map(keyOfTarget));
 });

@@ -1,4 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
+import { isLarge } from '../../cluster/shares.ts';
 
 /** Where sshd listens and who logs in. */
 export interface SshEndpoint {
@@ -14,15 +15,24 @@ export interface NodeTarget extends SshEndpoint {
   cluster: string;
   name: string;
   bastion?: SshEndpoint;
+  /** Seconds between two SSH keepalives; 5 by default. */
+  keepaliveSeconds?: number;
 }
 
-type WithSsh = Pick<Declaration, 'name' | 'ssh'>;
-type WithAccess = Pick<NodeDeclaration, 'name' | 'address' | 'user' | 'ssh'>;
+/** For worker nodes of a large cluster: every 5 s, the keepalives of 5,000 nodes would take half of a worker's time. */
+const rareKeepaliveSeconds = 20;
+
+/** A connection is opened anew when this changes: the address, the user, a host key. */
+export const keyOfTarget = ({ keepaliveSeconds: _seconds, ...access }: NodeTarget): string => JSON.stringify(access);
+
+type WithSsh = Pick<Declaration, 'name' | 'ssh' | 'nodes'>;
+type WithAccess = Pick<NodeDeclaration, 'name' | 'address' | 'user' | 'ssh' | 'control_plane'>;
 
 /** The target of a declared node. */
-export function nodeTarget({ name: cluster, ssh }: WithSsh, node: WithAccess): NodeTarget {
+export function nodeTarget({ name: cluster, ssh, nodes }: WithSsh, node: WithAccess): NodeTarget {
   const target: NodeTarget = { cluster, name: node.name, ...endpoint({ ...node, ...node.ssh }) };
   if (ssh.bastion !== undefined) target.bastion = endpoint(ssh.bastion);
+  if (isLarge({ nodes }) && !node.control_plane) target.keepaliveSeconds = rareKeepaliveSeconds;
   return target;
 }
 
