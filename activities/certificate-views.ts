@@ -1,6 +1,7 @@
 import { viewCertificates } from '../cluster/certificates/view.ts';
 import { componentsOf } from '../cluster/components/component-spec.ts';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
+import { nodeNamed } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { FileCheck, ViewActivities } from './contracts/operations.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
@@ -32,7 +33,7 @@ export function certificateViewActivities({
         if (one.because !== undefined) return { node: one.node, state: 'unknown', because: one.because };
         const found = seen[one.node];
         if (found?.state !== 'observed') return { node: one.node, state: 'unknown', because: found?.because ?? '' };
-        const declared = declaration.nodes.find(({ name }) => name === one.node);
+        const declared = nodeNamed(declaration, one.node);
         const components = declared === undefined ? [] : componentsOf(declaration, declared);
         const damage = components.flatMap((name) => {
           const because = found.damage?.[name];

@@ -96,7 +96,7 @@ function follow(
     track: {
       ...track,
       ...(begins && { atWork: 'seen' as const }),
-      stepsDone: progress.done.length,
+      stepsDone: progress.doneCount ?? progress.done.length,
       stepSince,
       running: progress.running,
       waits: progress.waits,
@@ -108,14 +108,14 @@ function follow(
 /** Ends the current phase when another phase has begun, or another operation (seen as a drop in the number of finished steps). */
 function turn(
   track: PhaseTrack,
-  { phase, done }: OperationProgress,
+  { phase, done, doneCount = done.length }: OperationProgress,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
-  const begunAnew = done.length < track.stepsDone;
+  const begunAnew = doneCount < track.stepsDone;
   if (!begunAnew && phase === track.phase) return { track, events: [] };
-  const stepsDoneBefore = begunAnew ? 0 : done.length;
+  const stepsDoneBefore = begunAnew ? 0 : doneCount;
   return {
-    events: endOf(track, begunAnew ? track.stepsDone : done.length, at),
+    events: endOf(track, begunAnew ? track.stepsDone : doneCount, at),
     track: { ...track, phase, since: at, atWork: 'not yet', stepsDoneBefore },
   };
 }

@@ -119,7 +119,10 @@ export interface OperationProgress {
   phase: Phase;
   /** The running steps, each with the number of finished nodes. */
   running: { step: string; done: number; of: number }[];
+  /** Titles of the last 1,000 finished units. */
   done: string[];
+  /** Number of all finished units; absent for older workers, which list them all. */
+  doneCount?: number;
   blockers: Blocker[];
   waits: Wait[];
   /** Steps that wait for approval. */

@@ -5,7 +5,7 @@ import { asksAgain, describeStep } from '../cluster/steps/step.ts';
 import type { OperationReport, Plan } from '../cluster/plan.ts';
 import { progress, searchAttributes, type OperationProgress, type ReconcileRequest } from './contracts.ts';
 import { describeProgress } from './details.ts';
-import { lookAndDecide } from './look.ts';
+import { createLook } from './look.ts';
 import { pauseBeforeLook } from './patience.ts';
 import { lookingActivities } from './proxies.ts';
 import { runRound, type UnitDone, type UnitFailure } from './round.ts';
@@ -48,17 +48,18 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     blockers: [],
     waits: [],
   };
-  wf.setHandler(progress, () => seen);
+  wf.setHandler(progress, () => ({ ...seen, done: seen.done.slice(-1000), doneCount: seen.done.length }));
 
   let epoch = input.carried?.epoch;
   let { shares } = input;
+  const look = createLook();
   let decision: Decision;
   let spent = input.carried?.spent ?? [];
   for (let waited = 0, rounds = 0; ; rounds += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
     const { requestedBy, planned } = input;
     const known = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
-    decision = await lookAndDecide({ cluster, ...known, setAside, requestedBy, spent }, shares);
+    decision = await look({ cluster, ...known, setAside, requestedBy, spent }, shares);
     const { plan } = decision;
     ({ epoch, shares } = decision);
     spent = [];
@@ -79,7 +80,7 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     // Adds finished steps to `seen.done`, which is `state.done`, while they run.
     const { done, failed } = await runRound({ cluster, decision, seen, show: () => show(cluster, seen) });
     spent = servedBy(plan.steps, kindsOf(failed));
-    state.failed.push(...failed, ...done.filter((unit) => isFruitless(unit, state.done)).map(fruitless));
+    state.failed.push(...failed, ...fruitlessAmong(done, state.done).map(fruitless));
     if (isRunOver(rounds)) await continueLater({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
   }
   return conclude({ input, decision, state });
@@ -93,10 +94,13 @@ const mostRepeats = 3;
  * because only the last 100 titles of done units are carried over to the next run.
  */
 const isRunOver = (rounds: number): boolean =>
-  rounds >= roundsPerRun || (rounds > mostRepeats && wf.workflowInfo().continueAsNewSuggested);
+  rounds >= roundsPerRun ||
+  (rounds > mostRepeats && wf.workflowInfo().continueAsNewSuggested && wf.patched('long histories end a run'));
 
-function isFruitless({ title, aside }: UnitDone, all: string[]): boolean {
-  return !asksAgain.has(aside.step) && all.filter((known) => known === title).length > mostRepeats;
+function fruitlessAmong(units: UnitDone[], all: string[]): UnitDone[] {
+  const times = new Map<string, number>();
+  for (const title of all) times.set(title, (times.get(title) ?? 0) + 1);
+  return units.filter(({ title, aside }) => !asksAgain.has(aside.step) && (times.get(title) ?? 0) > mostRepeats);
 }
 
 function fruitless({ title, aside }: UnitDone): UnitFailure {

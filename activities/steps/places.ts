@@ -5,7 +5,7 @@ import type { Component } from '../../cluster/components/component.ts';
 import type { ComponentSpec } from '../../cluster/components/spec.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { departedNode } from '../../cluster/declaration/enrolled.ts';
-import { nodeNamed } from '../../cluster/declaration/nodes.ts';
+import { nodeAt, nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { ComponentMandate, NodeMandate } from '../contracts/mandates.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
@@ -75,7 +75,7 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     if (declared !== undefined && (await isGivenUp(mandate))) return bare(declaration, declared);
     const { enrolled: known } = await store.records.ofNode(cluster, name);
     if (known === undefined) throw stale(name, `${name} is not on record`);
-    const here = declaration.nodes.find((node) => node.name === name || node.address === known.address);
+    const here = declared ?? nodeAt(declaration, known.address);
     if (here !== undefined) throw stale(name, `${here.name} (${here.address}) is declared: it is not cleaned`);
     return bare(declaration, departedNode(name, known));
   };

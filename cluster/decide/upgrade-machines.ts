@@ -26,7 +26,7 @@ export function judgeMachines(upgrade: Upgrade): Problem[] {
 function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
   const isRefused = ({ kubernetes_version: version }: Declaration) => rulesOf(version).oldRuntime === 'refused';
   if (isRefused(accepted) || !isRefused(wished)) return [];
-  const staying = view.nodes.filter(({ name }) => wished.nodes.some((node) => node.name === name));
+  const staying = view.nodes.filter(({ name }) => nodeNamed(wished, name) !== undefined);
   const silent = staying.filter(({ runtime, components }) => runtime === undefined && hasKubelet(components));
   const reasons = [
     ...oldRuntimeTexts(oldRuntimes(staying)),

@@ -2,7 +2,7 @@ import { quorum } from '../etcd/quorum.ts';
 import { clusterDomain } from './cluster-addresses.ts';
 import type { Declaration } from './declaration.ts';
 import { parseImageReference, versionOfImage } from './image-reference.ts';
-import { controlPlanes } from './nodes.ts';
+import { controlPlanes, nodeAt, nodeNamed } from './nodes.ts';
 import { problemAt } from './problem.ts';
 import type { PathStep, Problem } from './problem.ts';
 import { compareVersions, minorOf, parseVersion } from './versions.ts';
@@ -24,7 +24,9 @@ export function judgeChange(accepted: Declaration, wished: Declaration): Problem
 /** A node with another address is another machine, and needs a new name (W-04, I-12). */
 function identityProblems(accepted: Declaration, wished: Declaration): Problem[] {
   return wished.nodes.flatMap(({ name, address }, index) => {
-    const before = accepted.nodes.find((node) => (node.name === name) !== (node.address === address));
+    const before = [nodeNamed(accepted, name), nodeAt(accepted, address)].find(
+      (node) => node && (node.name === name) !== (node.address === address),
+    );
     if (before === undefined) return [];
     const moved = before.name === name;
     const what = moved ? `${name} moves from ${before.address} to ${address}` : `${before.name} becomes ${name}`;

@@ -1,6 +1,6 @@
 import type { EnrolledNode } from '../observation.ts';
 import type { Declaration, NodeDeclaration } from './declaration.ts';
-import { nodeNamed } from './nodes.ts';
+import { nodeAt, nodeNamed } from './nodes.ts';
 
 /** What the management etcd keeps about a prepared node. */
 export function enrolled({ address, user, control_plane, ssh }: NodeDeclaration): EnrolledNode {
@@ -15,8 +15,8 @@ export function departedNodes(
   onRecord: Readonly<Record<string, EnrolledNode>> = {},
 ): NodeDeclaration[] {
   return Object.entries(onRecord).flatMap(([name, enrolledNode]) => {
-    const inUse = declaration.nodes.some((node) => node.name === name || node.address === enrolledNode.address);
-    return inUse ? [] : [departedNode(name, enrolledNode)];
+    const declared = nodeNamed(declaration, name) ?? nodeAt(declaration, enrolledNode.address);
+    return declared ? [] : [departedNode(name, enrolledNode)];
   });
 }
 

@@ -7,6 +7,7 @@ type WithNodes = Pick<Declaration, 'nodes'>;
 const indexOf = memoByIdentity((nodes: NodeDeclaration[]) => ({
   controlPlanes: nodes.filter((node) => node.control_plane),
   byName: new Map(nodes.map((node) => [node.name, node])),
+  byAddress: new Map(nodes.map((node) => [node.address, node])),
 }));
 
 /** The nodes that run etcd and the control plane, in the order of the declaration. */
@@ -36,5 +37,5 @@ export function isControlPlane(declaration: WithNodes, name: string | undefined)
 
 /** The node with this canonical address, or undefined. */
 export function nodeAt({ nodes }: WithNodes, address: string): NodeDeclaration | undefined {
-  return nodes.find((node) => node.address === address);
+  return indexOf(nodes).byAddress.get(address);
 }

@@ -1,3 +1,5 @@
+import type { Facts } from '../../cluster/decide/facts.ts';
+import { enrolled } from '../../cluster/declaration/enrolled.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 
@@ -20,4 +22,11 @@ export function declareFleet(nodes: number, more = '', controlPlanes = 3): Decla
   const parsed = parseDeclaration(fleetYaml(nodes, more, controlPlanes));
   if (parsed.outcome === 'refused') throw new Error(JSON.stringify(parsed.problems.slice(0, 3)));
   return parsed.declaration;
+}
+
+/** The same facts with a record of each node, as after a real build. */
+export function withRecords(facts: Facts): Facts {
+  const { declaration, observation } = facts;
+  const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, enrolled(node)]));
+  return { ...facts, observation: { ...observation, records: { ...observation.records, nodes } } };
 }

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { describe, expect, test, vi } from 'vitest';
 import { createPayloadCodec } from '../../activities/payloads/codec.ts';
@@ -10,8 +11,10 @@ import type { Facts, SetAside } from '../../cluster/decide/facts.ts';
 import { forecast } from '../../cluster/decide/forecast.ts';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
 import { dying, gone, outdated, unreachable } from '../../cluster/decide/testing/situations.ts';
+import { departedNodes } from '../../cluster/declaration/enrolled.ts';
+import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 import { viewCluster } from '../../cluster/view.ts';
-import { declareFleet } from '../fleet/declare-fleet.ts';
+import { declareFleet, fleetYaml, withRecords } from '../fleet/declare-fleet.ts';
 
 const few = converged(declareFleet(625));
 const many = converged(declareFleet(5_000));
@@ -65,6 +68,14 @@ describe('time grows with the number of nodes, and not faster', () => {
     expect(growth(bare, forecast)).toBeLessThan(15);
   });
 
+  test('of the search for nodes that have left', () => {
+    const { declaration, observation } = withRecords(few);
+    let reads = 0;
+    const nodes = new Proxy(declaration.nodes, { get: (all, key) => (reads++, Reflect.get(all, key)) });
+    expect(departedNodes({ nodes }, observation.records.nodes)).toEqual([]);
+    expect(reads).toBeLessThan(10 * declaration.nodes.length);
+  });
+
   test('of the table of nodes', () => {
     const view = (facts: Facts) => viewCluster({ ...facts, revision: 1 });
     expect(growth(view, (seen) => nodeTable(seen, plain))).toBeLessThan(20);
@@ -108,6 +119,17 @@ describe('5,000 nodes, at the worst', () => {
     expect(await payloadOf(viewCertificates(facts))).toBeLessThan(most);
     const { blockers, waits, pending, notes } = plan;
     expect(JSON.stringify({ blockers, waits, pending, notes }).length).toBeLessThan(most / 10);
+  });
+
+  test('a declaration with a host key and labels for each node is accepted, and fits into a payload', async () => {
+    const labels = Array.from({ length: 4 }, (_, index) => `inventory.example.com/label-${index}: some-value-${index}`);
+    const text = fleetYaml(5_000).replaceAll('user: cke', (user, at: number) => {
+      const fingerprint = hash('sha256', String(at), 'base64').replace('=', '');
+      return `${user}, ssh: {host_key: 'SHA256:${fingerprint}'}, labels: {${labels.join(', ')}}`;
+    });
+    expect(text.length).toBeGreaterThan(1_500_000);
+    expect(parseDeclaration(text).outcome).toBe('accepted');
+    expect(await payloadOf(text)).toBeLessThan(most);
   });
 
   test('one blocker for each reason, with a number and names', () => {

@@ -8,7 +8,7 @@ import { plain } from '../../../client/paint.ts';
 import { nodeTable } from '../../../client/status-text.ts';
 import { decide } from '../../../cluster/decide/decide.ts';
 import { converged, untouched } from '../../../cluster/decide/testing/fleet.ts';
-import { declareFleet, fleetYaml } from '../../fleet/declare-fleet.ts';
+import { declareFleet, fleetYaml, withRecords } from '../../fleet/declare-fleet.ts';
 import { nodesFromMemory, portsBeside } from '../../fleet/from-memory.ts';
 
 /** CPU time of one kind of work, in milliseconds for each size of the fleet. */
@@ -41,7 +41,7 @@ export function exponent(sizes: readonly number[], milliseconds: readonly number
 }
 
 function works(nodes: number): Record<string, Work> {
-  const steady = converged(declareFleet(nodes));
+  const steady = withRecords(converged(declareFleet(nodes)));
   const calm = clusterFromMemory(nodes, steady);
   const bare = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
   const newKubelets = fleetYaml(nodes, 'options: {kubelet: {extra_args: [--v=3]}}\n');
