@@ -1,3 +1,4 @@
+import { isCancellation } from '@temporalio/workflow';
 import type { ServerOutcome } from '../activities/contracts/access.ts';
 import { mapBounded } from './bounded.ts';
 import { complaintOfFailure } from './failures.ts';
@@ -19,6 +20,7 @@ export async function sshKeyWorkflow({ cluster, change }: ChangeSshKey): Promise
       else await sshKeyActivities.withdrawPreviousKey({ cluster, node: server });
       outcomes.push({ server, state: 'done' });
     } catch (error) {
+      if (isCancellation(error)) throw error;
       outcomes.push({ server, state: 'failed', because: complaintOfFailure(error).message });
     }
   });
