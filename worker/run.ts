@@ -50,6 +50,7 @@ async function main(): Promise<void> {
   const client = new Client({ connection, namespace, dataConverter });
   const registry = createRegistry();
   const [showCertificates, showDrains] = [certificateGauges(registry), drainGauges(registry)];
+  const renewed = new AbortController();
   const real = createActivities({
     ...ports,
     seen: (look) => {
@@ -57,7 +58,8 @@ async function main(): Promise<void> {
       showDrains(look);
     },
     wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
-    takeLooks: (cluster, signal) => serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, signal),
+    takeLooks: (cluster, signal) =>
+      serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, AbortSignal.any([signal, renewed.signal])),
     endUpkeep: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
@@ -80,6 +82,7 @@ async function main(): Promise<void> {
   onRenewal(ownCertificates(settings), (file) => {
     console.error(`worker: ${renewedText(file)}`);
     process.exitCode = 1;
+    renewed.abort();
     if (worker.getState() === 'RUNNING') worker.shutdown();
   });
   console.log(`worker: polling ${settings.temporal.address}, namespace ${namespace}`);

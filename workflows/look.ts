@@ -7,22 +7,29 @@ import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.
 /** Shares that are looked at side by side. */
 const sharesAtOnce = 5;
 
+/** Milliseconds for which the watching worker is not waited for again, after it has not taken a look. */
+const unwatchedMilliseconds = 60_000;
+
 /**
- * Observes a cluster and plans a round. `shares` comes from the previous decision, and absent for a small cluster.
+ * Makes the function by which one operation observes its cluster and plans a round. `shares` is that of the decision before, and absent
+ * for a small cluster.
  *
- * The worker that runs the watch decides for a large cluster, since only it knows which nodes are quiet. All workers take part in a full
- * look: each observes shares of the nodes. The deciding worker then asks a node again only if the node's digest differs from that of its
- * own last observation.
+ * The worker that runs the watch decides for a large cluster, since only it knows which nodes are quiet. All workers help it with a full
+ * look: each takes shares of the nodes, and the deciding worker asks only those nodes again whose digest differs from what it knows.
  */
-export async function lookAndDecide(round: Round, shares: number | undefined): Promise<Decision> {
-  if (shares === undefined) return lookingActivities.observeAndDecide(round);
-  const input = wantsFullLook(round) ? { ...round, nodeDigests: await lookAtShares(round, shares) } : round;
-  try {
-    return await onWatchingWorker(round.cluster).observeAndDecide(input);
-  } catch (error) {
-    if (!wasNotTaken(error)) throw error;
-    return lookingActivities.observeAndDecide(round);
-  }
+export function createLook(): (round: Round, shares: number | undefined) => Promise<Decision> {
+  let unwatchedUntil = 0;
+  return async (round, shares) => {
+    if (shares === undefined || Date.now() < unwatchedUntil) return lookingActivities.observeAndDecide(round);
+    const input = wantsFullLook(round) ? { ...round, nodeDigests: await lookAtShares(round, shares) } : round;
+    try {
+      return await onWatchingWorker(round.cluster).observeAndDecide(input);
+    } catch (error) {
+      if (!wasNotTaken(error)) throw error;
+      unwatchedUntil = Date.now() + unwatchedMilliseconds;
+      return lookingActivities.observeAndDecide(round);
+    }
+  };
 }
 
 /** A share that fails has no digests, so the deciding worker asks its nodes. */

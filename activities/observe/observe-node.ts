@@ -4,6 +4,7 @@ import { components, type Component } from '../../cluster/components/component.t
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import { parseSpec } from '../../cluster/components/drift.ts';
+import { crashLoopRestarts } from '../../cluster/decide/placement.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type {
   ClusterRecords,
@@ -26,9 +27,6 @@ const youngSeconds = 10;
  * Seconds after which a running component that was healthy is not asked any more: Docker's restart policy and the kubelet watch over it.
  */
 export const provenSeconds = 60;
-
-/** Restarts after which a new container does not count as healthy, even while it runs. */
-const manyRestarts = 3;
 
 const logLines = 8;
 
@@ -123,19 +121,20 @@ async function observeContainer({
     ...(exitCode !== undefined && { exitCode }),
   };
   if (health.state === 'healthy' && upSeconds >= youngSeconds) return seen;
-  const inspected = await docker.inspect(id);
-  const close = { ...seen, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
-  const restarts = inspected?.restarts ?? 0;
-  if (health.state === 'healthy' && restarts === 0) return close;
-  const said = await docker.logs(id, logLines);
-  const lastLog = inspected?.startFailure === undefined ? said : [...said, inspected.startFailure];
-  const dying = state === 'running' && upSeconds < youngSeconds && restarts >= manyRestarts;
-  return { ...close, lastLog, ...(dying && { health: { state: 'unhealthy', because: 'it keeps crashing' } }) };
+  const close = await lookClosely(docker, id);
+  const dying = state === 'running' && upSeconds < youngSeconds && (close.restarts ?? 0) >= crashLoopRestarts;
+  return { ...seen, ...close, ...(dying && { health: { state: 'unhealthy', because: 'it keeps crashing' } }) };
 }
 
 async function healthOf(input: NodeToObserve, component: Component, container: ListedContainer): Promise<Health> {
   if (container.state !== 'running') return { state: 'unhealthy', because: `it is ${container.state}` };
   return input.health(component, container);
+}
+
+async function lookClosely(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
+  const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, logLines)]);
+  const said = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
+  return { lastLog: said, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
 }
 
 /**

@@ -107,10 +107,21 @@ test('a confirmed observation holds for another interval', async () => {
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(160));
 });
 
-test('a young container is asked for its health again when it has run three times as long', async () => {
-  const { quiet, about, clock } = await followedNode({ seen: upFor(5) });
-  clock.now = 9_000;
-  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(14));
-  clock.now = 10_000;
+test.each([
+  [5, 15],
+  [30, 50],
+])('a container that was healthy at %i s is asked for its health again at %i s', async (first, next) => {
+  const { quiet, about, clock } = await followedNode({ seen: upFor(first) });
+  clock.now = (next - first - 1) * 1000;
+  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(next - 1));
+  clock.now += 1000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(unreachable);
+});
+
+test('a watch that ends after its successor has begun leaves the node quiet', async () => {
+  const { quiet, about, watch, isAsked } = await followedNode({});
+  quiet.follow({ cluster: 'fleet', name: 'worker-1' }, new AbortController().signal)('open');
+  await quiet.askAll(about, async () => upFor(60));
+  watch.abort();
+  expect(await isAsked()).toBe(false);
 });

@@ -74,9 +74,13 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
   return {
     follow({ cluster, name }, signal) {
       const key = keyOf(cluster, name);
-      signal.addEventListener('abort', () => followed.delete(key), { once: true });
+      let own: Followed | undefined;
+      // A watch that has timed out learns of it late: the entry may be its successor's by then.
+      signal.addEventListener('abort', () => followed.get(key) === own && followed.delete(key), { once: true });
       return (stream) => {
-        if (!signal.aborted) followed.set(key, { stream });
+        if (signal.aborted) return;
+        own = { stream };
+        followed.set(key, own);
       };
     },
     forget(cluster, nodes) {
@@ -141,13 +145,16 @@ function holdsUntilEvent({ seen, before }: LastLook, stream: EventStream): boole
   return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
 }
 
+/** Age in seconds from which a container's health port is asked for the last time, before the container counts as proven. */
+const lastProbeSeconds = provenSeconds - 10;
+
 /**
  * For how long an observation is used. Young containers are judged by their health ports, which send no event. So their nodes are asked
- * again when they have run three times as long: about four times in a rollout, and not in each of its rounds.
+ * again whenever they have run three times as long, and at `lastProbeSeconds`: about five times in a rollout, and not in each of its rounds.
  */
 function validSeconds({ declaration, seen }: LastLook): number {
   const ages = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];
-  const young = ages.filter((age) => age < provenSeconds).map((age) => 2 * age);
+  const young = ages.filter((age) => age < lastProbeSeconds).map((age) => Math.min(2 * age, lastProbeSeconds - age));
   return Math.min(declaration.reconcile.interval_seconds, ...young);
 }
 

@@ -2,6 +2,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { createNodes } from '../../activities/node/nodes.ts';
 import { observeCluster } from '../../activities/observe/observe-cluster.ts';
 import { createQuietNodes } from '../../activities/observe/quiet-nodes.ts';
+import { operationActivities } from '../../activities/operation.ts';
 import { newSshKey } from '../../activities/vault/ssh-keys.ts';
 import { watchActivities } from '../../activities/watch.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
@@ -40,6 +41,10 @@ export interface Watched {
   look: () => Promise<Observation>;
   /** As after an event, or in a later round of an operation. */
   lookAtChanged: () => Promise<Observation>;
+  /** Digests of all worker nodes, as one share. */
+  lookAtShare: () => Promise<string[]>;
+  /** As after workers have looked at the shares. */
+  lookAtUnconfirmed: (digests: string[]) => Promise<Observation>;
   /** Follows events of all nodes, as a worker does beside its looks, until `close`. */
   watch: () => void;
   close: () => void;
@@ -75,10 +80,11 @@ export function reachFleet(
   const forever = ({ signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
   const quiet = createQuietNodes();
+  const declarations = { get: async () => ({ declaration, revision: 1 }) };
   const activities = watchActivities({
     quiet,
     nodes,
-    declarations: { get: async () => ({ declaration, revision: 1 }) },
+    declarations,
     store: { ...ports.store, watch: forever },
     followRequests: forever,
     takeLooks: async () => undefined,
@@ -87,6 +93,13 @@ export function reachFleet(
   return {
     look: () => observeCluster(ports, declaration, { lookAtNode: quiet.askAll }),
     lookAtChanged: () => observeCluster(ports, declaration, { lookAtNode: quiet.askChanged }),
+    lookAtShare: () =>
+      operationActivities({ store: {} as never, declarations, observe: ports, quiet }).lookAtShare({
+        cluster: 'fleet',
+        share: 0,
+        shares: 1,
+      }),
+    lookAtUnconfirmed: (digests) => observeCluster(ports, declaration, { lookAtNode: quiet.askUnconfirmed(digests) }),
     watch: () => {
       const watch = () => activities.watchCluster({ cluster: 'fleet', begun: 'at first' });
       environment.run(watch).catch(() => undefined);

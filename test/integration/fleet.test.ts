@@ -44,3 +44,21 @@ test('between full looks only control planes are asked, and nodes that have sent
   hollow.close();
   await expect.poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, patience).toBe('unreachable');
 });
+
+test('nodes that another worker has just found unchanged are not asked by the worker that decides', async () => {
+  const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
+  const hollow = await startHollowNodes(plan.fleet);
+  const [deciding, other] = [reachFleet(plan, hollow.port), reachFleet(plan, hollow.port)];
+  onTestFinished(() => {
+    for (const one of [deciding, other, hollow]) one.close();
+  });
+  const listsAfter = async (digests: string[]) => {
+    const before = hollow.count().lists;
+    await deciding.lookAtUnconfirmed(digests);
+    return hollow.count().lists - before;
+  };
+  deciding.watch();
+  const digests = await other.lookAtShare();
+  await expect.poll(() => listsAfter(digests), { timeout: 60_000 }).toBe(3);
+  expect(await listsAfter(digests.slice(10))).toBe(13);
+});

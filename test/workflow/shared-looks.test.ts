@@ -2,7 +2,8 @@ import { Context } from '@temporalio/activity';
 import { NativeConnection } from '@temporalio/worker';
 import { expect, inject, test } from 'vitest';
 import { serveQueue } from '../../worker/temporal.ts';
-import { clusterWorkflowId, wake, watchQueue } from '../../workflows/contracts.ts';
+import { clusterWorkflowId, operationWorkflowId, wake, watchQueue } from '../../workflows/contracts.ts';
+import { record } from './record.ts';
 import { perform } from './script.ts';
 import { onStage, until } from './stage.ts';
 
@@ -36,6 +37,7 @@ test('all workers look at the shares of a large cluster, and the one that watche
         return queues.at(-1) === taskQueue || undefined;
       });
       expect(looks.at(-1)?.nodeDigests).toEqual(['digest-0', 'digest-2']);
+      await record({ type: 'reconcile', name: 'shared-look', workflowId: operationWorkflowId('shared') });
       await stage.client.workflow.getHandle(clusterWorkflowId('shared')).signal(wake, { because: 'a container died' });
       const afterEvent = await until('the next look', async () => looks.find((one) => one.requestedBy === 'event'));
       expect(afterEvent.nodeDigests).toBeUndefined();
