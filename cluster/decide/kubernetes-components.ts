@@ -1,6 +1,7 @@
 import { runs } from '../components/component-spec.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { optionsOf } from '../declaration/pools.ts';
+import { memoByIdentity } from '../memo.ts';
 import { someApiServerServes } from './api-servers.ts';
 import { firstReason, limitsOf, type Block, type Blocks } from './blocks.ts';
 import { afterBootTaints } from './boot-taints.ts';
@@ -24,7 +25,10 @@ export const firstApiServer: PhaseRule = (facts) => {
 const afterFirstApiServer =
   (rule: PhaseRule): PhaseRule =>
   (facts) =>
-    someApiServerServes(facts) && whyNoWayBack(facts) === undefined ? rule(facts) : nothing;
+    mayFollow(facts) ? rule(facts) : nothing;
+
+/** Cached, because four rules ask in each decision. */
+const mayFollow = memoByIdentity((facts: Facts) => someApiServerServes(facts) && whyNoWayBack(facts) === undefined);
 
 /** Rolls out controller manager or scheduler, one control plane at a time. */
 export const leaderElected = (component: 'kube-controller-manager' | 'kube-scheduler', blocks: Blocks): PhaseRule =>
