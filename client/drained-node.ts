@@ -33,7 +33,10 @@ export interface DrainPorts {
   pauseMilliseconds: number;
 }
 
-/** Seconds for other etcd members and API servers to serve again, and for a kubelet to be Ready with the new runtime. */
+/**
+ * Timeout in seconds of each wait: for the other etcd members and API servers to recover, or for the kubelet to be Ready with the new
+ * runtime.
+ */
 const recoverySeconds = 600;
 
 /**
@@ -54,7 +57,7 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
     // Checked again after the drain, in which another control plane may have failed.
     await untilNotNeeded();
   } catch (error) {
-    // Reconcile ends a recorded drain itself, once the node is not paused any more.
+    // A failed uncordon is ignored: the drain is recorded, so reconcile uncordons the node once it is no longer paused.
     await ports.uncordon(node).catch(() => undefined);
     await ports.giveBack(node);
     throw error;

@@ -81,7 +81,7 @@ export async function untilNoneIsLeft({ session, names, look, workflowId, fate }
   const left = new Set(names);
   const seen = new Set<string>();
   const cancelled: string[] = [];
-  /** Whether a machine that is not in the queue needs no more waiting. */
+  /** Whether to stop waiting for a machine that is not in the queue. False if its request has yet to reach the queue. */
   const isSettled = async (name: string): Promise<boolean> => {
     const client = await session.temporal();
     const state = await stateOfCampaign(client, workflowId(name));

@@ -13,8 +13,8 @@ const codes = [...new Set(Object.values(looks).flat())];
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**
- * Colours are marks that only this process knows, until `colouredText` replaces them by the terminal's codes. Untrusted text can't contain
- * such a mark, so its escape codes are always shown escaped.
+ * A colour is written as a mark with this random prefix, which only this process knows; `colouredText` later replaces the marks with the
+ * terminal's codes. Untrusted text can't contain such a mark, so its escape codes are always shown escaped.
  */
 const secret = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');
 const mark = (code: (typeof codes)[number]): string => `${secret}${c1(codes.indexOf(code))}`;
@@ -31,7 +31,7 @@ const paintWith = (paint: (text: string, look: keyof typeof looks) => string): P
 /** Leaves text as it is. */
 export const plain: Paint = paintWith((text) => text);
 
-/** Marks colours, whatever the terminal is. */
+/** Always inserts colour marks, even if the output is not a colour terminal. */
 export const coloured: Paint = paintWith((text, look) => `${mark(looks[look][0])}${text}${mark(looks[look][1])}`);
 
 /** Colours for terminals only, and not with NO_COLOR. */
@@ -55,7 +55,7 @@ export function widthOf(text: string): number {
   return Math.max(...lines.map((line) => line.length));
 }
 
-/** Splitting by an expression with a group gives text and codes in turn. */
+/** Escapes the text and renders its marks with `show`. `marks` has a capture group, so `split` returns text and codes alternately. */
 function pieces(text: string, show: (code: (typeof codes)[number]) => string): string {
   return text
     .split(marks)

@@ -1,7 +1,10 @@
 import type { Command } from 'commander';
 import { nearest } from '../cluster/declaration/suggestion.ts';
 
-/** Makes a group report mistyped commands by name. When the group itself runs, as `nodes` does, commander would only count arguments. */
+/**
+ * Makes a group report mistyped commands by name. Without this, for a group that is also a command, such as `nodes`, commander would only
+ * report too many arguments.
+ */
 export function withCommandsBelow(group: Command): Command {
   return group.allowExcessArguments().hook('preAction', (_, called) => {
     const [name] = called.args;

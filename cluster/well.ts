@@ -2,8 +2,9 @@ import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**
- * Whether everything observed serves; anything that can't be observed counts as not well. A component that serves but differs from the
- * declaration is well: updating it is left to reconcile, which keeps an outdated kubelet while `in_place_update` is off.
+ * Whether all nodes, their components, etcd, Kubernetes and DNS work; anything that can't be observed counts as not well. A healthy
+ * component that differs from the declaration is still well: updating it is left to reconcile, which keeps an outdated kubelet while
+ * `in_place_update` is off.
  */
 export function isClusterWell({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
   return nodes.every(isNodeWell) && isEtcdWell(etcd) && kubernetes === 'observed' && (!dns || isDnsWell(dns));
@@ -17,7 +18,7 @@ function isNodeWell({ reachable, ready, components }: NodeView): boolean {
   return reachable === 'yes' && ready === 'true' && components.every(serves);
 }
 
-/** Serves, and is as declared. */
+/** Whether a component is running and healthy, and matches the declaration. */
 export function isWell(component: ComponentView): boolean {
   return serves(component) && component.drift === undefined;
 }

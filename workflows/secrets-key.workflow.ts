@@ -7,7 +7,7 @@ import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
-/** Checks in one run, so that its history stays short. */
+/** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 150;
 
 /** Seconds between checks: while API servers are being replaced, and while people or servers are waited for. */
@@ -20,10 +20,10 @@ export interface ChangeSecretsKey {
 }
 
 /**
- * Campaign that changes the key, or the provider, for Secrets. It moves the record of the encryption from stage to stage, whenever a stage
- * is complete, and rewrites the stored Secrets in between; reconcile replaces the API servers. Started by `cke-client secrets rotate-key`,
- * id `cluster/<name>/secrets-key`; ends when the old key is dropped. If the workflow is terminated, the same command continues at the
- * recorded stage.
+ * Campaign that changes the key, or the provider, for Secrets. Whenever a stage is complete, the campaign writes the next stage to the
+ * encryption record. In the stage `rewriting` it rewrites the stored Secrets. Reconcile replaces the API servers. Started by
+ * `cke-client secrets rotate-key`, id `cluster/<name>/secrets-key`; ends when the old key is dropped. If the workflow is terminated, the
+ * same command continues at the recorded stage.
  */
 export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKey): Promise<KeyChangeProgress> {
   const state: KeyChangeProgress = carried ?? { stage: 'beginning', because: `${by} asked` };

@@ -36,7 +36,10 @@ export interface EtcdClusters extends Memberships {
   moveLeader(move: EtcdReach & { to: string }): Promise<void>;
   /** Streams a snapshot of a voter in sync into a file below the directory, and verifies it (W-10). */
   snapshot(order: ObserveEtcd & SnapshotOrder): Promise<Snapshot>;
-  /** Reads a page of keys below a prefix from a voter in sync, and marks each by its value. @throws CkeError EtcdUnavailable, EtcdRefused */
+  /**
+   * Reads a page of keys below a prefix from a voter in sync. Each key comes with `query.mark(value)` instead of its value.
+   * @throws CkeError EtcdUnavailable, EtcdRefused
+   */
   page(query: ObserveEtcd & { query: PageQuery }): Promise<Page>;
   close(): void;
 }

@@ -3,7 +3,7 @@ import type { BindMount, ContainerSpec } from '../../cluster/components/spec.ts'
 import { kmsSocketDirectory } from '../../cluster/components/vault-kms.ts';
 import { flagValue } from '../../cluster/declaration/extra-args.ts';
 
-/** Paths that must not be relabelled, although an audit log may be there: that would lock the system out of them. */
+/** Directories that must not be relabelled, even if they hold the audit log: the host's own programs would lose access to them. */
 const systemDirectories = new Set(
   '/ /boot /dev /etc /home /lib /opt /proc /root /run /srv /sys /tmp /usr /var /var/lib /var/log /var/log/audit /var/run /var/tmp'.split(
     ' ',
@@ -11,11 +11,13 @@ const systemDirectories = new Set(
 );
 
 /**
- * A mount with the label that Docker gives its source where it runs with `selinux-enabled`; elsewhere Docker ignores that. Only our own
- * directories get a label by default. Labels are not part of the spec, so that no running container is recreated for them.
+ * Adds the default SELinux label to a mount. With `selinux-enabled`, Docker relabels the mount's source; otherwise Docker ignores
+ * the label. Only our own directories get a label by default. Labels are not part of the spec, so that no running container is recreated
+ * for them.
  *
- * For a mount that can have a label Docker creates a missing source, which must not happen to etcd's data (rule W-06). So directories of
- * file sets and of etcd are labelled through the mounts of the file container. Privileged containers are not confined.
+ * Only short-form mounts (`-v`) can have a label, and Docker creates their source if it is missing. That must not happen to etcd's data
+ * (rule W-06). So the container that installs our files (`file-container.ts`) labels the directories of those files and of etcd, through
+ * its own mounts. Privileged containers are not confined.
  */
 export function withSelinuxLabel(mount: BindMount, { command, privilege }: ContainerSpec): BindMount {
   const { source, selinux_label } = mount;

@@ -27,9 +27,10 @@ export interface CodecServerOptions {
 }
 
 /**
- * `POST /decode` and `/encode` for the Web UI and the temporal CLI, at the address of the settings. It is a decryption oracle:
- * `codec-callers.ts` says whom it answers. `GET /PASS` logs a browser in, and leads it to the Web UI.
- * @throws CkeError SettingsInvalid if it can't listen there
+ * Serves `POST /decode` and `/encode` for the Web UI and the temporal CLI, at the address in the setting `temporal.codec_server`. It is a
+ * decryption oracle: `codec-callers.ts` says whom it answers. `GET /<pass>`, the link that `cke-client web-ui` prints, logs a browser in
+ * and redirects it to the Web UI.
+ * @throws CkeError SettingsInvalid if it can't listen at that address
  */
 export function serveCodec(options: CodecServerOptions): Promise<Server> {
   const { callers } = options;

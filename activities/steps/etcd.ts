@@ -6,7 +6,7 @@ import { moveLeaderAway, restartMember, startMember } from './etcd-restart.ts';
 import { awaitMemberSynced } from './etcd-sync.ts';
 import type { MembershipActivities } from './membership/activities.ts';
 
-/** Activities on a cluster's etcd. Each asks the safety rules on fresh facts right before it acts. */
+/** Activities on a cluster's etcd. Right before it acts, each activity checks the safety rules against the current state. */
 export function etcdActivities(ports: BootstrapPorts): Omit<EtcdActivities, keyof MembershipActivities> {
   return {
     recordBootstrap: (mandate) => recordBootstrap(ports, mandate),

@@ -31,8 +31,9 @@ interface ResourcePorts {
 const lanes = 16;
 
 /**
- * Applies and deletes objects of users. Payloads only have their keys; definitions are read here. A record is written before the first
- * attempt, so that an applied object is never forgotten. A refusal is recorded, and does not affect other objects.
+ * Applies and deletes user-defined objects. Temporal payloads carry only the objects' keys; the definitions are read from the store. A
+ * record is written before the first attempt, so that an applied object is never forgotten. A refusal is recorded, and does not affect
+ * other objects.
  */
 export function resourceActivities(ports: ResourcePorts): ResourceActivities {
   const { declarations, fence, store, kubernetes } = ports;
@@ -111,8 +112,8 @@ async function tryOne(
 }
 
 /**
- * Whether an error only concerns one object: API servers don't answer about it (a webhook hangs, for example), or Vault refuses or lacks
- * its data. Errors that concern all objects are thrown: a newer operation, a sealed Vault.
+ * Turns an error that concerns only one object into a refusal: no API server answers the request (a webhook hangs, for example), or Vault
+ * refuses or lacks the object's data. Errors that concern all objects are thrown: a newer operation, a sealed Vault.
  */
 function refusalOf(error: unknown): ResourceOutcome {
   if (!(error instanceof CkeError)) throw error;

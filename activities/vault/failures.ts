@@ -52,7 +52,7 @@ export interface Where {
   address: string;
   /** API path, without a query. */
   path: string;
-  /** PEM file of the CA that signed its certificate; the system's CAs when absent. */
+  /** PEM file of the CA that signed the server's certificate. If absent, the system's CAs are used. */
   caFile?: string | undefined;
 }
 

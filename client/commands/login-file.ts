@@ -71,14 +71,14 @@ async function makeLoginFile(person: string, options: LoginFileOptions): Promise
   return loginFileText(login, `For ${person}: cke-client login FILE. It opens the manager: keep it like a key.`);
 }
 
-/** The person's role. Undefined when the client certificate is also the login to Vault, which gives it all rights. */
+/** The person's role. Undefined when people log in to Vault with the client certificate: Vault gives every such login all rights. */
 function roleFor({ vault }: Settings, { role }: LoginFileOptions): PersonRole | undefined {
   if (vault.cert_file === undefined) return role ?? 'administrator';
   if (role !== undefined) throw oneForAll();
   return undefined;
 }
 
-/** Creates the person's user in the management etcd, and returns it: the common name for the certificate. */
+/** Creates the person's user in the management etcd. Returns the user name, which becomes the certificate's common name. */
 async function admit(settings: Settings, person: string, role: PersonRole = 'administrator'): Promise<string> {
   const clusters = await clustersOf(settings);
   return withStore(settings, (store) => store.access.admit(person, role, clusters));

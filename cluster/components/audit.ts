@@ -21,7 +21,7 @@ export function auditFiles({ audit_log_enabled, audit_log_policy }: KubeApiOptio
   return audit_log_enabled ? [textFile(policy, audit_log_policy)] : [];
 }
 
-/** A mount for the directory of the log file, unless the user binds that directory: the container's root is read-only. */
+/** Mounts the log file's directory, because the container's root is read-only. Skipped if `extra_binds` already covers the directory. */
 export function auditMounts({ audit_log_enabled, audit_log_path, extra_binds }: KubeApiOptions): BindMount[] {
   if (!audit_log_enabled || audit_log_path === '-') return [];
   const directory = audit_log_path.slice(0, audit_log_path.lastIndexOf('/'));

@@ -144,7 +144,7 @@ function rejected(one: PendingApproval, { by, reason }: { by: string; reason?: s
   };
 }
 
-/** The targets that are allowed, in one step for each risk. */
+/** Keeps only the allowed targets, and splits the step: one step for each combination of risk and approvals. */
 function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Step[] {
   const yes = answers.filter((one) => one.answer === 'yes');
   const groups = Object.values(Object.groupBy(yes, ({ risk, approvals }) => `${risk} ${approvals.join()}`));

@@ -8,8 +8,8 @@ import type { PathStep, Problem } from './problem.ts';
 import { compareVersions, minorOf, parseVersion } from './versions.ts';
 
 /**
- * Judges a change by the two declarations alone (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`. Empty:
- * the change may be accepted.
+ * Judges a change by the two declarations alone (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`. Returns
+ * no problems if the change may be accepted.
  */
 export function judgeChange(accepted: Declaration, wished: Declaration): Problem[] {
   return [
@@ -125,9 +125,9 @@ function versionProblems(accepted: Declaration, wished: Declaration): Problem[] 
 }
 
 /**
- * The hint for an etcd downgrade. Reverting a Kubernetes version that never ran would also revert the etcd version that comes with it,
- * perhaps unnoticed; the hint says how to keep the running etcd. Since etcd 3.6 members can convert their data for the previous minor, if
- * the downgrade is enabled before the first member is replaced (S-04).
+ * The hint for an etcd downgrade. Each Kubernetes version comes with an etcd version. So an operator who reverts a Kubernetes upgrade that
+ * never ran may downgrade etcd without noticing; the hint says how to keep the running etcd. In etcd 3.6 and later, members can convert
+ * their data for the previous minor, if the downgrade is enabled before the first member is replaced (S-04).
  */
 function etcdWayBack(accepted: Declaration, wished: Declaration): string {
   const stay = `an older etcd may not read the data of a newer one. To keep what runs: images: {etcd: "${accepted.images.etcd}"}`;
@@ -155,8 +155,8 @@ function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[
 const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
 
 /**
- * A majority of the present control planes must stay (D-04), unless the declaration allows replacing them one after the other. Then the
- * membership rules alone protect the quorum.
+ * A majority of the present control planes must stay (D-04), unless the declaration allows replacing them one after the other. In a
+ * rolling replacement, only the rules for etcd membership protect the quorum.
  */
 export function majorityProblems(accepted: Declaration, wished: Declaration): Problem[] {
   if (wished.update_strategy.rolling_replace) return [];

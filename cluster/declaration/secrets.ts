@@ -1,6 +1,6 @@
 import type { PathStep } from './problem.ts';
 
-/** Patterns of well-known secrets, with their names. Repetitions are bounded, since texts of 2 MiB are searched. */
+/** Patterns of well-known secrets, with their names. Regex quantifiers are bounded, to keep the search of a 2 MiB text fast. */
 const forms: { name: string; pattern: RegExp }[] = [
   { name: 'a private key', pattern: /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/ },
   { name: 'a JSON Web Token', pattern: /\beyJ[\w-]{8,400}\.eyJ[\w-]{8,}\./ },

@@ -6,7 +6,7 @@ export interface KeyChangeCampaign {
   activities: EncryptionActivities;
   /** Reports the progress. */
   tell: (next: { stage?: KeyChangeStage | 'done'; because: string }) => void;
-  /** Wakes the entity, because the wanted state has changed. */
+  /** Wakes the cluster's entity workflow, because the wanted state has changed. */
   wake: (because: string) => Promise<void>;
 }
 
@@ -38,7 +38,8 @@ async function rewriteAll({ cluster, look }: Rewriting, { activities, tell, wake
     pass = { ...next, after: next.after };
   } while (pass.after !== undefined);
   tell({ because: `${pass.looked} Secrets were looked at, ${pass.rewritten} were rewritten` });
-  // An API server that came back meanwhile may have written with the old key. So the pass only counts if all API servers were observed.
+  // An API server that came back meanwhile may have written with the old key. So the pass only counts if, right before it, every API
+  // server was seen with the keys of this stage.
   if (pass.rewritten > 0) return 'busy';
   if (look.servers === 'open') {
     tell({ because: look.because });
