@@ -17,7 +17,7 @@ type Part = (typeof parts)[number];
 interface Options {
   only: Part[];
   nodes: number;
-  workers: number;
+  workers: string[];
   rounds: number;
   latency: number;
   silent: number;
@@ -31,10 +31,14 @@ const options = new Command('bench:scale')
   .description(
     'Measures large clusters of hollow nodes: what a worker computes, its looks over SSH, and the whole program',
   )
-  .addHelpText('after', '\nThe program needs root, and takes half an hour for 1,000 nodes on 2 CPUs.')
+  .addHelpText('after', '\nThe program needs root, and takes a quarter of an hour for 1,000 nodes on 2 CPUs.')
   .addOption(new Option('--only <parts...>', 'what to measure').choices(parts).default([...parts]))
   .option('--nodes <n>', 'size of the fleet', number, 1000)
-  .option('--workers <n>', 'how many workers share the cluster, in the part `program`', number, 1)
+  .option(
+    '--workers <counts...>',
+    'how many workers share the cluster in the part `program`, one count after the other',
+    ['1'],
+  )
   .option('--rounds <n>', 'how often containers are killed there; five times as many looks are taken', number, 20)
   .option('--latency <ms>', 'most milliseconds that a node takes for an answer', number, 20)
   .option('--silent <n>', 'how many nodes accept connections and say nothing', number, 0)
@@ -59,7 +63,7 @@ if (options.only.includes('looks')) {
 }
 if (options.only.includes('program')) {
   const { nodes, workers, rounds, latency, seed } = options;
-  const asked: ProgramOptions = { nodes, workers, rounds, latency, seed };
+  const asked: ProgramOptions = { nodes, workers: workers.map(number), rounds, latency, seed };
   exit(await inOwnNetwork(fileURLToPath(import.meta.resolve('./scale/program.ts')), [JSON.stringify(asked)]));
 }
 exit(0);

@@ -86,16 +86,14 @@ describe('an operation', () => {
     });
   });
 
-  test('of many nodes continues as new long before Temporal’s limit of events', async () => {
-    const names = nodes(50);
-    const rollout = (look: number) => toDo(...['a', 'b', 'c', 'd'].map((part) => attributes(names, `${part}${look}`)));
-    const performance = perform({ look: (look) => (look <= 6 ? rollout(look) : {}) });
+  test('continues as new after a few rounds when its history is long', async () => {
+    const performance = perform({ look: (look) => (look <= 5 ? toDo(attributes(nodes(12), `reason ${look}`)) : {}) });
     await onStage('long-rounds', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
-      expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 7 });
+      expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 6 });
       const { historyLength } = await stage.client.workflow.getHandle(operationWorkflowId(stage.cluster)).describe();
-      // Each of the 1,200 activities has three events.
-      expect(historyLength).toBeLessThan(3_600);
+      // Each of the 60 activities has three events.
+      expect(historyLength).toBeLessThan(180);
     });
   });
 

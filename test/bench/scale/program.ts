@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { provenSeconds } from '../../../activities/observe/observe-node.ts';
 import { loadSettings } from '../../../activities/settings.ts';
+import { count } from '../../../client/output.ts';
 import { askStatus } from '../../../client/requests.ts';
 import { openVault } from '../../../client/session.ts';
 import { connectTemporal } from '../../../client/temporal.ts';
@@ -22,7 +23,8 @@ import { countReads } from './reads.ts';
 /** Measures the whole program: run by `npm run bench:scale -- --only program` in a network of its own. */
 export interface ProgramOptions {
   nodes: number;
-  workers: number;
+  /** Numbers of workers. Everything is measured with the first; looks, repairs and a rollout also with the others. */
+  workers: number[];
   latency: number;
   seed: number;
   /** How often containers are killed; five times as many looks are taken. */
@@ -63,7 +65,10 @@ async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<stri
 }
 
 const spentText = (wall: number, { workers, temporal, fleet }: Cpu): string =>
-  `${seconds(wall)}; CPU ${workers.map((one) => seconds(one)).join(' + ')}, Temporal ${seconds(temporal)}, fleet ${seconds(fleet)}`;
+  `${time(wall)}; CPU ${workers.map(time).join(' + ')}, Temporal ${time(temporal)}, fleet ${time(fleet)}`;
+
+const time = (milliseconds: number): string =>
+  milliseconds < 1000 ? whole(Math.max(0, milliseconds), 'ms') : seconds(milliseconds);
 
 async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''): Promise<void> {
   const file = join(site.directory, 'cluster.yaml');
@@ -104,7 +109,7 @@ async function deaths({ site, nodes, rounds }: Bench, healthy = nodes - 1): Prom
 }
 
 /** Other workers take over: how long until all nodes are followed, and whether any was called unreachable meanwhile. */
-async function restart({ site, client, nodes, workers }: Bench): Promise<Row[]> {
+async function restart({ site, client, nodes }: Bench, workers: number): Promise<Row[]> {
   await site.endWorkers();
   const begun = performance.now();
   await site.startWorkers(workers);
@@ -116,9 +121,18 @@ async function restart({ site, client, nodes, workers }: Bench): Promise<Row[]> 
     await sleep(200);
   }
   return [
-    ['a new worker, until it serves', seconds(serving), ''],
-    ['… and until it follows all nodes', seconds(performance.now() - begun - serving), '< 30 s'],
+    [`${count(workers, 'new worker')}, until serving`, seconds(serving), ''],
+    ['… and until all nodes are followed', seconds(performance.now() - begun - serving), '< 30 s'],
     ['… reports of nodes as unreachable that are up', String(unreachable.size), '0'],
+  ];
+}
+
+/** Each rollout needs another `verbosity`, so that kubelets change. */
+async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
+  const newKubelets = `options: {kubelet: {extra_args: [--v=${verbosity}]}}\n`;
+  return [
+    ['killed container until it runs, p50 / p95', await deaths(bench), 'p95 < 2 s'],
+    ['new kubelets everywhere, 50 at a time', await timed(bench.site, () => apply(bench, newKubelets)), '< 60 s'],
   ];
 }
 
@@ -160,7 +174,8 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
 }
 
 async function measure(options: ProgramOptions): Promise<Row[]> {
-  const { nodes, workers } = options;
+  const { nodes } = options;
+  const [workers = 1, ...otherCounts] = options.workers;
   const site = await openFleetSite(options);
   const rows: Row[] = [];
   const add = (...more: Row[]): void => {
@@ -174,15 +189,18 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
     const client = await connectTemporal(settings, openVault(settings));
     const bench = { ...options, site, client };
     add([`build the cluster of ${nodes} nodes`, await timed(site, () => apply(bench)), '']);
+    add(...(await restart(bench, workers)));
     add(...(await noOp(bench)));
-    add(['killed container until it runs, p50 / p95', await deaths(bench), 'p95 < 2 s']);
-    add(...(await restart(bench)));
-    const newKubelets = 'options: {kubelet: {extra_args: [--v=3]}}\n';
-    add(['new kubelets everywhere, 50 at a time', await timed(site, () => apply(bench, newKubelets)), '< 60 s']);
+    add(...(await memory(bench)));
+    add(...(await repairAndRollout(bench, 1)));
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
     add(['renew all certificates', await timed(site, renew), '< 5 min']);
-    add(...(await memory(bench)));
     add(...(await sickFleet(bench)));
+    for (const [index, other] of otherCounts.entries()) {
+      add(...(await restart(bench, other)));
+      add(...(await noOp(bench)));
+      add(...(await repairAndRollout(bench, 2 + index)));
+    }
     add(['largest payload in Temporal’s histories', whole((await largestPayload(client)) / 1000, 'kB'), '< 512 kB']);
   } catch (error) {
     process.exitCode = 1;
@@ -193,7 +211,6 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
 }
 
 const options = JSON.parse(process.argv[2] ?? '') as ProgramOptions;
-const { nodes, workers } = options;
 const rows = await measure(options);
-printTable(`The whole program: ${nodes} nodes, ${workers} workers`, ['what', 'measured', 'goal'], rows);
+printTable(`The whole program: ${options.nodes} nodes`, ['what', 'measured', 'goal'], rows);
 process.exit();
