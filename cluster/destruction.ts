@@ -10,13 +10,13 @@ export interface Destruction {
   /** RFC 3339. */
   at: string;
   data: DataFate;
-  /** Revision of the declaration that says how the nodes are reached. */
+  /** Revision of the declaration that is used to connect to the nodes. */
   revision: number;
   /** Fencing epoch of the destruction. Earlier operations have a lower one, and no operation can take a higher one. */
   epoch: number;
   /** RFC 3339; absent while the destruction is running. */
   finishedAt?: string;
-  /** Set at the end: nodes that could not be cleaned. The next order cleans only these. */
+  /** Nodes that could not be cleaned; set when the destruction ends. The next order cleans only these. */
   left?: LeftNode[];
 }
 
@@ -25,7 +25,7 @@ export interface LeftNode {
   because: string;
 }
 
-/** `given up` if the cluster is being destroyed by the order with this epoch. Pure. */
+/** Returns `given up` if the cluster is being destroyed by the order with this epoch. Pure. */
 export const fateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 
@@ -35,7 +35,10 @@ export interface Condemned {
   controlPlanes: string[];
 }
 
-/** The nodes to clean: declared ones and recorded former ones, or only those that an earlier destruction could not clean. Pure. */
+/**
+ * The nodes to clean: all declared nodes, and all former nodes that are on record. If `left` is given, only the nodes that an earlier
+ * destruction could not clean are returned. Pure.
+ */
 export function condemned(
   { nodes }: Pick<Declaration, 'nodes'>,
   records: Pick<ClusterRecords, 'etcd' | 'nodes'>,

@@ -39,24 +39,27 @@ export type ErrorCode =
   | 'SettingsInvalid'
   | 'InvalidRequest';
 
-/** `retry`: trying again may help. `never`: a person has to act, or the declaration has to change. */
+/** `retry` means that trying again may help. `never` means that a person has to act, or the declaration has to change. */
 export type Remedy = 'retry' | 'never';
 
 export interface Complaint {
   code: ErrorCode;
   /** One line: who and what, e.g. `cp-2 (10.0.0.12): Docker refused the connection`. */
   message: string;
-  /** Name of the node it is about. */
+  /** Name of the affected node. */
   node?: string;
   /** What was found. Never a secret. */
   got?: string;
   want?: string;
-  /** The command or action that fixes it. */
+  /** The command or action that fixes the error. */
   fix?: string;
   remedy: Remedy;
 }
 
-/** The one error class of the project: who, what, why, cure, and nothing secret. `message` is the first line. */
+/**
+ * The project's only error class. An error states what failed, where, why, and how to fix it, and never contains a secret. `message` is
+ * the first line.
+ */
 export class CkeError extends Error {
   readonly complaint: Complaint;
 

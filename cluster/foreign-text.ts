@@ -1,6 +1,6 @@
 /**
  * Text written by others: log lines, names, error messages, answers of servers. Each kind of output has a function that escapes such text,
- * so that a terminal obeys no control codes in it, and the Web UI turns none of it into links.
+ * so that terminals don't execute its control codes and the Web UI doesn't turn it into links.
  */
 
 /**
@@ -17,7 +17,7 @@ export function visibleText(text: string): string {
   });
 }
 
-/** For JSON: escapes the same characters; the data stay equal. */
+/** For JSON: escapes the same characters; the JSON still parses to the same data. */
 export function visibleJson(json: string): string {
   return json.replace(commanding, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
@@ -29,10 +29,10 @@ export function visibleLine(text: string): string {
   return visibleText(text.replaceAll(/\s+/gu, ' ')).slice(0, longestLine);
 }
 
-/** Our own Markdown, in which text of others was escaped. */
+/** Markdown that we built, with all foreign text in it escaped. */
 export type Markdown = string & { readonly markdown: true };
 
-/** Tag for Markdown in the Web UI, e.g. `**${cluster}** is at rest`. Escapes the values, and puts each on one line. */
+/** Template tag for Markdown in the Web UI, e.g. `**${cluster}** is at rest`. Escapes the values, and puts each on one line. */
 export function inMarkdown(ours: TemplateStringsArray, ...values: (string | number)[]): Markdown {
   return String.raw({ raw: ours }, ...values.map((value) => escapedMarkdown(String(value)))) as Markdown;
 }

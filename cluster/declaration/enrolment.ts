@@ -1,7 +1,7 @@
 import type { Declaration } from './declaration.ts';
 import { problemAt, type Problem } from './problem.ts';
 
-/** Machines of another cluster of this manager: declared there, or not cleaned yet. */
+/** The machines of another cluster of this manager: those that it declares, and those that have left it but are not cleaned yet. */
 export interface OtherCluster {
   cluster: string;
   nodes: { name: string; address: string }[];

@@ -29,7 +29,7 @@ export function environmentValueFinding(value: string): Finding | undefined {
   return { code: 'control-character', want: 'printable text', hint: 'remove the control character' };
 }
 
-/** etcd reads each of its flags from ETCD_… too. */
+/** etcd also reads each flag from a variable ETCD_…, so the variables of managed and forbidden flags are refused, too. */
 function isManagedByEnvironment(component: ServiceName, name: string): boolean {
   if (component !== 'etcd' || !name.startsWith('ETCD_')) return false;
   return flagStanding('etcd', name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), 'false') !== 'free';

@@ -2,7 +2,10 @@
 export interface EtcdMinor {
   /** The first patch without known bugs that lose data. */
   firstTrusted: string;
-  /** Flags that older etcd accepts and this minor refuses to start with, without dashes; each with its replacement. */
+  /**
+   * Maps each removed flag (without leading dashes) to its replacement. Older minors accept these flags; this minor does not start with
+   * them.
+   */
   removedFlags: ReadonlyMap<string, string>;
 }
 

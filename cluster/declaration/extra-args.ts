@@ -4,7 +4,10 @@ import type { ServiceName } from './service-flags.ts';
 
 const entry = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
 
-/** Name (without dashes, `_` read as `-` as Kubernetes does) and value of one `--name=value` entry; undefined for anything else. */
+/**
+ * Splits a `--name=value` entry into name and value; undefined for any other text. The name has no leading dashes, and `_` becomes `-`, as
+ * in Kubernetes.
+ */
 export function flagOf(text: string): { name: string; value: string } | undefined {
   const match = entry.exec(text);
   const name = match?.[1] ?? match?.[2];

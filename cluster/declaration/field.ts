@@ -7,7 +7,7 @@ export interface PlacedFinding {
   finding: Finding;
 }
 
-/** An object schema that refuses unknown keys. Its error lists the known keys, for suggestions. */
+/** An object schema that refuses unknown keys. Its error message lists the known keys, so that a similar key can be suggested. */
 export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   return z.strictObject(shape, {
     error: (issue) => (issue.code === 'unrecognized_keys' ? Object.keys(shape).join(' ') : undefined),

@@ -38,7 +38,7 @@ export function parseImageReference(text: string): ImageReference | undefined {
   };
 }
 
-/** Version in the tag of an image; undefined for one that is named by its digest alone. */
+/** Version in the tag of an image; undefined if the image is named only by its digest. */
 export function versionOfImage(image: string | undefined): Version | undefined {
   return parseVersion(parseImageReference(image ?? '')?.tag ?? '');
 }

@@ -4,7 +4,7 @@ import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { resolveImages, resolvedImageFinding } from './resolved-images.ts';
 
-/** Images fit the declared version, and are pinned where that is required. Rule D-09. */
+/** Checks that images match the declared Kubernetes version, and have a digest if `require_digests` is set. Rule D-09. */
 export function imageProblems({ fields: { kubernetes_version, images, secrets_encryption } }: Parts): Problem[] {
   if (kubernetes_version === undefined || images === undefined) return [];
   const resolved = resolveImages(kubernetes_version, images);

@@ -17,7 +17,7 @@ const trustedEtcd = Object.entries(etcdMinors)
 
 const image = checked(z.string(), imageFinding).exactOptional();
 
-/** Needs a tag beside the digest: the rules against downgrades and skipped minors compare versions. */
+/** An image that needs a tag even if it has a digest, because the rules against downgrades and skipped minors compare versions. */
 const versioned = checked(image, (text) =>
   text === undefined || parseImageReference(text)?.tag !== undefined ? undefined : tagMissing,
 );

@@ -21,7 +21,7 @@ export type ImageName = (typeof imageNames)[number];
 /** The images of a cluster. `cni-plugins` is absent when images must be pinned and it is not declared. */
 export type Images = Record<Exclude<ImageName, 'cni-plugins'>, string> & { 'cni-plugins'?: string };
 
-/** Image references for an exact Kubernetes version (`1.34.4`) where the declaration names none. */
+/** The default images for an exact Kubernetes version (`1.34.4`). Each is used unless the declaration overrides it. */
 export function defaultImages(kubernetesVersion: string): Record<ImageName, string> {
   const { etcd, coredns } = rulesOf(kubernetesVersion);
   const kubernetes = (component: string) => `registry.k8s.io/${component}:v${kubernetesVersion}`;

@@ -8,7 +8,7 @@ export const inventorySchema = placed(
   strict({
     sabakan: strict({
       url: checked(z.string(), serverFinding),
-      /** `having` and `notHaving` of its query. */
+      /** The variables `having` and `notHaving` of the query to sabakan. */
       variables: z.record(z.string(), z.unknown()).exactOptional(),
     }).exactOptional(),
     url: checked(z.string(), (text) => serverFinding(text) ?? plainFinding(text)).exactOptional(),

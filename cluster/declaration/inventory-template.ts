@@ -91,8 +91,8 @@ function templateOf({ inventory, nodes }: TemplateFields, declaration: Declarati
 }
 
 /**
- * A full set of placeholder nodes, so that the rules for a whole cluster can judge the template: each node template once, and more control
- * planes at the end.
+ * A full set of placeholder nodes, so that the rules for a whole cluster can judge the template: one node per node template, followed by
+ * as many control planes as `control_plane_count` still needs.
  */
 function placeholders(root: Mapping): NodeEntry[] {
   const nodes = (Array.isArray(root['nodes']) ? root['nodes'] : []).filter(isMapping);
@@ -105,7 +105,7 @@ function placeholders(root: Mapping): NodeEntry[] {
   }));
 }
 
-/** As in CKE: one template for control planes; several templates for workers need different roles. */
+/** As in CKE, there must be exactly one template for control planes. If there are several for workers, each needs a different role. */
 function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
   const controlPlanes = nodes.filter((node) => node.control_plane).length;
   const roles = nodes.map((node) => (node.control_plane ? undefined : (node.labels[roleLabel] ?? '')));

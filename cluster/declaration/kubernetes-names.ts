@@ -3,7 +3,7 @@ import type { Finding } from './problem.ts';
 const label = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
 const qualified = /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/;
 
-/** Whether a text is a DNS label of RFC 1123: lower-case letters, digits, hyphens, at most 63. */
+/** Whether a text is a DNS label of RFC 1123: lower-case letters, digits, hyphens, at most 63 characters. */
 export function isDnsLabel(text: string): boolean {
   return text.length <= 63 && label.test(text);
 }
@@ -33,7 +33,7 @@ function hostNameReason(text: string): string | undefined {
   return isDnsSubdomain(text) ? undefined : 'each part between dots begins and ends with a letter or a digit';
 }
 
-/** A character for people: itself when it is printable ASCII, else its code point. */
+/** Formats a character for a message: printable ASCII stays as it is, any other character becomes its code point. */
 export function characterName(character: string): string {
   const code = character.codePointAt(0) ?? 0;
   return code > 0x20 && code < 0x7f ? character : `U+${code.toString(16).toUpperCase().padStart(4, '0')}`;

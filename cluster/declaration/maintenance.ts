@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { evictionLimits, rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
 import type { approvalsSchema, etcdBackupSchema, notificationsSchema } from './operations-schema.ts';
 
-/** Limits on evictions that reboots and repairs share. No selector means: everything is protected. */
+/** Eviction limits, used by both reboots and repairs. If a selector is absent, everything is protected. */
 export type EvictionLimits = z.output<z.ZodObject<typeof evictionLimits>>;
 
 /** A Kubernetes label selector. */

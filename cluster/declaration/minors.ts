@@ -27,7 +27,9 @@ export interface Minor {
   coredns: string;
   /** Version of apiserver.config.k8s.io for the AuthenticationConfiguration. */
   authentication: 'v1beta1' | 'v1';
-  /** Whether kubelet starts with cgroup version 1; `if told so`: only with `failCgroupV1: false` in its configuration. */
+  /**
+   * Whether kubelet starts with cgroup version 1; `if told so` means that it starts only with `failCgroupV1: false` in its configuration.
+   */
   cgroup1: 'yes' | 'if told so';
   /** Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. */
   oldRuntime: 'works' | 'loses support' | 'refused';
@@ -105,8 +107,8 @@ export const defaultKubernetesVersion = minors[newestMinor].tested;
 export const endOfOldRuntimes = '1.38';
 
 /**
- * The version of an accepted text that names no version and has no version stored with it. Release 0.1.0 stored no versions, and built
- * this version.
+ * The Kubernetes version to assume if an accepted text names none and none is stored with it. Release 0.1.0 stored no versions, and built
+ * its clusters with this version.
  */
 export const versionBeforeStored = '1.34.4';
 

@@ -98,7 +98,7 @@ function kubelets({ options, pools = [] }: Parts['fields']): { steps: PathStep[]
   ];
 }
 
-/** Default prefix length of a node's pod CIDR. */
+/** Prefix length of a node's pod CIDR: the declared length, or else 24 (64 for IPv6). */
 export function nodeCidrMaskSize(podSubnet: string | undefined, declared: number | undefined): number {
   return declared ?? (podSubnet?.includes(':') ? 64 : 24);
 }
@@ -136,8 +136,8 @@ const allocation = [
 ];
 
 /**
- * Pod CIDRs come from pod_subnet or from extra_args of the controller-manager, but not from both. A CNI file with the placeholder needs one
- * of them.
+ * Pod CIDRs come from pod_subnet or from extra_args of the controller-manager, but not from both. A CNI file that uses `$POD_CIDR` needs
+ * one of these two sources.
  */
 function nodeCidrProblems({ fields }: Parts): Problem[] {
   const { options, pod_subnet } = fields;

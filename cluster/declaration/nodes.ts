@@ -3,7 +3,7 @@ import type { Declaration, NodeDeclaration } from './declaration.ts';
 
 type WithNodes = Pick<Declaration, 'nodes'>;
 
-/** Cached, because rules ask for these once per node, and a declaration may have thousands. */
+/** Cached, because rules do these lookups once per node, and a declaration may have thousands of nodes. */
 const indexOf = memoByIdentity((nodes: NodeDeclaration[]) => ({
   controlPlanes: nodes.filter((node) => node.control_plane),
   byName: new Map(nodes.map((node) => [node.name, node])),
@@ -20,7 +20,7 @@ export function controlPlaneNames(declaration: WithNodes): string[] {
   return controlPlanes(declaration).map(({ name }) => name);
 }
 
-/** The nodes that are no control planes, in the order of the declaration. */
+/** The nodes that are not control planes, in the order of the declaration. */
 export function workers({ nodes }: WithNodes): NodeDeclaration[] {
   return nodes.filter((node) => !node.control_plane);
 }

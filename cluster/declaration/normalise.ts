@@ -9,7 +9,7 @@ import { nthAddress } from './subnet.ts';
 const DNS_OFFSET = 10;
 const RENEW_BEFORE_HOURS = 720;
 
-/** Fills in fields of a valid document that follow from others. */
+/** Completes a valid document with the fields that are derived from other fields. */
 export function normalise(input: DeclarationInput): Declaration {
   const { certificates, constraints, images, kubernetes_version, node_cidr_mask_size, nodes, pod_subnet } = input;
   return {

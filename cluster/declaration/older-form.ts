@@ -8,8 +8,8 @@ import { dropRemovedAdmissionPlugins } from './admission-plugins.ts';
 import { dropLabelOfEtcdDirectory } from './own-mounts.ts';
 
 /**
- * Rewrites fields of older CKE releases (from 1.14 on), with a warning for each that names the present form. As in CKE, null entries and
- * empty optional texts count as absent. Does not change the given root.
+ * Rewrites fields of older CKE releases (from 1.14 on). Each rewritten field gets a warning that names the present form. As in CKE, null
+ * entries and empty optional texts count as absent. Does not change the given root.
  */
 export function fromOlderForm(root: Mapping): { root: Mapping; warnings: Problem[] } {
   const copy = withoutNulls(root);
@@ -60,8 +60,8 @@ function convertConstraints(root: Mapping, report: Report): void {
 }
 
 /**
- * In old releases backups were a CronJob with a volume claim. A disabled one is dropped; for an enabled one the schema then asks for a
- * target.
+ * In old releases backups were a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled one is kept, and the schema
+ * then requires a target (`directory` or `s3`).
  */
 function convertBackup(root: Mapping, report: Report): void {
   const backup = root['etcd_backup'];

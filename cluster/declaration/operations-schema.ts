@@ -44,8 +44,8 @@ export const reconcileSchema = strict({
 });
 
 /**
- * The longest lifetime is ten years, as in CKE. The shortest, a bit more than a minute, leaves time to renew all certificates one after
- * the other; it is for tests, and causes a warning.
+ * The longest lifetime is ten years, as in CKE. The shortest is 72 seconds, enough to renew all certificates one after the other. Such a
+ * short lifetime is for tests, and causes a warning.
  */
 export const certificatesSchema = placed(
   strict({
@@ -90,7 +90,7 @@ export const caRotationSchema = strict({
     ),
 });
 
-/** A truncated CA would make the plugin crash on every control plane, with a cryptic message. */
+/** A truncated CA would make the KMS plugin crash on every control plane, with a cryptic message. */
 function certificatesFinding(text: string): Finding | undefined {
   const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const certificates = text.match(/-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----/g) ?? [];
@@ -115,7 +115,7 @@ export const secretsEncryptionSchema = placed(
       address: checked(z.string(), encryptedFinding).describe(
         '`https://host:port` of Vault, as control planes reach it.',
       ),
-      /** Absent: the system CAs of the plugin's image. */
+      /** If absent, the system CAs of the plugin's image are used. */
       ca: checked(z.string(), certificatesFinding)
         .exactOptional()
         .describe('PEM of the CA of Vault’s own certificate; public CAs when absent.'),
@@ -166,7 +166,7 @@ export const etcdBackupSchema = placed(
 const oneTarget: Finding = { code: 'one-of', want: 'either directory or s3', hint: 'say where the snapshots go, once' };
 
 export const constraintsSchema = strict({
-  /** Absent: the number of control planes that the declaration has. */
+  /** Defaults to the number of control planes in `nodes`. */
   control_plane_count: whole({ least: 1, most: 7 })
     .exactOptional()
     .describe('Number of control planes that the declaration must have.'),

@@ -2,8 +2,8 @@ import type { Mapping, Report } from './mapping.ts';
 import { isMapping } from './mapping.ts';
 
 /**
- * Drops a bind of etcd's own data directory from its extra_binds. Under CKE it was the only way to set an SELinux label; here the directory
- * is mounted and labelled anyway.
+ * Drops a bind of etcd's own data directory from its extra_binds. Under CKE such a bind was the only way to set an SELinux label; here the
+ * directory is mounted and labelled anyway.
  */
 export function dropLabelOfEtcdDirectory(options: Mapping, report: Report): void {
   const { etcd } = options;

@@ -25,16 +25,19 @@ export type DeclarationParsing =
   | { outcome: 'accepted'; declaration: Declaration; warnings: Problem[] }
   | { outcome: 'refused'; problems: Problem[]; warnings: Problem[] };
 
-/** Largest declaration with its aliases expanded and its defaults filled in: a worker keeps two of each cluster in memory. Rule D-14. */
+/**
+ * Size limit of a declaration with its aliases expanded and its defaults filled in. A worker keeps two declarations per cluster in memory.
+ * Rule D-14.
+ */
 const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
-/** Versions and defaults of the cluster, for a text that names none. */
+/** The cluster's current versions and defaults. They apply if a declaration's text does not specify its own. */
 export interface InForce extends VersionsInForce {
   /** Generation of defaults. Clusters that were accepted before generations existed have none on record, and use the first. */
   defaults?: number;
 }
 
-/** An accepted text, with the versions and defaults that apply where it names none. */
+/** An accepted text, with the versions and defaults that apply if the text does not specify its own. */
 export interface AcceptedText extends Partial<InForce> {
   text: string;
 }
@@ -103,7 +106,10 @@ export function parseDeclaration(
   return accepted(normalise(parsed.data), (more) => inFileOrder([...warnings, ...more], lineOf));
 }
 
-/** Name of the cluster that a text is for, and whether it names a version, even if the text is invalid otherwise. */
+/**
+ * Reads the cluster's name from a text, and whether the text names a Kubernetes version. Works even if the rest of the declaration is
+ * invalid.
+ */
 export function headOf(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {
   const reading = readYaml(source);
   const { name, kubernetes_version: version } = reading.outcome === 'read' ? reading.value : {};

@@ -17,8 +17,9 @@ export function poolOf({ pools }: Pick<WithPools, 'pools'>, { pool }: Pick<NodeD
 }
 
 /**
- * The options of kubelet and kube-proxy on a node: its pool's merged over the cluster's. Flags are merged by name, variables by name, binds
- * by destination, and configuration documents as they are merged over our defaults; other fields are replaced.
+ * The options of kubelet and kube-proxy on a node: the options of its pool, merged over those of the cluster. Flags and variables are
+ * merged by name, and binds by destination. Configuration documents are merged in the same way as over our defaults. Other fields are
+ * replaced.
  */
 export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'pool'>): NodeOptions {
   const { options } = declaration;

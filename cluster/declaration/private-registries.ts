@@ -12,7 +12,7 @@ export function registryOf(image: string): string {
   return parseImageReference(image)?.registry ?? dockerHub;
 }
 
-/** The declared login for an image; undefined where none is. */
+/** The declared login for an image; undefined if its registry has no declared login. */
 export function loginFor(
   { private_registries }: Pick<Declaration, 'private_registries'>,
   image: string,

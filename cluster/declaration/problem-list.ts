@@ -14,12 +14,12 @@ export function inFileOrder(problems: Problem[], lineOf: (steps: PathStep[]) => 
   return [...sorted(placed), ...problems.slice(MOST_PLACED)];
 }
 
-/** Problems by their lines; those without one come first. */
+/** Sorts problems by line number; problems without a line come first. */
 export function sorted(problems: Problem[]): Problem[] {
   return problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0));
 }
 
-/** At most a hundred problems, and one more that says how many were left out. */
+/** Keeps the first 100 problems. If there are more, a last entry reports how many were left out. */
 export function limited(problems: Problem[]): Problem[] {
   if (problems.length <= MOST_PROBLEMS) return problems;
   const rest = problems.length - MOST_PROBLEMS;

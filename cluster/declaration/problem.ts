@@ -27,7 +27,7 @@ export interface Finding {
 
 export type PathStep = string | number;
 
-/** A JSON pointer (RFC 6901) for the steps from the document's root; a key that is a secret is left out. */
+/** A JSON pointer (RFC 6901) for the steps from the document's root; a key that looks like a secret is redacted. */
 export function pointer(steps: readonly PathStep[]): string {
   const names = steps.map((step) => (secretIn(String(step)) === undefined ? String(step) : '(redacted)'));
   return names.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');

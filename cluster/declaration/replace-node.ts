@@ -15,7 +15,7 @@ export interface NodeReplacement {
 /**
  * Replaces the machine of one node in the text of a declaration. Its role, labels, annotations, taints and comments stay; a host key that
  * was declared for the old machine is removed.
- * @throws CkeError InvalidRequest when the old node is not declared, or the new one is already
+ * @throws CkeError InvalidRequest when the old node is not declared, or the new node is already declared
  */
 export function replaceNodeText({ text, old, address, hostname, user }: NodeReplacement): string {
   const document = parseDocument(text);

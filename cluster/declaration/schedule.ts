@@ -5,7 +5,7 @@ interface ScheduleField {
   what: string;
   least: number;
   most: number;
-  /** Names of the values, beginning with `least`. A name may be shortened to `letters` characters. */
+  /** Names of the values; the first name means the value `least`. A name may be shortened to `letters` characters. */
   names?: { words: readonly string[]; letters: number };
 }
 
@@ -20,7 +20,7 @@ const scheduleFields: readonly ScheduleField[] = [
   { what: 'day of week', least: 0, most: 7, names: { words: weekdays, letters: 2 } },
 ];
 
-/** Refuses schedules that Temporal refuses, which would leave a cluster without backups. */
+/** Refuses any schedule that Temporal would refuse, because the cluster would get no backups. */
 export function scheduleFinding(text: string): Finding | undefined {
   const written = text.split(' ');
   if (written.length !== scheduleFields.length) return invalidSchedule('five cron fields, such as 30 2 * * *');

@@ -5,7 +5,7 @@ import { isSecretName } from './secrets.ts';
 import { nearest } from './suggestion.ts';
 import { defaultKubernetesVersion } from './minors.ts';
 
-/** Maximum number of unknown fields of one mapping that are reported, each with a suggestion. */
+/** At most this many unknown fields are reported per mapping, each with a suggestion. */
 const MOST_UNKNOWN = 200;
 
 type Issue = z.core.$ZodIssue;

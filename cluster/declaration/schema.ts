@@ -99,7 +99,7 @@ export const declarationSchema = strict({
     .prefault({})
     .describe('Lifetimes of certificates, and further names of the API servers.'),
   ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the key that signs tokens are rotated.'),
-  /** Absent: unchanged for an existing cluster, secretbox for a new one. */
+  /** If absent, an existing cluster keeps its provider, and a new cluster gets secretbox. */
   secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are kept in etcd.'),
   constraints: constraintsSchema.prefault({}).describe('Limits on control planes, workers, reboots and repairs.'),
   approvals: approvalsSchema.prefault({}).describe('Which steps need a person’s approval.'),

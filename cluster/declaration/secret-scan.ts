@@ -16,8 +16,8 @@ export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem
 }
 
 /**
- * A problem for each secret in a YAML comment, unless that line or the line before it is in `found`, the list of lines with secrets in
- * values.
+ * Reports each secret in a YAML comment. `found` lists the lines that have a secret in a value; comments on these lines, or one line
+ * below, are skipped.
  */
 export function secretsInComments(text: string, found: readonly (number | undefined)[]): Problem[] {
   return text.split('\n').flatMap((content, index) => {

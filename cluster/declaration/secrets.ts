@@ -36,7 +36,7 @@ const certificates = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTI
 /** The beginning of a file path. A whole path can look like a random text, so its folders are judged one by one. */
 const path = /^\/[a-z][a-z_-]+\//;
 
-/** Whether a field of this name is made to hold a secret. */
+/** Whether a field's name suggests that it holds a secret. */
 export function isSecretName(name: string): boolean {
   return secretName.test(name) && !publicNames.has(name);
 }
@@ -51,7 +51,7 @@ export function secretIn(text: string, steps: readonly PathStep[] = []): string 
   return words.some(looksRandom) ? 'a long random text' : undefined;
 }
 
-/** Whether a value must not be printed: it is a secret, or its field is named like one. */
+/** Whether a value must not be printed: it is a secret, or the name of its field suggests a secret. */
 export function looksSecret(value: unknown, steps: readonly PathStep[] = []): boolean {
   const name = steps.findLast((step) => typeof step === 'string');
   if (typeof name === 'string' && isSecretName(name)) return true;

@@ -3,7 +3,7 @@ import type { PlacedFinding } from './field.ts';
 import { isDnsSubdomain } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
-/** What is wrong with a further name or address of the API servers, as it goes into their certificates. */
+/** What is wrong with an additional name or address (SAN) for the certificates of the API servers. */
 export function serverNameFinding(text: string): Finding | undefined {
   if (canonicalAddress(text) !== undefined || /^[\d.]+$/.test(text)) return nodeAddressFinding(text);
   if (isDnsSubdomain(text)) return undefined;

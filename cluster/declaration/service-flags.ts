@@ -1,4 +1,6 @@
-/** A key of `options` in cluster.yaml. Not `keyof Options`: the schema that `Options` is inferred from uses this type. */
+/**
+ * A key of `options` in cluster.yaml. This type can't be `keyof Options`, because `Options` is inferred from a schema that uses this type.
+ */
 export type ServiceName = keyof typeof managed;
 
 /** Flags that this program sets itself, by component. A user's value would contradict ours (D-11). */

@@ -1,4 +1,4 @@
-/** The known name that a mistyped one was most likely meant to be; undefined when none is near. */
+/** The known name that is closest to a mistyped name; undefined if none is close enough. */
 export function nearest(mistyped: string, known: readonly string[]): string | undefined {
   const plain = folded(mistyped);
   const ranked = known
@@ -13,7 +13,7 @@ function folded(name: string): string {
   return name.slice(0, 100).toLowerCase().replaceAll(/[-_.]/g, '');
 }
 
-/** Edits (insert, delete, replace, swap of neighbours) that turn one text into the other. */
+/** The number of edits (insert, delete, replace, swap of neighbours) that turn one text into the other. */
 function editDistance(from: string, to: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, index) => index);

@@ -15,8 +15,9 @@ export interface VersionsInForce {
 }
 
 /**
- * Adds the cluster's versions to a document that names none. etcd stays at its minor until `kubernetes_version` changes, even if this
- * release pairs that Kubernetes version with another etcd minor: data that a newer etcd has written may be unreadable for the older one.
+ * Adds the cluster's versions to a document that does not specify them. etcd stays at its minor until `kubernetes_version` changes, even
+ * if this release pairs that Kubernetes version with another etcd minor. The reason is that an older etcd may be unable to read data that
+ * a newer etcd has written.
  */
 export function withVersions(document: Mapping, { kubernetesVersion, etcd }: VersionsInForce): Mapping {
   const versioned =

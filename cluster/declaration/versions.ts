@@ -11,7 +11,7 @@ export function parseVersion(text: string): Version | undefined {
   return { major: Number(match[1]), minor: Number(match[2]), patch: Number(match[3]) };
 }
 
-/** `1.34` of a version. */
+/** The minor of a version, such as `1.34`. */
 export function minorOf({ major, minor }: Version): string {
   return `${major}.${minor}`;
 }
@@ -30,7 +30,7 @@ export function minorsUpTo<Row>(
     .toReversed();
 }
 
-/** Negative, zero or positive, as `a` is older than, equal to or newer than `b`. */
+/** Negative if `a` is older than `b`, zero if they are equal, positive if `a` is newer. */
 export function compareVersions(a: Version, b: Version): number {
   return a.major - b.major || a.minor - b.minor || a.patch - b.patch;
 }

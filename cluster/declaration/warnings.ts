@@ -11,7 +11,7 @@ import type { ConfigDocument } from './service-options.ts';
 import { parseSubnet, subnetContains } from './subnet.ts';
 import { untestedVersion } from './version-rules.ts';
 
-/** Warnings: accepted, but probably not what the user means. */
+/** Warns about settings that are accepted, but are probably not what the user means. */
 export function warningsFor(declaration: Declaration): Problem[] {
   return [
     ...untestedVersion(declaration),
@@ -80,7 +80,7 @@ function inside(config: ConfigDocument | undefined, field: string[]): unknown {
   );
 }
 
-/** Pod CIDRs that the user sets up by flags, as CKE's documentation shows. They may overlap with the nodes' addresses. */
+/** Warns if pod CIDRs are set up by flags, as in CKE's documentation. Also warns if their range contains a node's address. */
 function allocationWarnings({ options, nodes }: Declaration): Problem[] {
   return options['kube-controller-manager'].extra_args.flatMap((entry, index) => {
     const flag = flagOf(entry);
@@ -152,7 +152,7 @@ export const needsInventory = 'needs-inventory';
 
 const unset = constraintsSchema.parse({});
 
-/** Settings that only have an effect where an inventory chooses the machines. */
+/** Warns about settings that only have an effect if an inventory chooses the machines. */
 function settingsOfInventories({ control_plane_tolerations, sabakan, constraints }: Declaration): Problem[] {
   const settings: { at: PathStep[]; value: unknown; isSet: boolean }[] = [
     {

@@ -41,7 +41,8 @@ export function withdrawnProblems({ fields: { kubernetes_version, options, pools
 }
 
 /**
- * The minors up to the declared one, the newest first: a gate is first locked and later removed, and the removal is what gets reported.
+ * The minors up to the declared one, the newest first. With this order, a feature gate that was locked and later removed is reported as
+ * removed.
  */
 type Past = [name: string, minor: Minor][];
 
@@ -58,7 +59,9 @@ function entryFindings(past: Past, component: KubernetesComponent, entry: string
     : [];
 }
 
-/** The flag's plug-ins as the API server reads them: comma-separated, maybe in double quotes. */
+/**
+ * Checks the admission plug-ins that a flag lists. The list is read as the API server reads it: comma-separated, maybe in double quotes.
+ */
 function pluginFindings([newest]: Past, flag: { name: string; value: string }): Finding[] {
   if (newest === undefined) return [];
   const [minor, { admissionPlugins }] = newest;

@@ -7,7 +7,10 @@ import type { PathStep, Problem } from './problem.ts';
 import { booleansOfYaml11 } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
 
-/** Largest document: compressed, it fits into a request to etcd (1.5 MiB), and parsing it holds up a worker for seconds. Rule D-14. */
+/**
+ * Size limit of a document. Compressed, a document of this size fits into a request to etcd (1.5 MiB). Parsing it blocks a worker for
+ * seconds. Rule D-14.
+ */
 export const MAX_DOCUMENT_BYTES = 2 * 1024 * 1024;
 
 export type YamlReading =
@@ -45,7 +48,7 @@ export function readYaml(source: string | Uint8Array): YamlReading {
   return problems.length > 0 ? { outcome: 'refused', problems } : plainValue(document, { text: decoded, lines });
 }
 
-/** The documents of a text. The composer recurses, so that hostile nesting ends in a RangeError. */
+/** Parses the YAML documents of a text. The parser is recursive, so extremely deep nesting makes it throw a RangeError. */
 function composed(text: string, lineCounter: LineCounter): Document.Parsed[] | 'too deep' {
   const options = { uniqueKeys: false, merge: true, prettyErrors: false, logLevel: 'silent', lineCounter } as const;
   try {
@@ -127,7 +130,7 @@ function syntaxProblems(document: Document.Parsed, lines: LineCounter, text: str
   });
 }
 
-/** `around`: the line of the error and its neighbours. */
+/** `around` holds the line of the error and its neighbours. */
 function syntaxHint(code: string, around: readonly string[]): string {
   if (around.some((line) => line.startsWith('```'))) return 'remove the lines that begin with ```: they are Markdown’s';
   if (code === 'TAB_AS_INDENT' || around.some((line) => /^ *\t/.test(line))) return 'indent with spaces, not with tabs';

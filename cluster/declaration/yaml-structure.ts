@@ -9,7 +9,7 @@ const MAX_EXPANSION = 10;
 const HARMLESS_NODES = 1000;
 const forbiddenKeys = new Set(['__proto__', 'constructor', 'prototype']);
 
-/** Problems in the YAML tree of a document that is ambiguous or hostile. */
+/** Reports ambiguous or hostile constructs in a document's YAML tree. */
 export function structureProblems(document: Document.Parsed, lines: LineCounter): Problem[] {
   const problems: Problem[] = [];
   let deep = false;
@@ -60,7 +60,7 @@ function keyProblems(map: YAMLMap, { path, lines }: { path: () => PathStep[]; li
   });
 }
 
-/** Refuses a document that aliases expand too much, an alias bomb. Rule D-14. */
+/** Refuses an alias bomb: a document that grows too much when its aliases are expanded. Rule D-14. */
 function expansionProblems(document: Document.Parsed): Problem[] {
   const sizes = new Map<Node, number>();
   const open = new Set<Node>();

@@ -11,9 +11,9 @@ export type KeyedProvider = Exclude<EncryptionProvider, 'none'>;
 export type LocalProvider = Exclude<KeyedProvider, 'kms'>;
 
 /**
- * How API servers encrypt or decrypt Secrets: a provider with the name of a key in Vault, or no encryption. It never contains the key,
- * since it is written into labels, records and payloads. With `kms`, records name a version of the transit key (`kms v3`); API servers are
- * only given the plugin (`kms vault`), which tells them the version.
+ * How API servers encrypt or decrypt Secrets: a provider with the name of a key in Vault, or no encryption. A cipher never contains the
+ * key itself, because ciphers are written into labels, records and payloads. With `kms`, records name a version of the transit key
+ * (`kms v3`); API servers are only given the plugin (`kms vault`), which reports the version to them.
  */
 export type Cipher = 'identity' | `${KeyedProvider} ${string}`;
 
@@ -35,15 +35,18 @@ export function isCipher(text: string): text is Cipher {
   return text === 'identity' || /^((secretbox|aescbc) \S+|kms v\d+)$/.test(text);
 }
 
-/** The plugin's name for API servers. It is part of every value that is written through the plugin, whatever the key version. */
+/**
+ * The name under which API servers know the KMS plugin. The name is part of every value that is written through the plugin, whatever the
+ * key version.
+ */
 export const kmsPluginName = 'vault';
 
-/** The cipher as an API server is given it: with `kms`, all versions of the transit key are the same provider. */
+/** The `kms` cipher in an API server's configuration. It is the same for all versions of the transit key. */
 export const kmsServerCipher: Cipher = `kms ${kmsPluginName}`;
 
 export const kmsCipher = (version: number): Cipher => `kms v${version}`;
 
-/** The version of the transit key that a cipher of a record names; undefined for another provider. */
+/** The version of the transit key in a recorded cipher (3 for `kms v3`); undefined for another provider. */
 export function kmsVersion(cipher: Cipher): number | undefined {
   const found = /^kms v(\d+)$/.exec(cipher)?.[1];
   return found === undefined ? undefined : Number(found);
@@ -52,7 +55,7 @@ export function kmsVersion(cipher: Cipher): number | undefined {
 /** Prefix of every encrypted value in etcd. */
 const encrypted = 'k8s:enc:';
 
-/** Whether a value in etcd was encrypted with this cipher of the record. */
+/** Whether a value in etcd was encrypted with this cipher, given in its recorded form (such as `kms v3`). */
 export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
   const parts = splitCipher(cipher);
   if (parts.provider === 'identity') return !hasText(value, encrypted);
@@ -61,8 +64,8 @@ export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
 }
 
 /**
- * Both key versions in the value have to match. If the version that wrapped the data key were dropped, the value would be unreadable; with
- * another version in its key id, it would count as outdated for ever.
+ * A value holds two key versions, and both must equal the cipher's version. If another version wrapped the data key, the value becomes
+ * unreadable when that version is dropped. If the key id names another version, the value counts as outdated for ever.
  */
 function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);

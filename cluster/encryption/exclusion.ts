@@ -11,8 +11,8 @@ interface Looked {
 }
 
 /**
- * Questions for approval while a key change waits for API servers that can't be observed: one question per node. From the stage
- * `rewriting` on, before the old key is dropped, the change waits for every declared control plane, whatever was answered.
+ * Approval requests to continue a key change without API servers that can't be observed, one request per node. From the stage `rewriting`
+ * on, before the old key is dropped, the change waits for every declared control plane, even if its exclusion was approved.
  */
 export function exclusionQuestions(looked: Looked): PendingApproval[] {
   const { encryption } = looked.observation.records;
@@ -23,7 +23,7 @@ export function exclusionQuestions(looked: Looked): PendingApproval[] {
   );
 }
 
-/** Nodes that the present stage does not wait for, because a person has approved that. */
+/** Nodes that the present stage does not wait for, because a person has approved their exclusion. */
 export function excludedNodes(looked: Looked): string[] {
   const allowed = exclusionQuestions(looked).filter(
     ({ fingerprint }) => looked.approvals.stateOf(fingerprint).state === 'approved',
@@ -31,7 +31,10 @@ export function excludedNodes(looked: Looked): string[] {
   return allowed.flatMap(({ nodes }) => nodes);
 }
 
-/** The stages after which a server that only knows the old key can't read or write Secrets any more. */
+/**
+ * Whether the stage must wait for every control plane. After these stages, an API server that only knows the old key can't read or write
+ * Secrets any more.
+ */
 const waitsForAll = ({ stage }: KeyChange): boolean => stage === 'rewriting' || stage === 'dropping';
 
 function hiddenControlPlanes({ declaration, observation }: Looked): string[] {

@@ -12,7 +12,7 @@ export type KeyChangeStage = (typeof keyChangeStages)[number];
 export interface KeyChange {
   stage: KeyChangeStage;
   to: Cipher;
-  /** Who asked for it, and when, RFC 3339. */
+  /** Who requested the change, and when (RFC 3339). */
   by: string;
   since: string;
   /** How many Secrets are written with the new key (`done`), out of all Secrets (`of`); absent until they are counted. */
@@ -95,7 +95,7 @@ export function encryptionAfterStage({ change, ...record }: EncryptionRecord): E
   }
 }
 
-/** `secretbox key-1 → secretbox key-2`, as people read it. */
+/** Describes a change for people, e.g. `secretbox key-1 → secretbox key-2`. */
 export function describeChange({ settled }: EncryptionRecord, { to }: KeyChange): string {
   return `${sayCipher(settled[0] ?? 'identity')} → ${sayCipher(to)}`;
 }

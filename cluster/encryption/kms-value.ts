@@ -1,10 +1,10 @@
 import { readFields, type Field } from './protobuf.ts';
 
-/** Versions of Vault's transit key; a value in etcd names two. */
+/** The two versions of Vault's transit key that an encrypted value in etcd refers to. */
 export interface KmsVersions {
-  /** From the key id: the newest version right after the data key was wrapped. */
+  /** The version in the key id. It was the newest version right after the data key was wrapped. */
   named: number;
-  /** From the wrapped data key itself: the version that wrapped it. */
+  /** The version that wrapped the data key, read from the wrapped key itself. */
   wrappedBy: number;
 }
 
@@ -22,7 +22,7 @@ export function kmsVersionsOf(value: Uint8Array, plugin: string): KmsVersions | 
   return { named: Number(named), wrappedBy: Number(wrappedBy) };
 }
 
-/** Whether bytes begin with a text of ASCII. */
+/** Whether the bytes begin with this ASCII text. */
 export function hasText(bytes: Uint8Array, text: string): boolean {
   return asciiOf(bytes.subarray(0, text.length)) === text;
 }

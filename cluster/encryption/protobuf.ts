@@ -5,8 +5,8 @@ export interface Field {
 }
 
 /**
- * The fields of a protobuf message, in their order; undefined when the bytes are not a valid message. Groups, which nobody writes any
- * more, are not read.
+ * The fields of a protobuf message, in their order; undefined when the bytes are not a valid message. Protobuf's deprecated groups are not
+ * supported.
  */
 export function readFields(bytes: Uint8Array): Field[] | undefined {
   const fields: Field[] = [];
@@ -56,7 +56,7 @@ function readBytes(bytes: Uint8Array, { at, length }: { at: number; length: numb
   return next > bytes.length ? undefined : { value: bytes.subarray(at, next), next };
 }
 
-/** Seven bits a byte, the lowest first; 64 bits have ten bytes at most. */
+/** A varint stores seven bits per byte, the lowest bits first. A 64-bit number takes at most ten bytes. */
 function readVarint(bytes: Uint8Array, at: number): Read<bigint> | undefined {
   let value = 0n;
   for (let index = 0; index < 10; index += 1) {

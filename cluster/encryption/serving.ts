@@ -72,7 +72,9 @@ function formerRole({ records: { etcd } }: Observation, node: string): 'control 
   return etcd.state !== 'never' && etcd.memberships[node] !== undefined ? 'control plane' : 'worker';
 }
 
-/** The ciphers in a container's label, joined; undefined for a container of a release that did not name them there. */
+/**
+ * The ciphers in a container's label, joined; undefined if the container was created by a release that did not put ciphers into the label.
+ */
 export function givenCiphers({ spec }: Pick<ContainerObservation, 'spec'>): string | undefined {
   const file = parseSpec(spec ?? '')?.files.find(({ content }) => content === 'encryption-configuration');
   return file?.content === 'encryption-configuration' ? file.ciphers?.join() : undefined;

@@ -45,8 +45,9 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 }
 
 /**
- * I-18, when adding: while a member is replaced there may be one voter more than wanted, never two. But if all voters are leaving, a new
- * member is added first: until then no declared control plane can serve, so no leaving control plane can be withdrawn from the endpoints.
+ * I-18, when adding: while a member is being replaced, there may be one voter more than wanted, but never two. The exception is when all
+ * voters are leaving: then a new member is added first. Without that member no declared control plane can handle requests, so no leaving
+ * control plane can be withdrawn from the endpoints.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));
@@ -83,7 +84,7 @@ export interface PromoteLearner {
   memberId: string;
   /** Nodes whose members stay: see isUndisturbed. */
   staying?: readonly string[];
-  /** Whether the data directory on its node belongs to this membership. */
+  /** Whether the data directory on the learner's node belongs to this membership. */
   directory: 'matches' | 'differs' | 'unknown';
   /** Seconds for which the learner has been seen caught up without a break. */
   caughtUpSeconds: number;
@@ -103,9 +104,9 @@ const noise = 10n;
 const caughtUpPauseSeconds = 2;
 
 /**
- * Whether a learner may become a voter (I-07): it was started, has the right data directory, and has been caught up for two seconds; and
- * the present voters in sync are a quorum of the grown cluster even without the learner. A single voter is the exception: a cluster of two
- * needs both members.
+ * Whether a learner may become a voter (I-07): it was started, has the right data directory, and has been caught up for two seconds. Also,
+ * the present voters that are in sync must be a quorum of the grown cluster even without the learner. A single voter is the exception: a
+ * cluster of two needs both members.
  */
 export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds }: PromoteLearner): Verdict {
   const learner = memberById(etcd, memberId);

@@ -3,7 +3,7 @@ import { memberLabel } from './quorum.ts';
 import { allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-/** I-15: while a member's data are corrupt, no member is stopped or changed before a person has looked. */
+/** I-15: while a member's data are corrupt, no member is stopped or changed until a person has investigated. */
 export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdict {
   const corrupt = members.filter(({ alarms }) => alarms.includes('CORRUPT'));
   if (corrupt.length === 0) return allowed;
@@ -12,9 +12,9 @@ export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdic
 
 /**
  * I-15: no membership change during an alarm, nor while the members that stay run different versions, since the upgrade should end first.
- * The other members may run another version: a learner already has the new version, and a leaving member never gets it. Two voters may
- * differ, too: neither can be restarted (A-06), so the upgrade would never end. `staying`: nodes of declared control planes; absent: all
- * members stay.
+ * Learners and leaving members may run another version: a learner already has the new version, and a leaving member never gets it. In a
+ * cluster of two voters the versions may differ, too: neither voter can be restarted (A-06), so the upgrade would never end. `staying`
+ * lists the declared control planes; if it is absent, all members stay.
  */
 export function isUndisturbed({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);

@@ -33,8 +33,8 @@ export interface CountedKeys {
 }
 
 /**
- * Result of a restore drill. Times are RFC 3339. `uncompared`: why its keys were not compared with those of the cluster. `passedAt`: when a
- * drill last passed; only in the record.
+ * Result of a restore drill. Times are RFC 3339. `uncompared` is the reason why the restored keys were not compared with the cluster's
+ * keys. `passedAt` is the time when a drill last passed; it is set only in the stored record.
  */
 export type Drill =
   | { outcome: 'passed'; at: string; place: string; keys: number; uncompared?: string }
@@ -44,7 +44,7 @@ export interface TakenBackup {
   backup: Backup;
   /** Places of older snapshots that were deleted to make room. */
   dropped: readonly string[];
-  /** Set for a snapshot that still has to be copied to a bucket: until then an earlier failure stays on record. */
+  /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, an earlier failure stays on record. */
   copy?: 'to come';
   undeleted?: string;
   counted?: CountedKeys;

@@ -67,14 +67,16 @@ export function mayGiveUp({
   return container === 'running' ? refused('W-07', 'a container still uses the directory') : allowed;
 }
 
-/** W-02: name below the volume's `trash/` for a directory that is moved there instead of being deleted. `at` is in seconds since 1970. */
+/**
+ * W-02: a directory is moved into the volume's `trash/` instead of being deleted. Returns its name there. `at` is in seconds since 1970.
+ */
 export function trashName({ memberId, epoch, at }: { memberId: string; epoch: number; at: number }): string {
   return `${memberId}-${epoch}-${at}`;
 }
 
 export interface StartEmpty {
   record: EtcdRecord;
-  /** The member with this node's peer URL, where there is one. */
+  /** The member with this node's peer URL, if there is one. */
   member?: EtcdMember;
 }
 

@@ -22,7 +22,7 @@ export function memberLabel({ node, name, id }: Pick<EtcdMember, 'node' | 'name'
   return node ?? (name || `member ${id}`);
 }
 
-/** Numbers of voters by state. Where votes are needed, voters that can't be observed count as down. */
+/** Numbers of voters by state. When a rule needs a number of votes, voters that can't be observed count as down. */
 export interface VoterCount {
   total: number;
   synced: number;
@@ -43,7 +43,7 @@ interface AtLeast {
   /** The voters after the planned change. */
   voters: VoterCount;
   needed: number;
-  /** The beginning of the sentence, e.g. `after removing cp-2`. */
+  /** The first words of the verdict's `because`, e.g. `after removing cp-2`. */
   when: string;
   /** What happens with fewer than `needed` voters in sync, e.g. `writes would stop`. */
   otherwise: string;

@@ -9,9 +9,9 @@ export interface Survivor {
   directory?: string;
   /** Why the state is unknown. */
   because?: string;
-  /** Whether etcd runs. It replays its log when it starts, so the database of a stopped member may lack committed writes. */
+  /** Whether etcd runs. The database of a stopped member may lack committed writes, until etcd starts again and replays its log. */
   process?: 'runs' | 'stopped';
-  /** Decimal. Absent where etcd serves no clients, as after a restart without a quorum. */
+  /** Decimal. Absent if etcd does not answer clients, for example after a restart without a quorum. */
   raftIndex?: string;
   revision?: string;
 }

@@ -18,9 +18,9 @@ export interface RemoveHealthyVoter {
 }
 
 /**
- * Whether a voter in sync may be removed: the remaining voters are a quorum (I-02, I-08), and tolerate one more failure (I-03) unless the
- * cluster shrinks to fewer than three members; the voter is not the leader (I-08), is not the last one (I-10), and no other change is
- * under way (I-04, I-15).
+ * Whether a voter in sync may be removed. The remaining voters must be a quorum (I-02, I-08). They must also tolerate one more failure
+ * (I-03), unless the cluster shrinks to fewer than three members. The voter must be neither the leader (I-08) nor the last voter (I-10).
+ * No other change may be under way (I-04, I-15).
  */
 export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
   const { etcd, memberId, wantedSize, staying, stableSeconds } = removal;
@@ -89,9 +89,9 @@ export interface RemoveFailedVoter {
   etcd: ObservedEtcd;
   memberId: string;
   cause: FailureCause | 'none';
-  /** Seconds for which it has been out of sync. */
+  /** Seconds for which the voter has been out of sync. */
   failedSeconds: number;
-  /** Seconds for which it has to be out of sync before it may be removed. */
+  /** Seconds for which the voter has to be out of sync before it may be removed. */
   graceSeconds: number;
 }
 
@@ -129,11 +129,14 @@ export function mayRemoveFailedVoter({
 export interface RemoveLearner {
   etcd: ObservedEtcd;
   memberId: string;
-  /** The recorded membership of its node. */
+  /** The recorded membership of the learner's node. */
   recorded: Membership | undefined;
 }
 
-/** Whether a learner may be removed. It has no vote, so a quorum to commit the removal is enough, but it must be ours (I-13). */
+/**
+ * Whether a learner may be removed. A learner has no vote, so a quorum that can commit the removal is enough. But we only remove learners
+ * that we added (I-13).
+ */
 export function mayRemoveLearner({ etcd, memberId, recorded }: RemoveLearner): Verdict {
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);

@@ -13,8 +13,8 @@ export interface RestartVoter {
 }
 
 /**
- * Whether a voter may be restarted: the others are a quorum meanwhile (I-03 with this member counted as down; table T1). A voter that is
- * already out of sync may be restarted as long as the others are a quorum.
+ * Whether a voter may be restarted: the other voters must be a quorum during the restart (I-03 with this member counted as down; table
+ * T1). A voter that is already out of sync may be restarted as long as the others are a quorum.
  */
 export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdict {
   if (etcd.state === 'unobservable') return unknown('I-01', `cannot observe etcd: ${etcd.because}`);

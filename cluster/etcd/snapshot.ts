@@ -34,7 +34,7 @@ export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
   );
 }
 
-/** W-10: checks by the size of a file that it ends in a checksum. */
+/** W-10: uses the size of a file to check that the file ends in a checksum. */
 export function endsInChecksum(size: number): Verdict {
   return size % page === checksumBytes ? allowed : refused('W-10', `${size} bytes: there is no checksum at its end`);
 }

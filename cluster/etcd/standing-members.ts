@@ -3,8 +3,8 @@ import { isSettledSpec } from '../components/etcd.ts';
 import type { EtcdMember, Membership, Observation } from '../observation.ts';
 
 /**
- * Adds records for members that run on our nodes without a record: a management etcd that was restored from a backup lacks the members
- * that were added since. Such a member is ours when it is a voter in sync, and its container was started from a settled spec.
+ * Adds records for members that run on our nodes without a record. A management etcd that was restored from a backup lacks the members
+ * that were added after the backup. Such a member is ours when it is a voter in sync, and its container was started from a settled spec.
  */
 export function withStandingMembers(observation: Observation): Observation {
   const { etcd, records } = observation;

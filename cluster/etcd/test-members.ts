@@ -2,8 +2,8 @@ import type { EtcdMember } from '../observation.ts';
 import type { ObservedEtcd } from './quorum.ts';
 
 /**
- * Members for table-driven tests: `synced` members come first, and the first is the leader; then those that are down, then those that
- * can't be observed.
+ * Members for table-driven tests: first the members in sync, then those that are down, then those that can't be observed. The first member
+ * is the leader.
  */
 export function etcdWith(counts: {
   synced: number;
@@ -27,7 +27,7 @@ export function changed(etcd: ObservedEtcd, id: string, member: Partial<EtcdMemb
   return { ...etcd, members: etcd.members.map((one) => (one.id === id ? { ...one, ...member } : one)) };
 }
 
-/** A follower in sync, except for what `member` says. */
+/** A follower in sync, unless fields of `member` override that. */
 export function memberOf(number: number, member: Partial<EtcdMember>): EtcdMember {
   return {
     id: String(number),

@@ -16,8 +16,8 @@ const dayMilliseconds = 86_400_000;
 const ageSteps = [250, 500, 1000];
 
 /**
- * The best machine for a new control plane, by CKE's rules: no taints that are not tolerated, spares first, then the rack with the fewest
- * control planes, then the machine that retires last. Undefined when no machine qualifies.
+ * The best machine for a new control plane, by CKE's rules. A machine qualifies only if all its taints are tolerated. Spares are
+ * preferred, then the rack with the fewest control planes, then the machine that retires last. Undefined when no machine qualifies.
  */
 export function bestControlPlane(
   candidates: readonly Machine[],

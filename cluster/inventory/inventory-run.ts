@@ -1,7 +1,7 @@
 import type { Story } from '../notification.ts';
 import type { InventoryRefusal, WithheldRemovals } from './next-nodes.ts';
 
-/** Result of one run of the inventory. `at`: RFC 3339. */
+/** Result of one run of the inventory. `at` is a time in RFC 3339. */
 export type InventoryRun =
   | InventoryChange
   | { at: string; outcome: 'refused'; refusal: InventoryRefusal }
@@ -25,7 +25,7 @@ export interface InventoryChange {
   repairs?: { added: string[]; tooMany: number };
 }
 
-/** Whether nobody has to act on the result of the run. */
+/** Whether the run's result needs no action from a person. */
 export function isCalm(run: InventoryRun): boolean {
   return (run.outcome === 'changed' || run.outcome === 'unchanged') && run.withheld === undefined;
 }

@@ -23,7 +23,7 @@ export interface Machine {
   /** Selects the procedure in `repair`, such as `r640`; in sabakan, the type of the machine's BMC. */
   type?: string;
   state: MachineState;
-  /** Seconds since it entered this state. */
+  /** Seconds since the machine entered this state. */
   secondsInState: number;
   rack?: number;
   indexInRack?: number;

@@ -19,7 +19,7 @@ export interface FleetFacts extends Candidacy {
 }
 
 export interface RemovalLimits {
-  /** Most workers that one change may remove without approval. */
+  /** Maximum number of workers that one change may remove without approval. */
   maximumRemovals: number;
   /** Percentage of all machines that must be left as workers. */
   minimumWorkersRate: number;
@@ -53,7 +53,7 @@ export interface InventoryRefusal {
 
 /**
  * The cluster's nodes according to its inventory. Every healthy machine is used; control planes are replaced only when the inventory no
- * longer lists them. The same facts give the same nodes. `approved`: removals of workers that a person has approved.
+ * longer lists them. The same facts give the same nodes. `approved` lists the addresses of workers whose removal a person has approved.
  */
 export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): NextNodes {
   const refusal = incompleteAnswer(facts);
@@ -224,7 +224,7 @@ function leavingWorkers(
   return leaving;
 }
 
-/** `left`: number of workers after the change. */
+/** `left` is the number of workers after the change. */
 function exceededLimits(
   { machines, nodes, template, limits }: FleetFacts,
   { leaving, left }: { leaving: number; left: number },

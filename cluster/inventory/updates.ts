@@ -27,8 +27,8 @@ interface Update {
 }
 
 /**
- * What a change does to nodes that stay, and to settings, one sentence each. Nodes with the same changes share a sentence. Changes of role
- * are not reported here.
+ * Describes how a change affects the settings and the nodes that stay, in one sentence per setting or node. Nodes with the same changes
+ * share a sentence. Changes of role are not reported here.
  */
 export function updatesBetween(before: Declaration, after: Declaration): string[] {
   const standing = new Map(before.nodes.map((node) => [node.address, node]));

@@ -13,8 +13,9 @@ interface RepairFacts {
 }
 
 /**
- * The machines that the inventory calls unhealthy or unreachable and that can be repaired by `repair.repair_procedures`. A machine that
- * may only be booting gets time to boot first: a node that is being rebooted, or a machine that is not a node yet.
+ * The machines that the inventory reports as unhealthy or unreachable and that can be repaired by `repair.repair_procedures`. A machine
+ * that may only be booting gets time to boot first. This applies to a node that is being rebooted, and to a machine that is not a node
+ * yet.
  */
 export function wantedRepairs({
   machines,

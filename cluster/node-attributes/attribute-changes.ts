@@ -6,7 +6,10 @@ import { sameSet } from '../same-set.ts';
 import { isReserved, taintId } from './owned-keys.ts';
 import { wantedAttributes } from './wanted-attributes.ts';
 
-/** Changes to a Node object. In the maps null removes an entry; `taints` is the whole new list, absent when it does not change. */
+/**
+ * Changes to a Node object. In `labels` and `annotations`, null removes an entry. `taints` is the whole new list, absent when it does not
+ * change.
+ */
 export interface AttributeChanges {
   because: string;
   labels: Record<string, string | null>;

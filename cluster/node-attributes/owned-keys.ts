@@ -2,20 +2,20 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
 import type { OwnedAttributes } from '../observation.ts';
 
-/** Label and taint of control planes: CKE's. */
+/** Key of the label and the taint that mark control planes, as in CKE. */
 export const masterKey = 'cke.cybozu.com/master';
 
 /** The label that Kubernetes' own tools show as the role of a node. */
 export const controlPlaneRole = 'node-role.kubernetes.io/control-plane';
 
-/** Kubernetes tells the taints of a node apart by key and effect. */
+/** Kubernetes identifies each taint of a node by its key and effect. */
 export function taintId({ key, effect }: Pick<Taint, 'key' | 'effect'>): string {
   return `${key}:${effect}`;
 }
 
 /**
- * Whether a key is ours by its name, whoever set it. Such keys are removed when they are not declared, even without a record, as on
- * clusters that CKE built. `cke.cybozu.com/reboot` marks a reboot in progress, and stays.
+ * Whether a key is ours by its name, whoever set it. Such keys are removed when they are not declared, even if we have no record of
+ * setting them (for example on clusters that CKE built). `cke.cybozu.com/reboot` marks a reboot in progress, and stays.
  */
 export function isReserved(key: string, node: NodeDeclaration): boolean {
   if (key === 'cke.cybozu.com/reboot') return false;

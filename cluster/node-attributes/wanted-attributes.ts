@@ -8,7 +8,7 @@ export interface NodeAttributes {
   taints: Taint[];
 }
 
-/** Labels, annotations and taints that a Node object must have by the declaration. */
+/** Labels, annotations and taints that a Node object must have according to the declaration. */
 export function wantedAttributes(
   { taint_control_plane }: Pick<Declaration, 'taint_control_plane'>,
   node: NodeDeclaration,

@@ -81,8 +81,8 @@ export function demandsOf(declaration: Declaration, node: NodeDeclaration): Dema
 }
 
 /**
- * Requirements for `nodes prepare`. Network add-ons may put pods on a bridge: Flannel does not start without br_netfilter, which Docker
- * does not load since 27.3. `apply` does not require the module, since other add-ons work without it.
+ * Requirements for `nodes prepare`. Network add-ons may put pods on a bridge: Flannel does not start without br_netfilter, and Docker 27.3
+ * and later don't load that module. `apply` does not require the module, since other add-ons work without it.
  */
 export function demandsWithAddons(declaration: Declaration, node: NodeDeclaration): Demands {
   const demands = demandsOf(declaration, node);

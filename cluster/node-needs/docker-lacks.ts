@@ -5,7 +5,10 @@ import { installDocker } from './packages.ts';
 
 const oldestDocker = '20.10.0';
 
-/** Why containers can't be run. User namespaces and SELinux are no obstacle, since our containers set their options explicitly. */
+/**
+ * The reasons why Docker can't run our containers on a node. User namespaces and SELinux are no obstacle, since our containers set their
+ * options explicitly.
+ */
 export function dockerLacks({ docker, system, programs }: NodeFacts): Lack[] {
   switch (docker.state) {
     case 'silent':
