@@ -8,7 +8,7 @@ import type { ComponentSpec } from './spec.ts';
 
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */
 export interface ComponentDefinition {
-  /** @throws RangeError for etcd without a membership, and for vault-kms without an address of Vault: there is no such container then */
+  /** @throws RangeError for etcd without a membership, and for vault-kms without Vault's address: no container can be defined */
   parts(place: ComponentPlace): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
   /** The health port. Components without one count as healthy while they run; etcd and API servers are checked in other ways. */
   healthPort: 'none' | ((place: Pick<ComponentPlace, 'declaration' | 'node'>) => HealthPort);
@@ -17,9 +17,9 @@ export interface ComponentDefinition {
 export interface ComponentPlace {
   declaration: Declaration;
   node: NodeDeclaration;
-  /** How the etcd member is started; other components have none. */
+  /** How the etcd member is started; absent for other components. */
   membership?: EtcdMembershipSpec;
-  /** Ciphers for Secrets in etcd; absent: the keys that Vault had when the cluster was created. */
+  /** Ciphers for Secrets in etcd. If absent, the keys that Vault had when the cluster was created are used. */
   ciphers?: Cipher[] | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface ComponentPlace {
 export interface HealthPort {
   scheme: 'http' | 'https';
   port: number;
-  /** Path that answers 200 while the component serves. */
+  /** Path that answers 200 while the component is healthy. */
   path: string;
   /** From where the port can be reached: the network, or only the node itself. */
   from: 'network' | 'node';
@@ -38,7 +38,7 @@ export function reachOf(address: Json | undefined): HealthPort['from'] {
   return typeof address === 'string' && /^(127\.|localhost|\[?::1\b)/u.test(address) ? 'node' : 'network';
 }
 
-/** The health port of a component that serves TLS where `--bind-address` says. */
+/** The health port of a component that listens with TLS on the address in `--bind-address`. */
 export function tlsHealthPort(port: number, { extra_args }: { extra_args: readonly string[] }): HealthPort {
   return { scheme: 'https', port, path: '/healthz', from: reachOf(flagValue(extra_args, 'bind-address')) };
 }

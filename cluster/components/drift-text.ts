@@ -1,4 +1,4 @@
-/** A value as part of a sentence: cut when it is long. */
+/** Formats a value for use in a sentence. Long values are truncated. */
 export function quoted(text: string): string {
   return text === '' ? '""' : shorten(text, 60);
 }
@@ -15,8 +15,8 @@ export function list(names: string[]): string {
 }
 
 /**
- * How a list of texts has changed, in words such as `args: --v=2 → --v=4`: entries of one name (by `nameOf`) are paired. If only the order
- * differs, the text says so.
+ * Describes how a list of strings has changed, such as `args: --v=2 → --v=4`. Entries with the same name (by `nameOf`) are paired. If only
+ * the order differs, the text says so.
  */
 export function listDrift(
   field: string,

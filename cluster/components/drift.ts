@@ -3,7 +3,10 @@ import { list, listDrift, quoted, shorten } from './drift-text.ts';
 import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
-/** Longest explanation of a drift, in characters: it is shown in step titles, in the history, and on one line of a terminal. */
+/**
+ * Maximum length of a drift's explanation, in characters. The explanation is shown in step titles, in the history, and on one line of a
+ * terminal.
+ */
 const longest = 160;
 
 /**
@@ -80,7 +83,7 @@ function argumentName(argument: string): string {
   return argument.split('=')[0] ?? '';
 }
 
-/** Names of variables only: their values may be secret. */
+/** Reports only the names of changed variables, because their values may be secret. */
 function envDrift(made: Record<string, string>, wanted: Record<string, string>): string[] {
   const names = new Set([...Object.keys(made), ...Object.keys(wanted)]);
   const changed = [...names].filter((name) => made[name] !== wanted[name]);

@@ -8,7 +8,7 @@ export function anyAddress(address: string): string {
   return address.includes(':') ? '::' : '0.0.0.0';
 }
 
-/** Ports of the components: CKE's. The two proxies listen on 127.0.0.1 only. */
+/** Ports of the components, the same as in CKE. The two proxies listen on 127.0.0.1 only. */
 export const ports = {
   rivers: 16443,
   etcdRivers: 12379,
@@ -26,5 +26,5 @@ export const ports = {
 /** Path of the API server's readiness check. It leaves out the KMS plugin: without Vault the API server still reads with cached keys. */
 export const readyPath = '/readyz?exclude=kms-providers';
 
-/** Where programs of a node reach the API: through rivers. */
+/** The URL at which programs on a node reach the API, through rivers. */
 export const riversUrl = `https://127.0.0.1:${ports.rivers}`;

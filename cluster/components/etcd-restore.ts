@@ -11,7 +11,7 @@ interface RestoreInput {
   membership: Extract<EtcdMembershipSpec, { start: 'first' }>;
 }
 
-/** Paths on the node during a restore: the snapshot, and the directory that is renamed when it is complete (W-09). */
+/** Paths on the node during a restore: the snapshot, and the temporary data directory, which is renamed once it is complete (W-09). */
 export function restorePaths(declaration: Pick<Declaration, 'options'>, directory: string) {
   const volume = etcdVolume(declaration);
   return { volume, snapshot: `${volume}/${directory}.db`, unfinished: `${volume}/${directory}.unfinished` };

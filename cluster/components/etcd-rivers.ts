@@ -8,7 +8,7 @@ import { proxyConfiguration, proxyContainer } from './haproxy.ts';
 const directory = '/etc/rivers/etcd-rivers';
 
 /**
- * etcd-rivers: 127.0.0.1:12379 leads to an etcd voter that can read through a quorum. Its health checks use a client certificate that
+ * etcd-rivers proxies 127.0.0.1:12379 to an etcd voter that can read through a quorum. Its health checks use a client certificate that
  * belongs to no etcd user: no worker may hold a certificate that can read Kubernetes' keys.
  */
 export const etcdRivers: ComponentDefinition = {

@@ -6,8 +6,8 @@ import { anyAddress, endpoint, ports } from './endpoint.ts';
 import { authorityFile, certificatePair } from './files.ts';
 
 /**
- * How a member is started (W-04 to W-06). `first`: joins or bootstraps a cluster with an empty data directory. `settled`: every later
- * start, which fails on an empty directory.
+ * How a member is started (W-04 to W-06). With `first`, the member has an empty data directory, and joins or bootstraps a cluster. Every
+ * later start is `settled`, and fails if the directory is empty.
  */
 export type EtcdMembershipSpec =
   | { start: 'settled'; directory: string }
@@ -96,8 +96,8 @@ const settledCluster = '--initial-cluster=settled=';
 export const isSettledSpec = (spec: string): boolean => spec.includes(settledCluster);
 
 /**
- * A settled member gets an `--initial-cluster` that it is not in. etcd ignores the flag when there is data, and fails when there is none
- * (W-06).
+ * A settled member gets an `--initial-cluster` that does not list the member itself. etcd ignores the flag when there is data, and fails
+ * when there is none (W-06).
  */
 function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpec): string[] {
   if (membership.start === 'settled') return [`${settledCluster}${peerUrl(loopback(address))}`];
@@ -108,7 +108,7 @@ function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpe
   ];
 }
 
-/** The value of `--initial-cluster`: the members that bootstrap a cluster, or are already in it. */
+/** The value of `--initial-cluster`: the members of a new cluster, or of the existing cluster that is joined. */
 export function initialCluster(members: { name: string; address: string }[]): string {
   return members.map(({ name, address }) => `${name}=${peerUrl(address)}`).join(',');
 }

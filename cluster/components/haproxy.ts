@@ -11,7 +11,9 @@ interface ProxyConfiguration {
   listen: number;
   upstreams: NodeDeclaration[];
   upstreamPort: number;
-  /** Path, expected status (regular expression), CA file, name in the server's certificate, and where needed our own certificate. */
+  /**
+   * Path, expected status (regular expression), CA file, name in the server's certificate, and our client certificate if one is needed.
+   */
   check: { path: string; status: string; interval: string; authority: string; host: string; certificate?: string };
   params: ServiceParams;
 }
@@ -25,11 +27,12 @@ export const proxyContainer = (configuration: string): ContainerParts => ({
 });
 
 /**
- * A TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its check; while no upstream passes, to
- * any upstream that accepts the connection. `extra_args` are the flags of CKE's rivers, and keep their meaning.
+ * A TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its check; while no upstream passes, it
+ * goes to any upstream that accepts the connection. `extra_args` are the flags of CKE's rivers, and keep their meaning.
  *
- * A failed check never ends a connection: a busy upstream fails checks and still serves. A connection ends when the upstream closes it, or
- * when the upstream's kernel stops acknowledging packets (`tcp-ut`): connections to a machine without power are closed after 5 s.
+ * A failed check never ends a connection: a busy upstream can fail checks and still answer requests. A connection ends when the upstream
+ * closes it, or when the upstream's kernel stops acknowledging packets (`tcp-ut`): connections to a machine without power are closed after
+ * 5 s.
  *
  * Only the checks verify an upstream's certificate; clients do their own verification. In the foreground HAProxy logs to standard error
  * which upstreams go down and come up; a log target would log each event twice.
@@ -54,7 +57,7 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     '  mode tcp',
     `  timeout connect ${settings.connect}`,
     '  timeout check 5s',
-    // Watches are silent for as long as nothing happens: TCP keepalive finds dead peers instead.
+    // Long timeouts, because a watch can be idle for a long time. TCP keepalive detects dead peers instead.
     '  timeout client 24h',
     '  timeout server 24h',
     '  timeout tunnel 24h',
@@ -94,13 +97,13 @@ function settingsOf({ check, params: { extra_args } }: ProxyConfiguration) {
     interval: flagValue(extra_args, 'check-interval') ?? check.interval,
     connect: flagValue(extra_args, 'dial-timeout') ?? '1s',
     keepAlive,
-    // Three keepalive probes: one lost probe closes no connection.
+    // Leaves time for three keepalive probes, so that one lost probe does not close the connection.
     silence: `${milliseconds(keepAlive) + 3000}ms`,
     shutdown: flagValue(extra_args, 'shutdown-timeout') ?? '1s',
   };
 }
 
-/** Milliseconds of a duration in `extra_args`: a whole number and `ms`, `s` or `m`. */
+/** Converts a duration from `extra_args` (a whole number followed by `ms`, `s` or `m`) to milliseconds. */
 function milliseconds(duration: string): number {
   const unit = duration.endsWith('ms') ? 1 : duration.endsWith('s') ? 1000 : 60_000;
   return Number.parseInt(duration, 10) * unit;

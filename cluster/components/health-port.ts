@@ -5,7 +5,7 @@ import type { HealthPort } from './definition.ts';
 
 export type { HealthPort };
 
-/** The health port of a component on a node; undefined where it has none. */
+/** The health port of a component on a node; undefined if the component has none. */
 export function healthPortOf(
   declaration: Declaration,
   node: NodeDeclaration,

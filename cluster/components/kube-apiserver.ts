@@ -149,7 +149,7 @@ function pkiFiles(declaration: Declaration, node: NodeDeclaration): FileSpec[] {
   ];
 }
 
-/** Mounted only where the API server uses vault-kms: other control planes have no such directory. */
+/** The plugin's socket directory is mounted only if the API server uses vault-kms: other control planes have no such directory. */
 function kmsMounts(ciphers: Cipher[] = []) {
   return ciphers.includes(kmsServerCipher) ? [kmsSocketMount('ro')] : [];
 }

@@ -9,7 +9,7 @@ const directory = '/etc/kubernetes/controller-manager';
 const kubeconfig = `${directory}/kubeconfig`;
 const pair = `${directory}/controller-manager`;
 
-/** The controller-manager of a control plane. One certificate serves as its client certificate and on its health port. */
+/** The controller-manager of a control plane. It uses the same certificate as a client and for its health port. */
 export const kubeControllerManager: ComponentDefinition = {
   healthPort: ({ declaration }) =>
     tlsHealthPort(ports.controllerManager, declaration.options['kube-controller-manager']),

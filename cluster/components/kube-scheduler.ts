@@ -10,7 +10,7 @@ const kubeconfig = `${directory}/kubeconfig`;
 const configuration = `${directory}/config.yml`;
 const pair = `${directory}/scheduler`;
 
-/** The scheduler of a control plane. One certificate serves as its client certificate and on its health port. */
+/** The scheduler of a control plane. It uses the same certificate as a client and for its health port. */
 export const kubeScheduler: ComponentDefinition = {
   healthPort: ({ declaration }) => tlsHealthPort(ports.scheduler, declaration.options['kube-scheduler']),
   parts({ declaration, node }) {

@@ -18,8 +18,8 @@ export const kubeletPaths = {
 } as const;
 
 /**
- * Text of the KubeletConfiguration, merged by `configText`. The cgroup driver is the user's or, if the container runtime reports its
- * driver, the runtime's.
+ * Text of the KubeletConfiguration, merged by `configText`. No cgroup driver is set here: the kubelet uses the driver that the container
+ * runtime reports, or else the user's setting.
  */
 export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration): string {
   const { config, boot_taints, cri_endpoint } = options;
@@ -56,9 +56,10 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
 export const foundOnNode = '# found on the node';
 
 /**
- * The kubelet's files for a node whose resolvers are listed in the file `resolvConf`. A declared value wins. It is written into the
- * configuration file even if it is declared as a flag, because the file check does not see flags. The path is not part of the spec, which
- * is the same on all nodes, so no kubelet is recreated on a node whose /etc/resolv.conf lists the resolvers.
+ * The kubelet's files for a node whose resolvers are listed in the file `resolvConf`. A path that the user declared takes precedence. That
+ * path is written into the configuration file even if it was declared as a flag, because the file check does not see flags. The detected
+ * path is not part of the spec, which does not depend on what is found on a node. So no kubelet is recreated on a node whose
+ * /etc/resolv.conf lists the resolvers.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,
@@ -74,7 +75,10 @@ export function withResolvConf(
   );
 }
 
-/** A CRI endpoint as a URL: CKE took the bare path of a socket. The kubelet's container has the node's /run, and perhaps no /var/run. */
+/**
+ * Converts a CRI endpoint to a URL, since CKE accepted a bare socket path. /var/run is rewritten to /run: the kubelet's container mounts
+ * the node's /run, and may have no /var/run.
+ */
 export function runtimeUrl(criEndpoint: string): string {
   const url = criEndpoint.includes('://') ? criEndpoint : `unix://${criEndpoint}`;
   return url.replace(/^unix:\/\/\/var\/run\//, 'unix:///run/');

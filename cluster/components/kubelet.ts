@@ -10,7 +10,7 @@ import type { PrivateRegistry } from '../declaration/private-registries.ts';
 import type { BindMount, FileSpec } from './spec.ts';
 
 /**
- * The kubelet of a node, in a container that shares with the host the paths that the kubelet manages. The manager sets the node's labels
+ * The kubelet of a node, in a container. The paths that the kubelet manages are shared with the host. The manager sets the node's labels
  * and taints (cluster/node-attributes): a kubelet could only add them when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
@@ -83,7 +83,7 @@ const hostMounts: BindMount[] = [
   writable('/dev', 'required'),
 ];
 
-/** Data directories of known container runtimes: the kubelet watches their disk usage. For other runtimes the user declares the bind. */
+/** Data directories of known container runtimes: the kubelet watches their disk usage. For other runtimes the user declares the mount. */
 const runtimeData: Readonly<Record<string, string>> = {
   containerd: '/var/lib/containerd',
   crio: '/var/lib/containers',

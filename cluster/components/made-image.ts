@@ -1,4 +1,4 @@
-/** The image that a container was made from, by its label; undefined for a label that this program did not write. */
+/** The image that a container was created from, according to its label; undefined for a label that this program did not write. */
 export function madeImage(label: string | undefined): string | undefined {
   try {
     const spec = JSON.parse(label ?? '{}') as { container?: { image?: unknown } };

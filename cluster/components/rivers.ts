@@ -9,7 +9,7 @@ import { proxyConfiguration, proxyContainer } from './haproxy.ts';
 const authority = '/etc/rivers/rivers/ca.crt';
 const configuration = '/etc/rivers/rivers/haproxy.cfg';
 
-/** rivers: 127.0.0.1:16443 of each node leads to an API server that is ready. */
+/** rivers proxies 127.0.0.1:16443 on each node to an API server that is ready. */
 export const rivers: ComponentDefinition = {
   healthPort: 'none',
   parts({ declaration }) {
@@ -35,7 +35,7 @@ export const rivers: ComponentDefinition = {
   },
 };
 
-/** Where the user disabled anonymous requests, a check that gets 401 has reached a serving API server. */
+/** If the user disabled anonymous requests, a 401 also passes the check: it shows that the API server answers. */
 function expectedStatus({ options }: Declaration): string {
   return flagValue(options['kube-api'].extra_args, 'anonymous-auth') === 'false' ? '200|401' : '200';
 }

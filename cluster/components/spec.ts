@@ -6,13 +6,13 @@ import { canonicalJson } from '../canonical.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { Component } from './component.ts';
 
-/** A bind mount. A `required` source makes Docker refuse to start when it is missing (rule W-06); others are created. */
+/** A bind mount. If a `required` source is missing, Docker refuses to start the container (rule W-06). Docker creates other sources. */
 export interface BindMount {
   source: string;
   destination: string;
   access: 'ro' | 'rw';
   propagation?: 'private' | 'rprivate' | 'shared' | 'rshared' | 'slave' | 'rslave';
-  /** How Docker relabels the source where SELinux enforces: shared (`z`) or for this container alone (`Z`). */
+  /** How Docker relabels the source if SELinux is enforcing: shared (`z`) or for this container alone (`Z`). */
   selinux_label?: 'z' | 'Z';
   source_kind: 'created' | 'required';
 }
@@ -31,7 +31,7 @@ export interface ContainerSpec {
    */
   root_filesystem?: 'writable';
   privilege: 'none' | 'privileged';
-  /** Linux capabilities; the container can't gain others. Omitted: Docker's defaults. */
+  /** Linux capabilities; the container can't gain others. If omitted, Docker's defaults apply. */
   capabilities?: Capability[];
   pid: 'container' | 'host';
   restart: 'always' | 'no';
@@ -40,17 +40,17 @@ export interface ContainerSpec {
 }
 
 /**
- * One file of a component's file set. Secrets are only named: the activity that installs the set gets them from Vault, so that none reaches
- * a digest, a label or a Temporal payload.
+ * One file of a component's file set. The spec only names secrets. The activity that installs the set reads them from Vault, so that no
+ * secret ends up in a digest, a label or a Temporal payload.
  */
 export type FileSpec = { path: string; mode: '0600' | '0644' } & FileContent;
 
 export type FileContent =
   | { content: 'text'; text: string }
-  /** PEM certificate; the key of the same request is the file with `private-key`. */
+  /** PEM certificate; its key is in the `private-key` file with the same request. */
   | { content: 'certificate'; certificate: CertificateRequest }
   | { content: 'private-key'; certificate: CertificateRequest }
-  /** PEM bundle of an authority's CA certificates: of `issuers`, or of all that Vault has. */
+  /** PEM bundle of an authority's CA certificates: those of `issuers`, or by default of all its issuers in Vault. */
   | { content: 'authority'; authority: Authority; issuers?: string[] }
   /** kubeconfig for `server`, with the CA and a client certificate of `certificate` embedded. */
   | { content: 'kubeconfig'; cluster: string; server: string; certificate: CertificateRequest; issuers?: string[] }
@@ -69,7 +69,7 @@ export type FileContent =
 
 /**
  * The wanted state of one component on one node: pure, secret-free data whose canonical JSON is compared for drift, and stored in the
- * container's label. `root` is the host directory below which all its files lie; the set is switched atomically.
+ * container's label. `root` is the host directory that contains all the component's files; the file set is switched atomically.
  */
 export interface ComponentSpec {
   component: Component;
@@ -78,5 +78,5 @@ export interface ComponentSpec {
   files: FileSpec[];
 }
 
-/** The text in the label of a container with this spec. It is cached, so a spec must not change after it was made. */
+/** The text in the label of a container with this spec. The text is cached, so a spec must never be mutated. */
 export const specText: (spec: ComponentSpec) => string = memoByIdentity(canonicalJson);

@@ -9,7 +9,7 @@ const directory = '/etc/kubernetes/vault-kms';
 const authority = `${directory}/vault-ca.crt`;
 const pair = `${directory}/client`;
 
-/** Directory on the host. It is gone after a boot; Docker recreates it. */
+/** Directory on the host. It is gone after a reboot; Docker recreates it. */
 export const kmsSocketDirectory = '/run/cke-kms';
 
 /** Path of the plugin's socket for the API server of the same node. */
@@ -26,14 +26,14 @@ export const transitMountOf = (cluster: string): string => `cke/${cluster}/trans
 export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vault-kms`;
 
 /**
- * vault-kubernetes-kms, which has Vault wrap and unwrap the API server's data keys. It logs in with a client certificate, the only one of
- * its login methods that puts no secret on its command line or into its environment. It reads certificate and key at each login. Its
- * health port listens on every address of the node, and only once the plugin is logged in. Docker's bridge network would hide the port,
- * but there the plugin could not reach Vault when Docker's NAT rules are missing, and a starting API server needs Vault.
+ * vault-kubernetes-kms, which calls Vault to wrap and unwrap the API server's data keys. It logs in with a client certificate, because all
+ * its other login methods put a secret on the command line or into the environment. It reads certificate and key at each login. Its health
+ * port opens only after the login, and listens on every address of the node. Docker's bridge network would hide the port, but on that
+ * network the plugin could not reach Vault while Docker's NAT rules are missing, and a starting API server needs Vault.
  */
 export const vaultKms: ComponentDefinition = {
-  // `/metrics` and not `/live`, which asks Vault and fails while Vault is down. The check runs on the node itself, so that a firewall can
-  // close the port.
+  // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so that a
+  // firewall can close the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),
   parts({ declaration }) {
     const { name, secrets_encryption } = declaration;

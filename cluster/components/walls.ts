@@ -2,7 +2,10 @@ import { defaultsOf } from '../declaration/defaults.ts';
 import { bind } from './container.ts';
 import type { BindMount, ComponentSpec } from './spec.ts';
 
-/** Restricts the spec's container as the cluster's generation of defaults says: what it sees of the host, and which capabilities it has. */
+/**
+ * Restricts the spec's container according to the cluster's generation of defaults: which host files the container sees, and which
+ * capabilities it has.
+ */
 export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
   const { visibleFiles, capabilities } = defaultsOf(generation);
   if (visibleFiles === 'of all components') return spec;
@@ -13,7 +16,7 @@ export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
 
 /**
  * Mounts of the component's file set, and of the folders with the symlinks into that set. With both mounted, a container sees renewed
- * certificates, just as if all of `root` were mounted. Symlinks of other components in these folders dangle.
+ * certificates, just as if all of `root` were mounted. Other components' symlinks in these folders are broken inside the container.
  */
 function ownFiles({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

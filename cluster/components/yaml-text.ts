@@ -1,6 +1,6 @@
 import type { Json } from '../declaration/service-options.ts';
 
-/** A JSON value as block-style YAML, keys in the order given. No library, so that workflow code may import it. */
+/** A JSON value as block-style YAML, keys in the order given. Uses no library, so that workflow code may import it. */
 export function blockYaml(value: Json): string {
   return isInline(value) ? `${scalar(value)}\n` : `${lines(value).join('\n')}\n`;
 }

@@ -28,7 +28,7 @@ export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placemen
 const stands = (container: ContainerObservation | undefined): boolean =>
   container?.state === 'running' || container?.state === 'restarting';
 
-/** The Service default/kubernetes leads to the API servers that serve and are not about to be replaced, rebooted or repaired. */
+/** Points the Service default/kubernetes at the API servers that are healthy and are not about to be replaced, rebooted or repaired. */
 export function endpointSteps(
   { declaration, observation }: Facts,
   all: Placement[],

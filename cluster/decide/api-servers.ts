@@ -26,8 +26,8 @@ import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
 import { whyNoWayBack } from './way-back.ts';
 
 /**
- * Starts missing API servers together, and recovers failed ones one at a time. Replaces running ones one at a time, each withdrawn from
- * the endpoints a round before, and only while all others serve (A-01, A-02).
+ * Starts missing API servers together, and recovers failed ones one at a time. Replaces running API servers one at a time, and only while
+ * all others are healthy. Each is withdrawn from the endpoints one round earlier (A-01, A-02).
  */
 export const apiServers: PhaseRule = (facts) => {
   const all = apiServerPlacements(facts);
@@ -70,7 +70,10 @@ export const apiServers: PhaseRule = (facts) => {
 const othersMayServe =
   'it is the only API server that stays, and clients may still be sent to another one: the other is withdrawn from the endpoints first';
 
-/** The API server of a new control plane starts after its etcd member votes: until then the node may still leave the declaration. */
+/**
+ * The API server of a new control plane starts after its etcd member has become a voter: until then the node may still leave the
+ * declaration.
+ */
 function hasVoterOrRuns({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
   if (container !== undefined || etcd.state !== 'observed') return true;
   return etcd.members.some((member) => member.node === node.name && member.role === 'voter');
@@ -80,7 +83,7 @@ export function apiServerPlacements(facts: Facts): Placement[] {
   return placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));
 }
 
-/** an API server is stopped only while all others are known to serve. */
+/** an API server is stopped only while all others are known to be healthy. */
 function whyNoneMayStop(facts: Facts, all: Placement[]): string | undefined {
   const without = withoutForKeyChange(facts);
   const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
@@ -165,7 +168,7 @@ function replace(facts: Facts, next: Placement): Step {
   return { kind: 'run-component', component: 'kube-apiserver', targets: [runTarget(next)], disruption };
 }
 
-/** Whether at least one API server serves, so that components that need one may be started. */
+/** Whether at least one API server is healthy, so that components that need the API may be started. */
 export function someApiServerServes(facts: Facts): boolean {
   return apiServerPlacements(facts).some(isHealthy);
 }

@@ -21,8 +21,8 @@ type Answer =
   | { answer: 'no'; blocker: Blocker };
 
 /**
- * Takes the targets that need approval out of the steps; all other targets go on (D-17). The remaining steps name their risk, and the
- * approvals that allow them.
+ * Takes the targets that need approval out of the steps; all other targets stay in the plan (D-17). Each remaining step is annotated with
+ * its risk and with the approvals that allow it.
  */
 export function askForApproval(facts: Facts, steps: Step[]): Asked {
   const all = steps.map((step) => askForStep(facts, step));
@@ -72,8 +72,8 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
 }
 
 /**
- * The approval policy in force. If the old policy requires another person's approval, nobody can weaken it alone: until another person has
- * approved the weaker policy, the old requirements apply, together with any that the new policy adds.
+ * The approval policy in force. If the old policy requires another person's approval, nobody can weaken the policy alone. Until another
+ * person has approved the weaker policy, the old requirements apply, together with any that the new policy adds.
  */
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;

@@ -12,7 +12,7 @@ const membership = { start: 'settled', directory: '' } as const;
 
 /**
  * The parts of a declaration that can lead to a question for approval. Whoever last changed one of these parts counts as the person who
- * asked for the step, so other people may change everything else while the question waits. Pure.
+ * requested the step. So other people may change everything else while the question waits. Pure.
  */
 export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[] {
   const onNode = (part: (declaration: Declaration, node: Declaration['nodes'][number]) => unknown): Part[] => [
@@ -28,7 +28,7 @@ export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[]
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':
       return [({ images }) => Object.entries(images).filter(([image]) => familyOf(image) === target)];
-    // Outages happen only where there is a single API server, or too few etcd members.
+    // Outages happen only if there is a single API server, or too few etcd members.
     case 'run-component':
       return specOf('kube-apiserver');
     case 'restart-etcd-member':

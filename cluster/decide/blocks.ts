@@ -5,13 +5,13 @@ import type { RolloutLimits } from './rollout.ts';
 export type Block = (facts: Facts) => (one: Placement) => string | undefined;
 
 export interface Blocks {
-  /** The new spec is not deployed on a node, even if nothing runs there. */
+  /** Blocks that keep the new spec from being deployed on a node, even if nothing runs there. */
   newSpec: Block[];
-  /** A running container is not replaced. */
+  /** Blocks that keep a running container from being replaced. */
   replacement: Block[];
 }
 
-/** The reason of the first block that has one. Blocks read the facts only when they are asked, which most decisions never do. */
+/** Returns the first reason that any block reports. Blocks are evaluated lazily, because most decisions never need them. */
 export function firstReason(facts: Facts, blocks: Block[]): ReturnType<Block> {
   let reasons: ReturnType<Block>[] | undefined;
   return (one) => {

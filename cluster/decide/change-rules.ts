@@ -14,8 +14,8 @@ interface ObservedChange {
 type Members = Extract<EtcdView, { state: 'observed' }>['members'];
 
 /**
- * Judges a change that removes control planes by the observed etcd (D-05, D-08). Returns problems with the numbers; empty: the change may
- * be accepted.
+ * Checks a change that removes control planes against the observed state of etcd (D-05, D-08). The returned problems include the member
+ * counts. If there is no problem, the change may be accepted.
  */
 export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange): Problem[] {
   const after = controlPlaneNames(wished);
@@ -67,7 +67,7 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 
 /**
  * Checks D-04 against the present members of etcd: several accepted changes that are not carried out yet could together replace all
- * members. Problems that the two declarations alone show are reported elsewhere.
+ * members. Problems that follow from the two declarations alone are reported elsewhere.
  */
 function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];

@@ -4,7 +4,7 @@ import type { Facts } from './facts.ts';
 
 /**
  * Lets only one step at a time disturb the control plane (A-03, E-06), in this order: etcd-rivers, an etcd member, an API server, a whole
- * machine. The others are planned again in a later round.
+ * machine. The other steps are planned again in a later round.
  */
 export function withoutClashes(facts: Facts, steps: Step[]): Step[] {
   const first = steps
@@ -26,7 +26,7 @@ const membershipChanges: readonly Step['kind'][] = [
   'remove-etcd-member',
 ];
 
-/** Rank of a step, lowest first; undefined for steps that take nothing away from the control plane. */
+/** Rank of a step, lowest first; undefined for steps that don't disturb the control plane. */
 function turnOf({ declaration }: Facts, step: Step): number | undefined {
   if (membershipChanges.includes(step.kind)) return 1;
   if (step.disruption === 'none' || step.disruption === 'reload') return undefined;

@@ -15,7 +15,7 @@ const evictionPauseSeconds = 5;
 /** Seconds between two attempts to evict once the drain has exceeded its time limit. Such a drain is reported, and goes on. */
 const latePauseSeconds = 30;
 
-/** Seconds that a drain may take, as `reboot` or `repair` of the declaration says. */
+/** Seconds that a drain may take, as set in the declaration's `reboot` or `repair` section. */
 export function drainSeconds(limits: EvictionLimits | undefined): number {
   return limits?.eviction_timeout_seconds ?? 600;
 }
@@ -29,9 +29,9 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
 }
 
 /**
- * Removes nodes that have left the declaration: drains them with respect for PodDisruptionBudgets, removes everything that this program
- * installed, and deletes their records. An unreachable node only loses its Node object; the machine is cleaned once it can be reached, and
- * blocks nothing meanwhile.
+ * Removes nodes that have left the declaration: drains them (respecting PodDisruptionBudgets), removes everything that this program
+ * installed, and deletes their records. For an unreachable node, only the Node object is deleted. The machine is cleaned once it can be
+ * reached, and blocks nothing meanwhile.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
   const found = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
@@ -97,8 +97,8 @@ export function mayBeDrained(
 }
 
 /**
- * W-08: nothing is removed from a node while its etcd member is in the member list, or the member's data directory is not in the trash
- * yet.
+ * W-08: nothing is removed from a node while its etcd member is in the member list, or until the member's data directory has been moved to
+ * the trash.
  */
 function whyEtcdStays({ records }: Observation, name: string): string | undefined {
   const membership = records.etcd.state === 'never' ? undefined : records.etcd.memberships[name];

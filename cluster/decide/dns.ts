@@ -6,7 +6,7 @@ import { kubernetesNode } from '../view.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds without a serving pod before it is reported: images have to be pulled first. */
+/** Seconds that DNS may lack a ready pod before a blocker is reported: images have to be pulled first. */
 const patienceSeconds = 180;
 
 interface Part {
@@ -32,7 +32,7 @@ const parts: Record<keyof DnsHealth, Part> = {
 };
 
 /**
- * A cluster is converged only while its DNS serves. One pod of CoreDNS is enough; the cache has to serve on every node, since pods query
+ * A cluster is converged only while its DNS works. One pod of CoreDNS is enough; the cache has to be ready on every node, since pods query
  * only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report them.
  */
 export const dnsServes: PhaseRule = ({ declaration, observation }) => {

@@ -5,7 +5,7 @@ import type { Facts } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 interface Emptying {
-  /** `reboot` or `repair` of the declaration. */
+  /** The declaration's `reboot` or `repair` section. */
   limits: EvictionLimits | undefined;
   /** Why the machine has to wait even when no pods or volumes are left on it. */
   whyNot: string | undefined;
@@ -26,13 +26,13 @@ export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: Empt
   if (because === undefined) return { next: 'machine' };
   const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
   const isLate = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
-  // Giving up deletes the drain's record, so the blocker says since when the node was drained.
+  // Giving up deletes the drain's record, so the reason includes the time at which the drain began.
   if (isLate && asked > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };
   return left && 'target' in left ? { next: 'evict', because: left.target.because } : { next: 'wait', because };
 }
 
-/** The remaining pods, with the API server's reasons for the first ones. */
+/** The remaining pods, the first five by name and with the API server's reason for refusing their eviction. */
 function whyNotEmpty({ observation }: Facts, name: string): string | undefined {
   const { kubernetes, records } = observation;
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];

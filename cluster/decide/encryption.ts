@@ -24,7 +24,7 @@ export const secretsEncryption: PhaseRule = ({ declaration, observation: { recor
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Questions about API servers that can't be observed while the key for Secrets is changed. */
+/** Open questions whether a change of the key for Secrets may go on without API servers that can't be observed. */
 export function openExclusions(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? unasked;
   return exclusionQuestions({ ...facts, approvals }).filter(

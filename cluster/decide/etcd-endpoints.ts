@@ -5,8 +5,8 @@ import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 
 /**
- * The Service kube-system/cke-etcd leads to the voters in sync. Learners and members that are out of sync or can't be observed are listed
- * as not ready, and members that are to leave as terminating. While no member is ready the addresses stay as they are.
+ * Points the Service kube-system/cke-etcd at the voters that are in sync. Learners, and members that are out of sync or can't be observed,
+ * are listed as not ready. Members that are to leave are listed as terminating. While no member is ready the addresses stay as they are.
  */
 export const etcdEndpoints: PhaseRule = (facts) => {
   const { etcd, kubernetes } = facts.observation;
@@ -19,7 +19,7 @@ export const etcdEndpoints: PhaseRule = (facts) => {
   });
   const serving = members.filter(serves);
   const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
-  // When half or more of the serving members are to leave, they stay ready: clients need them until their successors serve.
+  // When half or more of the synced voters are to leave, they stay ready: clients need them until their successors are ready.
   const draining = leaving.length * 2 < serving.length ? leaving : [];
   const asked = serving.filter((one) => !draining.includes(one));
   const ready = addressesOf(asked);

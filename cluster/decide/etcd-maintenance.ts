@@ -14,9 +14,9 @@ import { runningIn, whyTooFar } from './version-skew.ts';
 type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
- * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart is an outage, which the
- * declaration accepts; if the policy requires an approval for an outage, decide() waits for that approval. decide() and the activity both
- * call this.
+ * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart is an outage, which such a
+ * declaration implicitly accepts. If the policy requires an approval for an outage, decide() waits for that approval. decide() and the
+ * activity both call this.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')
@@ -28,8 +28,8 @@ export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation
 }
 
 /**
- * Plans authentication first, then one restart at a time: first a learner or members out of sync, then followers, the leader last, so that
- * leadership moves only once.
+ * Enables authentication first, then restarts outdated members one at a time: a learner or members out of sync, then followers. The leader
+ * comes last, so that leadership moves only once.
  */
 export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   const { declaration, observation } = facts;

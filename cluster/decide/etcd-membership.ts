@@ -13,8 +13,8 @@ interface MembershipInput {
 type Begun = Exclude<EtcdRecord, { state: 'never' }>;
 
 /**
- * How a node's etcd has to be started: as a first start while the cluster is bootstrapped or while the node's learner has no data yet, and
- * as a settled member ever after. A settled member can't start on an emptied directory (W-06). Undefined for a node without a membership.
+ * How a node's etcd has to be started. The start is `first` during the cluster's bootstrap, or while the node's learner has no data yet.
+ * Every later start is `settled`. A settled member can't start on an emptied directory (W-06). Undefined for a node without a membership.
  */
 export function etcdMembershipOf({ declaration, observation, node }: MembershipInput): EtcdMembershipSpec | undefined {
   const { etcd } = observation.records;

@@ -18,16 +18,16 @@ import {
 import { crashLoopBlocker, whyUnproven } from './rollout.ts';
 
 /**
- * Starts members that have stopped, from their settled spec and only on an intact data directory (W-05, W-06). A member without its
- * directory has failed: starting it would lose writes or bootstrap a second cluster. This rule needs no quorum, since starting members can
- * bring the quorum back.
+ * Starts members that have stopped, from their settled spec and only on an intact data directory (W-05, W-06). A member that has lost its
+ * directory counts as failed: starting it would lose writes or bootstrap a second cluster. This rule needs no quorum, since starting
+ * members can bring the quorum back.
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one) && hasMembership(facts, one));
   const dead = down.flatMap((one) => failedMember(facts, one, members) ?? []);
   const alive = down.filter((one) => failedMember(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
-  // While the wanted spec is failing on another node, a member keeps the spec with which it has served.
+  // While the wanted spec is failing on another node, a member keeps its old spec, which has worked.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
   const back = alive.filter((one) => mayStartAgain(one) && one.aside === undefined && !isLeftToDocker(one));
   return {

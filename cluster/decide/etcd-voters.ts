@@ -3,7 +3,10 @@ import type { Blocker, Wait } from '../plan.ts';
 import { nothing, type Contribution, type Placement } from './facts.ts';
 import { isCrashLoop, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
-/** Voters out of sync: the operation waits for those that have just started or did not answer in time, and reports the others. */
+/**
+ * Handles voters that are out of sync. The operation waits for voters that have just started or did not answer in time, and reports the
+ * others.
+ */
 export function unsyncedMembers(voters: EtcdMember[], placed: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
   const waits: Wait[] = [];

@@ -50,7 +50,10 @@ export function decideEtcd(facts: Facts): EtcdDecision {
 const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, node: string): boolean =>
   memberships[node]?.state === 'settled';
 
-/** No member could be asked. The operation waits while a majority may still come up; after that a blocker is reported. */
+/**
+ * Handles the case that no member could be queried. The operation waits while a majority may still come up; after that a blocker is
+ * reported.
+ */
 function unobservable(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
   const because = `etcd can't be observed: ${reason}`;
   const able = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));

@@ -31,7 +31,7 @@ export interface Facts {
   declaration: Declaration;
   observation: Observation;
   setAside: SetAside[];
-  /** Answers to questions for approval; absent: nobody was asked, and steps that need approval wait. */
+  /** Answers to questions for approval. If absent, nobody was asked, and steps that need approval wait. */
   approvals?: ApprovalFacts;
   /**
    * Compares containers with the wanted spec. A caller that compares the same containers again and again may pass a function with a cache.
@@ -39,7 +39,7 @@ export interface Facts {
   compare?: Compare;
   /** Reads the image from a label; a caller may pass a function with a cache here, too. */
   readImage?: typeof madeImage;
-  /** Placements that this decision has looked up already, since many rules ask for the same ones. decide() begins with an empty map. */
+  /** Placements that this decision has looked up already, since many rules need the same placements. decide() begins with an empty map. */
   looked?: Looked;
 }
 
@@ -80,14 +80,14 @@ export function combine(all: Contribution[]): Contribution {
   };
 }
 
-/** The image that a container was made from, by its label. */
+/** The image that a container was created from, according to its label. */
 export function imageOf({ readImage = madeImage }: Facts, container: ContainerObservation | undefined) {
   return readImage(container?.spec);
 }
 
 const asideByNode = memoByIdentity((all: SetAside[]) => Map.groupBy(all, ({ node }) => node));
 
-/** Steps that have failed on a node in this operation; without a name, those that are not about a single node. */
+/** Steps that have failed on a node in this operation; if `node` is undefined, the failed steps that are not about a single node. */
 export function asideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | undefined): SetAside[] {
   return setAside.length === 0 ? setAside : (asideByNode(setAside).get(node) ?? []);
 }

@@ -50,8 +50,8 @@ export function changesFrozenFields(change: Change): boolean {
 }
 
 /**
- * Refuses a new value of a frozen field while kubelet runs, or may run. Where kubelet doesn't run (never started, stopped, or in a crash
- * loop that the old value may cause) it starts with the new value, as under CKE.
+ * Refuses a new value of a frozen field while kubelet runs, or may run. A kubelet that doesn't run (never started, stopped, or in a crash
+ * loop that the old value may cause) starts with the new value, as under CKE.
  */
 export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
   const refused = frozenChanges(change).filter(({ node }) => !isKubeletStopped(view, node));

@@ -9,19 +9,19 @@ const registrationSeconds = 60;
 
 /**
  * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. It retries initializing its CSINode after
- * 0.03, 0.24, 1.9, 15 and 123 seconds, so it is in its longest pause by then. Its node is not Ready meanwhile.
+ * 0.03, 0.24, 1.9, 15 and 123 seconds, so by 25 seconds it is in its longest pause. Its node is not Ready meanwhile.
  */
 const lateSeconds = 25;
 
 /**
- * A kubelet that registered too late is restarted only while its node has been not Ready for at most this many seconds, and so only once.
- * After the restart the Node object may still show what the former kubelet reported, and a slow kubelet needs time to update it.
+ * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready, and thus only once. After
+ * the restart the Node object may still show what the former kubelet reported, and a slow kubelet needs time to update it.
  */
 const freshSeconds = 30;
 
 /**
- * Kubelets that have to be restarted, since a kubelet registers its node and prepares its CSINode only when it starts: those without a Node
- * object (CKE: KubeletUnrecognized), and those that registered too late and now pause for two minutes.
+ * Restarts kubelets without a Node object (CKE: KubeletUnrecognized), and kubelets that registered too late and now pause for two minutes.
+ * A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
  */
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
   if (facts.observation.kubernetes.state !== 'observed') return nothing;

@@ -13,7 +13,7 @@ import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut } from './rollout.ts';
 import { whyNoWayBack } from './way-back.ts';
 
-/** Holds back the components that need an API server until one API server serves. */
+/** Holds back the components that need an API server until one API server is healthy. */
 export const firstApiServer: PhaseRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
@@ -21,13 +21,13 @@ export const firstApiServer: PhaseRule = (facts) => {
   return { ...nothing, held: [{ gate: 'A-02', node: first.name, component: 'kube-apiserver', because }] };
 };
 
-/** Makes the rule for a component that is left alone until an API server serves, and while the declared version is too old (S-04). */
+/** Wraps a rule so that it does nothing while no API server is healthy, or while the declared version is too old (S-04). */
 const afterFirstApiServer =
   (rule: PhaseRule): PhaseRule =>
   (facts) =>
     mayFollow(facts) ? rule(facts) : nothing;
 
-/** Cached, because four rules ask in each decision. */
+/** Cached, because four rules call this in each decision. */
 const mayFollow = memoByIdentity((facts: Facts) => someApiServerServes(facts) && whyNoWayBack(facts) === undefined);
 
 /** Rolls out controller manager or scheduler, one control plane at a time. */
@@ -46,8 +46,8 @@ export const untilOthersRun: Block =
   };
 
 /**
- * Rolls out kubelets, and drains their nodes first if the declaration asks for that and no block of `drain` forbids it. A kubelet whose Node
- * object is gone is restarted, to register again.
+ * Rolls out kubelets, and drains their nodes first if the declaration requests drains and nothing in `blocks.drain` forbids them. A
+ * kubelet whose Node object is gone is restarted, to register again.
  */
 export const kubelets = (blocks: Blocks & { drain: Block[] }): PhaseRule =>
   afterFirstApiServer((facts) => {

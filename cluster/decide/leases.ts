@@ -19,8 +19,8 @@ export function isControlPlaneHeld(facts: Facts): boolean {
 }
 
 /**
- * Takes steps on paused nodes out of the plan, and reports the pause. A paused control plane counts as down: no other step may take
- * anything away from the control plane (E-07).
+ * Takes steps on paused nodes out of the plan, and reports the pause. A paused control plane counts as down: no step may disturb the other
+ * control planes (E-07).
  */
 export function withoutLeased(facts: Facts, steps: Step[]): Spared {
   const leases = Object.entries(facts.observation.records.leases ?? {});

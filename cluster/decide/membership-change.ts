@@ -6,7 +6,7 @@ import type { RemovalManner } from '../steps/membership-steps.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 
-/** Rules whose refusal ends by itself after some seconds. */
+/** Rules that refuse a change only temporarily, for some seconds. */
 const passing = ['I-04', 'I-07', 'I-09'];
 
 /** What every decision about the members is based on. */
@@ -50,7 +50,7 @@ export const wait = (node: string, because: string): Contribution => ({
   waits: [{ on: `etcd on ${node}`, because }],
 });
 
-/** Held back until other steps of the plan are done. */
+/** Holds the change back until other steps of the plan are done. */
 export const held = (node: string, because: string): Contribution => ({
   ...nothing,
   held: [{ gate: 'etcd-membership', node, component: 'etcd', because }],

@@ -28,7 +28,7 @@ export function removeFailed(input: MembershipContext): Contribution | undefined
 
 /**
  * W-05: a declared voter that has lost its data is never started again. It is removed, and added again as a new member with a new
- * directory. Where the policy names `data-loss`, a person has to approve that its data are given up.
+ * directory. If the approval policy lists `data-loss`, a person has to approve giving up the member's data.
  */
 export function removeEmptied({ facts, etcd, record }: MembershipContext): Contribution | undefined {
   const [member] = votersOf(etcd).filter(({ node, id, sync }) => {

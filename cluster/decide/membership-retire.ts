@@ -17,8 +17,8 @@ export function retire({ facts, etcd, record }: MembershipContext): Step[] {
 }
 
 /**
- * Whether the node's membership has ended: the member was removed, or was never added and is not declared any more. Any member on the node
- * counts, whatever its id, since the record may hold the id of a former member.
+ * Whether the node's membership has ended: the member was removed, or was never added and is not declared any more. False while etcd lists
+ * any member on the node, whatever its id, since the record may hold the id of a former member.
  */
 export function isGone(
   { facts, etcd }: Pick<MembershipContext, 'facts' | 'etcd'>,

@@ -8,7 +8,10 @@ import { isUndeclaredMember } from './undeclared-member.ts';
 import { blocked, held, hasFailedChange, notYet, removal, type MembershipContext } from './membership-change.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
-/** Removes a healthy voter that is not declared any more: followers before the leader, each withdrawn from the endpoints first. */
+/**
+ * Removes a healthy voter that is not declared any more, followers before the leader. The node's API server is withdrawn from the
+ * endpoints first.
+ */
 export function removeSurplus(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
   const surplus = votersOf(etcd).filter((member) => isUndeclaredMember(facts, member));
@@ -23,7 +26,7 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
   if (next?.node === undefined || hasFailedChange(facts, next.node)) return undefined;
   const notWithdrawn = whyNotWithdrawn(facts, next.node);
   if (notWithdrawn !== undefined) return held(next.node, notWithdrawn);
-  // Judged as a follower: the step moves leadership away first, and checks again.
+  // The member is checked as if it were a follower: the step moves leadership away first, and checks again.
   const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? follower(next) : one)) };
   const masters = controlPlaneNames(facts.declaration);
   const verdict = mayRemoveHealthyVoter({

@@ -11,7 +11,7 @@ import type { WantedReboot } from './reboots.ts';
 /** Without Kubernetes nobody knows which pods are left on a node. */
 export const unseen = "Kubernetes can't be observed";
 
-/** Why no reboot may begin now. `others`: the steps of all other rules that can be done now. */
+/** Why no reboot may begin now. `others` are the steps of all other rules that can run now. */
 export function whyNoneBegins(facts: Facts, others: readonly Step[]): string | undefined {
   const { declaration, observation } = facts;
   const { rebootPause } = observation.records;
@@ -39,8 +39,8 @@ function goesOn(facts: Facts, repair: RepairRecord, others: readonly Step[]): bo
 }
 
 /**
- * Which nodes are drained for a reboot now, and why the others wait: first workers, as many at a time as declared; then control planes,
- * one at a time and never together with a worker (A-07).
+ * Which nodes are drained for a reboot now, and why the others wait. Workers come first, as many at a time as declared. Control planes
+ * follow, one at a time and never together with a worker (A-07).
  */
 export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[]; because: string } {
   const { declaration } = facts;
@@ -85,7 +85,7 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
 const othersThan = ({ declaration }: Facts, name: string) =>
   controlPlanes(declaration).filter((node) => node.name !== name);
 
-/** Why this control plane has to wait: another one is paused, or is drained or off for a reboot or a repair. */
+/** Why this control plane has to wait: another one is paused, or is drained or down for a reboot or a repair. */
 export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
   const others = othersThan(facts, name);

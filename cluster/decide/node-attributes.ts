@@ -38,8 +38,8 @@ export const cniConfigurations: PhaseRule = (facts) => {
 };
 
 /**
- * Reports nodes that are still not Ready `readySeconds` after their kubelet has started; until then they are only a wait. If we installed
- * no CNI configuration on the node, the operation waits only briefly: a person may be about to install a network add-on.
+ * Reports nodes that are still not Ready `readySeconds` after their kubelet has started; until then the plan only lists a wait. If we
+ * installed no CNI configuration on the node, the operation waits only briefly: a person may be about to install a network add-on.
  */
 export const readiness: PhaseRule = (facts) => {
   const blockers: Blocker[] = [];

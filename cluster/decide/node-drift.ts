@@ -15,14 +15,14 @@ const lastCompared = memoByIdentity<Declaration, Last>(() => new Map());
 
 /**
  * Why a container with this label differs from the component's wanted spec on a node; undefined when it does not. Labels rarely change, so
- * the last answer is cached: making the spec takes most of the time of a decision.
+ * the last answer is cached: building the spec takes most of the time of a decision.
  */
 export function driftOnNode(
   wanted: Parameters<typeof componentSpec>[0],
   label: string | undefined,
 ): string | undefined {
   const { declaration, node, component, membership, ciphers } = wanted;
-  // Memberships and ciphers come from records, which change without the declaration.
+  // Memberships and ciphers come from records, which can change while the declaration stays the same.
   if (membership !== undefined || ciphers !== undefined) return explainDrift(componentSpec(wanted), label);
   const known = lastCompared(declaration);
   const onNode = known.get(node) ?? {};

@@ -5,13 +5,13 @@ import type { Placement } from './facts.ts';
 /** A node, and its container of a component. */
 export type Standing = Pick<Placement, 'node' | 'container'>;
 
-/** Number of restarts by Docker from which a container counts as being in a crash loop. */
+/** A container counts as being in a crash loop once Docker has restarted it this many times. */
 export const crashLoopRestarts = 3;
 
-/** Seconds that a container may take to serve before it is reported: five minutes, since machines may be slow or busy. */
+/** Seconds that a container may take to become healthy before it is reported: five minutes, since machines may be slow or busy. */
 export const startUpSeconds = 300;
 
-/** Seconds that a container with an outdated spec gets to start serving before it is replaced. */
+/** Seconds that a container with an outdated spec may take to become healthy before it is replaced. */
 const startSeconds = 20;
 
 /** Condition of a container. */
@@ -24,11 +24,11 @@ export type Condition =
   | 'removing'
   /** Docker could not remove it: it can't be started any more. */
   | 'dead'
-  /** Runs and does not serve yet. */
+  /** Running, but not healthy yet. */
   | 'starting'
-  /** Runs and is known not to serve, although it has had the time to start. It may recover by itself any moment. */
+  /** Running, but known to be unhealthy although it has had time to start. It may recover by itself any moment. */
   | 'failing'
-  /** Runs and did not answer in time: its machine may be busy, which says nothing about the component. */
+  /** Running, but did not answer in time. Its machine may be busy, which says nothing about the component. */
   | 'silent'
   | 'healthy';
 
@@ -58,7 +58,7 @@ export const isCrashLoop = ({ container, condition }: Placement): boolean =>
   (keepsCrashing(container) ||
     (container.state === 'running' && container.upSeconds > startUpSeconds && condition !== 'silent'));
 
-/** Docker is about to start it again, and it is not in a crash loop: it may serve any moment. */
+/** Docker is about to restart the container, which is not in a crash loop and may become healthy at any moment. */
 export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashLoop(one);
 
 export function sayHealth({ container }: Placement): string {

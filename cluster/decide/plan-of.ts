@@ -10,7 +10,7 @@ interface Decided extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | '
   found: Omit<Contribution, 'steps'>;
 }
 
-/** Writes a decision down as a plan. Held work becomes a wait while anything moves or awaits an approval, and a blocker otherwise. */
+/** Turns a decision into a plan. Held work becomes a wait if there are steps, waits or pending approvals, and a blocker otherwise. */
 export function planOf(facts: Facts, decided: Decided): Plan {
   const { steps, found, pending, notes } = decided;
   const moves = steps.length > 0 || found.waits.length > 0;
@@ -36,7 +36,7 @@ export function planOf(facts: Facts, decided: Decided): Plan {
   return asks ? { ...plan, phase: steps.length > 0 ? plan.phase : 'waiting', pending } : plan;
 }
 
-/** Reported as a blocker: it is held back, and nothing else in the plan can change that. */
+/** The blocker for held work that nothing else in the plan can unblock. */
 function stuck({ gate, node, component, because }: Held): Blocker {
   const fix = `cke-client why ${node}`;
   return {

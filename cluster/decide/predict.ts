@@ -11,8 +11,8 @@ export interface Seen {
 }
 
 /**
- * The copy of an observation that effects change in place. A new copy for each node of a step would take time quadratic in the number of
- * nodes.
+ * A copy of an observation, which the `Effects` functions mutate. A new copy for each node of a step would take time quadratic in the
+ * number of nodes.
  */
 export interface Draft extends Seen {
   /** Node objects by name: they override those in `observation`. */
@@ -36,7 +36,7 @@ export function predict(step: Step, seen: Seen): Observation {
   return observation;
 }
 
-/** Copies each record that effects write to. The copies are shallow. */
+/** Copies each record that the `Effects` functions write to. The copies are shallow. */
 function draftOf({ declaration, observation }: Seen): Draft {
   const { nodes: seen, kubernetes: api, records, departing } = observation;
   const nodeObjects = api.state === 'observed' ? api.nodes : [];

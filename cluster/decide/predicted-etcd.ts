@@ -4,7 +4,7 @@ import type { EtcdMember, EtcdRecord, Membership } from '../observation.ts';
 import type { Draft } from './predict.ts';
 import { withContainer, withoutContainer } from './predicted-nodes.ts';
 
-/** Seconds of stability that a predicted member has: more than any rule requires. */
+/** Seconds for which a predicted member is assumed to have been stable: more than any rule requires. */
 const longSeconds = 3_600;
 
 const member = (node: string, address: string, role: EtcdMember['role']): EtcdMember => ({

@@ -9,14 +9,14 @@ import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
 import { withContainer } from './predicted-nodes.ts';
 
-/** All built-in objects are as wanted. DNS is assumed to serve again, since new pods may work where the old ones did not. */
+/** All built-in objects are as wanted. DNS is assumed to work again, since new pods may work where the old ones did not. */
 export function withObjects({ observation }: Draft): void {
   if (observation.kubernetes.state !== 'observed') return;
   const { dns: _, ...kubernetes } = observation.kubernetes;
   observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
 }
 
-/** The component runs and serves. The first API server makes Kubernetes observable; a kubelet registers its node. */
+/** The component runs and is healthy. The first API server makes Kubernetes observable; a kubelet registers its node. */
 export function serving(draft: Draft, name: string, component: Component): void {
   withContainer(draft, name, component);
   const { declaration, observation, nodeObjects } = draft;

@@ -28,16 +28,17 @@ const ofControlPlanes = (facts: Facts): Placement[] =>
   placements(facts, 'etcd-rivers', controlPlanes(facts.declaration));
 
 /**
- * Replacing etcd-rivers cuts the node's API server off from etcd. So it is replaced only while all other API servers are known to serve
- * (A-02). Even if no API server serves, it is replaced on one node at a time, since all of them may recover meanwhile.
+ * Replacing etcd-rivers cuts the node's API server off from etcd. So it is replaced only while all other API servers are known to be
+ * healthy (A-02). Even if no API server is healthy, etcd-rivers is replaced on one node at a time, since the API servers may recover
+ * meanwhile.
  */
 export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const proxies = ofControlPlanes(facts);
   const servers = apiServerPlacements(facts);
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
-  // Before the bootstrap of etcd no API server serves, so replacing etcd-rivers does no harm. After the bootstrap, an API server that
-  // seems to be down may still need etcd-rivers while etcd can't be observed.
+  // Before the bootstrap of etcd no API server works, so replacing etcd-rivers does no harm. After the bootstrap, an API server that seems
+  // to be down may still need etcd-rivers while etcd can't be observed.
   const unseenEtcd =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
       ? `whether API servers need etcd-rivers now can't be observed: ${etcd.because}`
@@ -54,7 +55,7 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   };
 }
 
-/** The first component on another node that does not serve, in words. */
+/** Describes the first unhealthy component on another node. */
 function sickBeside(name: string, placed: Placement[]): string | undefined {
   const sick = placed.find((one) => one.node.name !== name && !isHealthy(one));
   return sick && `${sick.component} on ${sick.node.name} does not serve`;
@@ -63,8 +64,8 @@ function sickBeside(name: string, placed: Placement[]): string | undefined {
 const isRecreated = (one: Placement): boolean => one.drift !== undefined && !isRunning(one) && one.aside === undefined;
 
 /**
- * An etcd-rivers that Docker is about to restart may serve again any moment. Replacing it could then cut off a working API server, so the
- * replacement waits while an API server or etcd-rivers on another node is down.
+ * An etcd-rivers that Docker is about to restart may work again at any moment. Replacing it could then cut off a working API server, so
+ * the replacement waits while an API server or etcd-rivers on another node is down.
  */
 export function whileItMayRecover(facts: Facts): ReturnType<Block> {
   const all = [...apiServerPlacements(facts), ...ofControlPlanes(facts)];

@@ -25,8 +25,8 @@ export interface WantedReboot {
 type Part = Partial<Contribution> & { notes?: string[] };
 
 /**
- * Reboots that people asked for: the node is drained, rebooted, and uncordoned once its kubelet is Ready again. `others` are the steps of
- * all other rules; no reboot begins while one of those steps can run.
+ * Plans the reboots that people requested: each node is drained, rebooted, and uncordoned once its kubelet is Ready again. `others` are
+ * the steps of all other rules; no reboot begins while one of those steps can run.
  */
 export function reboots(facts: Facts, others: Step[]): Contribution & { notes: string[] } {
   const all = rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
@@ -36,8 +36,8 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
   });
   if (all.length === 0) return { ...nothing, notes: [] };
   const whyNone = whyNoneBegins(facts, possible(facts, others));
-  // The drains of these nodes are planned as well, so that decide() asks for the missing approval. Reboots later in the queue don't wait
-  // for these nodes.
+  // Nodes whose drain can't begin now still get a drain step, so that decide() asks for any missing approval. Reboots later in the queue
+  // don't wait for these nodes.
   const heldUp = new Set(whyNone === undefined ? heldUpAtFirst(facts, all) : []);
   const free = all.filter(({ name }) => !heldUp.has(name));
   const next = whyNone === undefined ? nextReboots(facts, free) : { names: [], because: whyNone };

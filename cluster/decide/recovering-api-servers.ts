@@ -4,8 +4,8 @@ import { isHealthy } from './placement.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
- * Whether this API server lacks a healthy etcd-rivers. It will serve again as soon as etcd-rivers does, possibly in the middle of its own
- * replacement (A-02).
+ * Whether this API server lacks a healthy etcd-rivers. The API server will recover as soon as etcd-rivers does, possibly while the API
+ * server is being replaced (A-02).
  */
 export function lacksWayToEtcd(facts: Facts, { node }: Placement): boolean {
   return !placements(facts, 'etcd-rivers', [node]).some(isHealthy);

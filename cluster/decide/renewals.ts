@@ -5,8 +5,8 @@ import { combine, nothing, placements, type Contribution, type Facts, type Phase
 import { runTarget } from './placement.ts';
 
 /**
- * Installs new certificates for components that reload them without a restart: on one control plane at a time, since an API server might
- * refuse its new files. Works without etcd and API servers, which may be down because of their certificates.
+ * Installs new certificates for components that reload them without a restart. Handles one control plane at a time, since an API server
+ * might refuse its new files. Works without etcd and API servers, which may be down because of their certificates.
  */
 export const renewals: PhaseRule = (facts) => combine([renew(facts, 'etcd'), renew(facts, 'kube-apiserver')]);
 

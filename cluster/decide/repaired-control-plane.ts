@@ -4,7 +4,7 @@ import { placements, type Facts } from './facts.ts';
 import { whyOthersAreOut, whySentClients } from './next-reboots.ts';
 import { isHealthy } from './placement.ts';
 
-/** Why a control plane may not be repaired now: without it, the others must be a quorum of etcd and serve the API. */
+/** Why a control plane may not be repaired now: the remaining control planes must form a quorum of etcd and serve the API. */
 export function whyControlPlaneStays(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
   const others = controlPlanes(facts.declaration).filter((node) => node.name !== name);

@@ -13,8 +13,8 @@ import { whyControlPlaneStays } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
- * Seconds between two health checks of a machine: `watched` after a command, `waiting` before the next command. Both are longer than an
- * operation waits (25 s), so that watching a machine for an hour does not block the cluster.
+ * Seconds between two health checks of a machine: `watched` after a command, `waiting` before the next command. Both exceed the 25 s that
+ * an operation waits, so that watching a machine for an hour does not block the cluster.
  */
 const askSeconds = { watched: 30, waiting: 60 };
 
@@ -28,9 +28,9 @@ interface WantedRepair {
 }
 
 /**
- * Repairs that people or an inventory asked for. When it is a machine's turn its health is checked; while it is unhealthy, the steps of
- * the declared operation run one after the other, and the node is drained before each step with `need_drain`. `others` are the steps of
- * all other rules.
+ * Plans the repairs that people or an inventory requested. When a machine's turn comes, its health is checked. While the machine is
+ * unhealthy, the steps of the declared operation run one after the other, and the node is drained before each step with `need_drain`.
+ * `others` are the steps of all other rules.
  */
 export function repairs(facts: Facts, others: readonly Step[]): Contribution & { notes: string[] } {
   const { declaration, observation } = facts;

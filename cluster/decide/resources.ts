@@ -8,13 +8,13 @@ import { inRankOrder, isWorkload, takesMoreAlong } from '../resources/user/rank.
 import { describeResource, type ResourceKey } from '../resources/user/resource-key.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
-/** Most objects in one round; the others follow in a later one, so that payloads stay small. */
+/** Maximum number of objects per round; the others follow in later rounds, so that payloads stay small. */
 const largestStep = 1000;
 
-/** Most refused objects that are reported one by one. */
+/** Maximum number of refused objects that are reported one by one. */
 const mostTold = 20;
 
-/** Objects of users: applied in the order of their ranks. Deletions come once nothing is left to apply. */
+/** Applies user-defined objects in the order of their ranks. Deletions come once nothing is left to apply. */
 export const userResources: PhaseRule = (facts) => {
   const findings = findingsIn(facts);
   if (findings === undefined) return nothing;
@@ -26,7 +26,7 @@ export const userResources: PhaseRule = (facts) => {
   return { ...nothing, steps, waits, blockers: [...complaints(findings), ...rejections(facts, findings)] };
 };
 
-/** Deletions that need approval, because they also delete what others have created in the object, such as in a Namespace. */
+/** Deletions that need approval, because they also delete objects that others have created, such as the contents of a Namespace. */
 export function openDeletions(facts: Facts): PendingApproval[] {
   const { stateOf } = facts.approvals ?? unasked;
   const asked = questions(facts, findingsIn(facts)).values();

@@ -14,7 +14,7 @@ export interface Risk {
   risk: ApprovalReason;
   subject: Omit<ApprovalSubject, 'revision'>;
   because: string;
-  /** Who asked for the step by a command; absent when the declaration caused it. */
+  /** Who requested the step with a command; absent when the declaration caused it. */
   askedBy?: string;
   /** Needs approval whatever the declaration's policy says. */
   asked?: 'always';
@@ -53,8 +53,8 @@ function repair(step: Step, { node }: Target, { declaration, observation }: Fact
 }
 
 /**
- * D-05: the warning for a shrink to one control plane. It is left out if etcd was restored without the other members, since etcd has
- * shrunk already.
+ * D-05: the warning for a shrink to one control plane. The warning is left out if etcd has already shrunk, because it was restored without
+ * the other members.
  */
 const alone = 'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
 

@@ -80,20 +80,20 @@ const isDownWithOldSpec = (one: Placement): boolean =>
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
-/** Nothing serves there, and the next start would be with the wanted spec. */
+/** The component does not run on this node, and its next start would use the wanted spec. */
 const wouldComeUp = (one: Placement): boolean =>
   isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one));
 
-/** Runs with an outdated spec, and serves or has had enough time to start. */
+/** Runs with an outdated spec, and is healthy or has had enough time to start. */
 export const isOutdated = (one: Placement): boolean =>
   one.drift !== undefined && (one.condition === 'healthy' || one.condition === 'failing');
 
-/** Exists, has not stopped, and is not known to serve. */
+/** Exists, has not stopped, and is not known to be healthy. */
 const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 'healthy'].includes(condition);
 
 /**
- * Why the wanted spec is deployed to no more nodes for now: it is healthy nowhere, and has failed or is just starting on some node. An
- * unreachable node or a missing image says nothing about the spec.
+ * Why the wanted spec must not be deployed to more nodes for now: the spec is healthy nowhere, and has failed or is just starting on some
+ * node. An unreachable node or a missing image says nothing about the spec.
  */
 export function whyUnproven(placements: Placement[]): string | undefined {
   if (placements.some(isProof)) return undefined;

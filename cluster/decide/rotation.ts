@@ -13,7 +13,7 @@ import { wantedSpec } from './wanted-spec.ts';
 export interface Missing {
   node?: string;
   component?: Component;
-  /** A sentence, node and component included. */
+  /** A full sentence that names the node and the component. */
   because: string;
 }
 

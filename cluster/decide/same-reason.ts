@@ -4,7 +4,7 @@ import type { Facts } from './facts.ts';
 /** Up to this many blockers with the same reason are listed one by one. */
 const listedEach = 10;
 
-/** Most blockers in a report: nobody reads more, and the record must not exceed what etcd accepts. */
+/** Maximum number of reasons in a report: nobody reads more, and the record must not exceed what etcd accepts. */
 const mostReasons = 50;
 
 /**

@@ -1,12 +1,12 @@
 import { isSignedByControllerManager } from '../certificates/signing-request.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 
-/** Most requests in one round; the others follow later. One activity can sign this many within its timeout. */
+/** Maximum number of requests per round; the others follow later. One activity can sign this many within its timeout. */
 const largestStep = 100;
 
 /**
  * Signs approved CertificateSigningRequests. kube-controller-manager can't, since the CA's key is in Vault. But if the declaration gives
- * kube-controller-manager another CA for a signer, those requests are left to it.
+ * kube-controller-manager another CA for a signer, that signer's requests are left to kube-controller-manager.
  */
 export const signingRequests: PhaseRule = ({ declaration, observation: { kubernetes } }) => {
   if (kubernetes.state !== 'observed') return nothing;

@@ -32,8 +32,8 @@ function ofDeclared(facts: Facts): Step[] {
 const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 /**
- * The API server, controller-manager and scheduler of a control plane that has left are stopped once the declared API servers serve, even
- * if the node's etcd member is not removed yet. Everything else there is removed with the node.
+ * The API server, controller-manager and scheduler of a control plane that has left are stopped once the declared API servers are healthy,
+ * even if the node's etcd member is not removed yet. Everything else there is removed with the node.
  */
 function ofLeaving(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
@@ -61,7 +61,7 @@ function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component)
   return component !== 'etcd-rivers' || seen.containers['kube-apiserver'] === undefined;
 }
 
-/** A-01 for an API server that is stopped for good: all declared API servers serve, and no client is sent to this one any more. */
+/** A-01 for an API server that is stopped for good: all declared API servers are healthy, and no client is sent to this one any more. */
 function mayGo(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;

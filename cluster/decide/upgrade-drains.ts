@@ -22,7 +22,7 @@ interface Upgrading {
 }
 
 /**
- * Drains nodes before their kubelet is upgraded, if the declaration asks for that: one node until the new version is proven, then
+ * Drains nodes before their kubelet is upgraded, if the declaration requests it: one node until the new version is proven, then
  * `max_concurrent_drains` at a time. Each unhealthy kubelet counts against that limit. Nodes are uncordoned once their kubelet is as
  * declared.
  */
@@ -41,7 +41,7 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   return combine([drained(facts, [...begun, ...fresh.slice(0, room)]), uncordoned(facts, kubelets)]);
 }
 
-/** Whether a running kubelet on a registered node gets another version: other changes disturb no pod. */
+/** Whether a running kubelet on a registered node gets another version. Other changes need no drain, since they disturb no pod. */
 function wantsDrain(facts: Facts, { node, container, drift }: Placement): boolean {
   const { declaration, observation } = facts;
   if (declaration.update_strategy.max_concurrent_drains === 0) return false;
@@ -65,8 +65,8 @@ function drained(facts: Facts, placements: Placement[]): Contribution {
 }
 
 /**
- * Declared nodes that are still drained without need: their upgrade, reboot or repair is done, or the node had left and was declared
- * again.
+ * Uncordons declared nodes that no longer need to be drained: their upgrade, reboot or repair is done, or the node had left and was
+ * declared again.
  */
 function uncordoned(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;

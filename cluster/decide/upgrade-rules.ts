@@ -14,7 +14,7 @@ interface ObservedUpgrade {
   view: Pick<ClusterView, 'nodes' | 'leaving' | 'etcd'>;
 }
 
-/** A product that is upgraded one minor at a time, each time on all nodes before the next minor. */
+/** A product that is upgraded one minor at a time. All nodes must run one minor before the upgrade to the next begins. */
 interface Product {
   steps: PathStep[];
   versionIn: (declaration: Declaration) => Version | undefined;
@@ -44,8 +44,8 @@ function upgraded(accepted: Declaration, wished: Declaration): { steps: PathStep
 
 /**
  * Refuses a minor upgrade while the previous one is not complete (S-01 to S-03, S-05), which only the running cluster shows. The upgrade
- * has to be refused before the declaration is accepted, since there is no way back. Nodes that are leaving count while they can be
- * observed, since they write to the same etcd; leaving nodes that have or may have an etcd voter must be observable.
+ * has to be refused before the declaration is accepted, since there is no way back. Leaving nodes are checked too if they can be observed,
+ * since they write to the same etcd. Leaving nodes that have or may have an etcd voter must be observable.
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
@@ -73,7 +73,7 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Drops the downgrade problem for a version that nothing has run yet, such as a version that does not exist or was never approved. Every
+ * Drops the downgrade problem if nothing has run the newer version yet, for example because it does not exist or was never approved. Every
  * control plane must be observable, since API servers and etcd are upgraded first, and nothing may run a newer version than `wished`
  * declares.
  */
@@ -108,9 +108,9 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Drops the problem of an etcd downgrade by one minor if the older etcd can read the data of all members (S-04): because etcd was told to
- * downgrade, or because the upgrade was never completed. etcd converts its data to the newer minor only once all members run that minor.
- * While one member serves with the older minor, even a member that crashes with the newer one can be downgraded.
+ * Drops the problem of an etcd downgrade by one minor if the older etcd can read the data of all members (S-04): either a downgrade was
+ * enabled in etcd, or the upgrade was never completed. etcd converts its data to the newer minor only once all members run that minor.
+ * While one member is in sync and runs the older minor, even a member that crashes with the newer one can be downgraded.
  */
 export function withoutPreparedEtcd(
   problems: Problem[],

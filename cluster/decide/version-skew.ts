@@ -18,7 +18,7 @@ const mostBehind: Partial<Record<Component, number>> = {
 export interface Running {
   node: string;
   component: Component;
-  /** `v1.34.4`; undefined when its image names none. */
+  /** `v1.34.4`; undefined when the image has no tag. */
   version: string | undefined;
 }
 
@@ -39,8 +39,8 @@ export function runningIn({ nodes, departing = {} }: Observation, readImage = ma
 }
 
 /**
- * The first component that would be too many minors behind an API server, or an etcd, of version `to`, as a sentence; undefined when there
- * is none. The major version tells Kubernetes and etcd apart. Images without a version in their tag are skipped.
+ * Describes the first component that would be too many minors behind if an API server or etcd member ran version `to`; undefined when
+ * there is none. The major version tells Kubernetes and etcd apart. Images without a version in their tag are skipped.
  */
 export function whyTooFar(to: Version, running: Running[]): string | undefined {
   for (const { node, component, version } of running) {

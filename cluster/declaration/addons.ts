@@ -3,7 +3,7 @@ export interface Addon {
   name: string;
   /** `https://…` (or `http://…`), or a file on the machine that runs apply. */
   source: string;
-  /** SHA-256 of the bytes, in hexadecimal digits. */
+  /** SHA-256 of the manifests, in hexadecimal digits. */
   sha256: string;
   /** Images that replace those in the manifests. */
   images: Record<string, string>;

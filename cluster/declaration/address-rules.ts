@@ -2,14 +2,14 @@ import ipaddr from 'ipaddr.js';
 import type { Finding } from './problem.ts';
 import { parseSubnet, subnetText } from './subnet.ts';
 
-/** The canonical text of an address, IPv4 mapped into IPv6 taken as IPv4; undefined when it is no address. */
+/** The canonical text of an address; undefined if the text is not an address. An IPv4-mapped IPv6 address is converted to IPv4. */
 export function canonicalAddress(text: string): string | undefined {
   if (!ipaddr.isValid(text) || text.includes('%')) return undefined;
   if (!text.includes(':') && !ipaddr.IPv4.isValidFourPartDecimal(text)) return undefined;
   return ipaddr.process(text).toString();
 }
 
-/** Ranges (names of ipaddr.js) in which an address must not lie. */
+/** Ranges (as ipaddr.js names them) in which an address must not lie. */
 const notForNodes = new Set(['unspecified', 'broadcast', 'multicast', 'linkLocal', 'loopback']);
 const notForResolvers = new Set(['unspecified', 'broadcast', 'multicast', 'loopback']);
 

@@ -8,8 +8,8 @@ import type { PathStep, Problem } from './problem.ts';
 import { compareVersions, minorOf, parseVersion } from './versions.ts';
 
 /**
- * Judges a change by the two declarations alone (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`. Returns
- * no problems if the change may be accepted.
+ * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`.
+ * Returns no problems if the change may be accepted.
  */
 export function judgeChange(accepted: Declaration, wished: Declaration): Problem[] {
   return [
@@ -39,10 +39,10 @@ function identityProblems(accepted: Declaration, wished: Declaration): Problem[]
   });
 }
 
-/** Code of the downgrade problem. It is dropped if nothing has run the newer version yet. */
+/** Code of the downgrade problem. The problem is dropped if nothing has run the newer version yet. */
 export const downgradeCode = 'downgrade';
 
-/** Code of the skipped-minor problem. It is dropped if the running cluster is newer than the accepted declaration. */
+/** Code of the skipped-minor problem. The problem is dropped if the running cluster is newer than the accepted declaration. */
 export const skippedCode = 'minor-skipped';
 
 interface Immutable {
@@ -191,7 +191,7 @@ export function overlapProblems({ present, what, leaving, otherwise }: Overlap):
   ];
 }
 
-/** The two declarations share no machine: somebody has probably used the name of an existing cluster for a new one. */
+/** Refuses a change if the two declarations share no machine: somebody has probably used the name of an existing cluster for a new one. */
 function nameProblems(accepted: Declaration, wished: Declaration): Problem[] {
   if (wished.update_strategy.rolling_replace || wished.name !== accepted.name) return [];
   const here = new Set(accepted.nodes.map(({ address }) => address));

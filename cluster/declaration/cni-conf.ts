@@ -5,7 +5,10 @@ import type { CniConfFile } from './service-options.ts';
 /** Placeholder for the node's pod CIDR. */
 export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
 
-/** Why libcni would refuse the file: JSON, name, plug-in types. A `.conflist` file holds a list of plug-ins, any other a single one. */
+/**
+ * Why libcni would refuse the file: invalid JSON, an invalid name, or a missing plug-in type. A `.conflist` file holds a list of plug-ins,
+ * any other file holds a single plug-in.
+ */
 export function cniConfFindings({ name, content }: CniConfFile): PlacedFinding[] {
   const parsed = parseJson(content);
   if (parsed === undefined) return [found('it is not a JSON object')];

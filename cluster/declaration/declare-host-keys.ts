@@ -3,8 +3,8 @@ import { canonicalJson } from '../canonical.ts';
 import { openDeclaration } from './parse.ts';
 
 /**
- * Adds `ssh.host_key` to these nodes; the rest of the text stays as it is. Undefined when a node is written in a way that leaves no place
- * for the key, such as an alias.
+ * Adds `ssh.host_key` to the nodes in `hostKeys`; the rest of the text stays as it is. Undefined when a node is written in a way that
+ * leaves no place for the key, such as an alias.
  */
 export function declareHostKeys(text: string, hostKeys: ReadonlyMap<string, string>): string | undefined {
   const nodes = parseDocument(text).get('nodes');

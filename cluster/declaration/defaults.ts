@@ -3,7 +3,7 @@ import type { ConfigDocument, KubeApiOptions, Options } from './service-options.
 
 /** The defaults of a cluster. Everything that differs between generations of defaults is in `generations`. */
 export interface Defaults {
-  /** Defaults for fields of `options`. What the file sets itself wins. */
+  /** Defaults for fields of `options`. Values in cluster.yaml take precedence. */
   options: { [Name in keyof Options]?: DefaultSettings };
   /** Which of our files on a node are visible to a component's container. */
   visibleFiles: 'of all components' | 'of its own';
@@ -11,7 +11,7 @@ export interface Defaults {
    * Linux capabilities of a component's container, which can't gain others. Components without an entry have Docker's default capabilities.
    */
   capabilities: { [Name in Component]?: Capability[] };
-  /** Pod Security Standard; absent: every pod is admitted without a warning. */
+  /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;
   /** Group of a kubeconfig that is issued without `--group`. `system:masters` has all rights, whatever RBAC says. */
   administrators: 'system:masters' | typeof boundAdministrators;
@@ -114,7 +114,7 @@ export const firstDefaults = 1;
 /** The newest generation: the highest value of `defaults:`, and the default for new clusters. */
 export const newestDefaults = generations.length;
 
-/** The defaults of a generation. For a generation newer than this release, those of the newest known one. */
+/** The defaults of a generation. A generation that this release does not know yet gets the newest known defaults. */
 export function defaultsOf(generation: number): Defaults {
   return generations[generation - 1] ?? generations[generations.length - 1] ?? generations[0];
 }

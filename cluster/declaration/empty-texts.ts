@@ -2,8 +2,8 @@ import { isMapping } from './mapping.ts';
 import type { Mapping } from './mapping.ts';
 
 /**
- * `ckecli cluster get` prints unset optional texts as "". They count as absent, except in fields where "" is a valid value, such as the
- * values of labels and variables.
+ * `ckecli cluster get` prints unset optional strings as "". Such strings count as absent, except in fields where "" is a valid value, such
+ * as the values of labels and variables.
  */
 export function dropEmptyTexts(root: Mapping): void {
   drop(root, ['dns_service']);
