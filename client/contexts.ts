@@ -26,7 +26,7 @@ import type { ConnectionOptions } from './options.ts';
 /** A manager that this user has logged in to. */
 export type Context = {
   name: string;
-  /** Whether commands use it by default. */
+  /** Whether commands use this context by default. */
   current: boolean;
   /** The settings file, for `--config` and CKE_CONFIG. */
   settings: string;
@@ -48,7 +48,7 @@ const settingsOf = (name: string): string => join(contextsFolder(), name, 'cke.y
 /** A symbolic link to the directory of the current context. */
 const currentLink = (): string => join(folder(), 'current');
 
-/** The settings that a command uses: `--config`, then CKE_CONFIG, the current context, /etc/cke/cke.yaml. */
+/** Path of the settings file. In order of precedence: `--config`, CKE_CONFIG, the current context, /etc/cke/cke.yaml. */
 export function clientSettingsPath({ config }: ConnectionOptions): string {
   if (config !== undefined) return config;
   const current = (env['CKE_CONFIG'] ?? '') === '' ? currentContext() : undefined;
@@ -62,7 +62,7 @@ export function usesLogin(options: ConnectionOptions): boolean {
   return dirname(realpathSync(own)) === realpathSync(contextsFolder());
 }
 
-/** The person whose login is in use; undefined with the manager's own settings. `role` is that of `login-file --role`. */
+/** The person whose login is in use; undefined with the manager's own settings. `role` was set by `login-file --role`. */
 export function loggedInPerson(options: ConnectionOptions, { etcd }: Settings): Person | undefined {
   if (!usesLogin(options)) return undefined;
   return personWith(etcd.cert_file);
@@ -73,7 +73,7 @@ function personWith(certificate: string): Person {
   return { name: personOf(String(name)), ...(role !== undefined && { role: String(role) }) };
 }
 
-/** The settings themselves. @throws CkeError SettingsInvalid when they cannot be used, or the login has ended or is damaged */
+/** Reads the settings. @throws CkeError SettingsInvalid when they cannot be used, or the login has expired or is damaged */
 export function clientSettings(options: ConnectionOptions): Settings {
   const path = clientSettingsPath(options);
   if (!usesLogin(options)) return loadSettings(path);

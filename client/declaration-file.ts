@@ -8,8 +8,8 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import { writtenDeclaration } from './printed-declaration.ts';
 
 /**
- * Judges a declaration without a server. The version of an existing cluster is unknown here, so a text without a version is valid if it
- * fits a new cluster, or any supported minor.
+ * Validates a declaration without a server. The Kubernetes version of an existing cluster is unknown here. So a declaration without a
+ * version is valid if it is valid for a new cluster, or for any supported minor version.
  */
 export function parseAlone(source: string | Uint8Array): DeclarationParsing {
   const forNew = parseDeclaration(source);

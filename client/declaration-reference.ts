@@ -22,7 +22,7 @@ export function declarationReference(): string {
   return `${[introduction, ...sections.map(sectionText), serviceParams(root), images, judgement].join('\n\n')}\n`;
 }
 
-/** The section of an object and, after it, those of the objects inside it. */
+/** The section for an object, followed by the sections for its nested objects. */
 function sectionsOf(section: Section): Section[] {
   const inner = fieldsOf(section).flatMap(([name, schema]) => {
     const path = section.path === '' ? name : `${section.path}.${name}`;
@@ -95,7 +95,7 @@ function isSchema(value: unknown): value is Schema {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Types of Kubernetes with a reference of their own: configuration documents, label selectors. */
+/** Whether this is a Kubernetes type that has its own reference documentation: a configuration document or a label selector. */
 function isKubernetesOwn({ properties = {} }: Schema): boolean {
   return ('apiVersion' in properties && 'kind' in properties) || 'matchLabels' in properties;
 }

@@ -1,7 +1,7 @@
 import type { DestructionProgress } from '../workflows/contracts.ts';
 import { count } from './output.ts';
 
-/** New lines of progress for `destroy`: each node once, when it is clean or was left. Pure. */
+/** New progress lines for `destroy`. Each node is reported once, when it has been cleaned or was left uncleaned. Pure. */
 export function freshLines(before: DestructionProgress | undefined, now: DestructionProgress): string[] {
   const known = new Set([...(before?.cleaned ?? []), ...(before?.left ?? []).map(({ node }) => node)]);
   const began = now.stage !== before?.stage && now.stage !== 'beginning' && now.stage !== 'done';
@@ -14,7 +14,7 @@ export function freshLines(before: DestructionProgress | undefined, now: Destruc
   ];
 }
 
-/** The result, and where data are left. */
+/** The result of `destroy`, including where data remain. */
 export function destroyedText(cluster: string, { cleaned, left, data }: DestructionProgress): string {
   const rest = left.map(({ node, because }) => `  ${node}: ${because}`);
   const kept = data === 'trash' ? ['etcd’s data lie below /var/lib/<volume>/trash of each control plane.'] : [];

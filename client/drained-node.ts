@@ -20,9 +20,9 @@ export interface DrainPorts {
   /** Pauses the node. @throws CkeError StoreConflict when somebody else has paused it */
   hold: (node: string) => Promise<void>;
   giveBack: (node: string) => Promise<void>;
-  /** Why this node must go on serving for now; undefined when it may be drained. */
+  /** Why this node must stay in service for now; undefined when it may be drained. */
   whyNeeded: (node: string) => Promise<string | undefined>;
-  /** Cordons the node, and asks each pod once to leave. */
+  /** Cordons the node, and tries once to evict each pod. */
   evict: (node: string) => Promise<Refusal[]>;
   observe: (node: string) => Promise<ServingNode>;
   uncordon: (node: string) => Promise<void>;
@@ -40,7 +40,7 @@ export interface DrainPorts {
 const recoverySeconds = 600;
 
 /**
- * Upgrades the container runtime of a node that serves: drains it first, and uncordons it when its kubelet is Ready with the new runtime.
+ * Upgrades the container runtime of a node in service: drains it first, and uncordons it when its kubelet is Ready with the new runtime.
  * If something fails after `upgrade` has begun, the node stays drained and paused, so that no pod starts on a runtime that may not work.
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
@@ -54,7 +54,7 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
     const fix =
       'make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod), and begin again';
     await until(() => whyNotEmpty(node, ports), { ...waiting(ports, node), seconds: ports.drainSeconds, fix });
-    // Checked again after the drain, in which another control plane may have failed.
+    // Check again: another control plane may have failed during the drain.
     await untilNotNeeded();
   } catch (error) {
     // A failed uncordon is ignored: the drain is recorded, so reconcile uncordons the node once it is no longer paused.

@@ -20,7 +20,7 @@ export function howWritten(record: EncryptionRecord): string {
   return cipher === 'identity' ? 'in clear' : `encrypted with ${sayCipher(cipher)}`;
 }
 
-/** `rewriting (3 of 4): every Secret is rewritten, 312 of 500`. */
+/** One line about the stage of a key change: `rewriting (3 of 4): every Secret is rewritten, 312 of 500`. */
 export function stageLine({ stage, progress }: KeyChange): string {
   const counted = progress === undefined ? '' : `, ${progress.done} of ${progress.of}`;
   return `${stage} (${Object.keys(stageText).indexOf(stage) + 1} of 4): ${stageText[stage]}${counted}`;

@@ -23,7 +23,7 @@ export async function giveEtcdCertificate(session: Session, { declaration, reque
   ]);
   const { serial, notAfter } = issued;
   const { commonName: user } = request;
-  // Recorded before it is printed.
+  // The certificate is recorded before it is printed.
   const given = { at: new Date().toISOString(), by: operatorName(session), user, groups: [], opens: 'etcd' as const };
   await session.store().issued.append(cluster, { ...given, serial, notAfter });
   const endpoints = controlPlanes(declaration).map(({ address }) => `https://${endpoint(address, ports.etcdClient)}`);

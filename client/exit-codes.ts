@@ -5,7 +5,7 @@ export const exitCodes = {
   failed: 1,
   /** `plan` only: there is something to do. */
   changesPending: 2,
-  /** It was done, but a person has to act: blockers, failed steps, bad checks. */
+  /** The command ran, but a person has to act on blockers, failed steps or failed checks. */
   attention: 3,
   /** Temporal did not answer for too long. The work continues without this command. */
   lost: 4,

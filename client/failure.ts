@@ -24,7 +24,10 @@ export function explainFailure(error: unknown): string {
   return describeComplaint(complaintOf(error));
 }
 
-/** Finds the CkeError inside any error, however deeply Temporal has wrapped it. Addresses of servers are those of the settings. */
+/**
+ * Finds the CkeError inside any error, however deeply Temporal has wrapped it. Local tunnel addresses are replaced with the servers'
+ * addresses from the settings.
+ */
 export const complaintOf = (error: unknown): Complaint => asOnManager(innermost(error));
 
 function innermost(error: unknown): Complaint {
@@ -49,7 +52,7 @@ function isWrapper(error: unknown): error is Error {
   );
 }
 
-/** Workers put the code into the failure's type, the sentence into its message, and everything else into its details. */
+/** Workers put the error code into the failure's type, the message into its message, and all other fields into its details. */
 function ofApplication(failure: ApplicationFailure): Complaint {
   const [rest] = failure.details ?? [];
   if (isRest(rest)) return { ...rest, message: failure.message };

@@ -5,7 +5,7 @@ type Described = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>[
 export type PendingActivity = NonNullable<Described['pendingActivities']>[number];
 type Failure = NonNullable<PendingActivity['lastFailure']>;
 
-/** Decrypts the failures in the server's description of activities, which the SDK does for results only. */
+/** Decrypts the failures of pending activities, as Temporal describes them. The SDK decrypts only results. */
 export function inClear(client: Client, activities: PendingActivity[]): Promise<PendingActivity[]> {
   const codecs = client.options.dataConverter?.payloadCodecs ?? [];
   return Promise.all(

@@ -11,15 +11,15 @@ interface FirstContact {
   wished: Declaration;
   /** Undefined for a new cluster. */
   accepted: Declaration | undefined;
-  /** `yes`: given by `--yes`, so nobody is asked. */
+  /** `yes` means that `--yes` was given, so nobody is asked. */
   answer?: 'yes' | 'ask';
 }
 
 /**
  * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
  * Without a terminal, or with `--yes`, the first key that each server shows is accepted, unless `ssh.require_host_keys` is declared. With
- * that setting, a yes counts only for keys that were shown.
- * @throws CkeError InvalidRequest when the answer is not yes, and where a host key is required
+ * that setting, a person can confirm only keys that were displayed.
+ * @throws CkeError InvalidRequest when the answer is not yes, or when a required host key is missing
  */
 export async function confirmHostKeys(
   session: Session,
@@ -45,7 +45,7 @@ export async function confirmHostKeys(
   });
 }
 
-/** Fingerprints of new control planes by node name. Unknown servers are contacted; the others are pinned already. */
+/** Host key fingerprints of new control planes, by node name. Only servers without a pinned key are contacted. */
 async function shownHostKeys(
   session: Session,
   { text, cluster, nodes }: { text: string; cluster: string; nodes: NodeDeclaration[] },

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { outputFormats } from './options.ts';
 
-/** Flags that may also come before the command. */
+/** Adds the flags that may also come before the command. */
 export function withFlagsInFront(program: Command): Command {
   return program
     .option('--config <file>', 'settings of the manager')

@@ -5,7 +5,7 @@ import { ensureSchedules } from './schedules.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** Parts of a generated declaration that a worker can't set up: manifests of add-ons, and schedules in Temporal. */
+/** Sets up the parts of a generated declaration that a worker can't: add-on manifests and Temporal schedules. */
 export async function followDeclaration(session: Session, declaration: Declaration): Promise<void> {
   const addons = await prepareAddons(session, declaration);
   await addons.store(operatorName(session));

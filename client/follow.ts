@@ -16,7 +16,7 @@ const EVERY_MS = 500;
 export type Following =
   { ended: 'done'; report: FollowedReport; took: number } | { ended: 'detached' } | { ended: 'lost' };
 
-/** `durationMs`: of the last operation, without the time until it began; absent when the worker is of an older release. */
+/** `durationMs` is how long the last operation ran, without its wait to start. Workers of older releases don't report it. */
 export type FollowedReport = OperationReport & { durationMs?: number };
 
 /**
@@ -68,7 +68,7 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
   return { durationMs: Date.parse(lastFinishedAt) - Date.parse(lastStartedAt) };
 }
 
-/** Steps of the operations that ended while this command followed, by end time; `old` marks the operation that had ended before. */
+/** The steps of each operation that ended while this command watched, by end time. `old` marks the operation that had ended earlier. */
 type Account = Record<string, 'old' | string[]>;
 
 /**
@@ -86,7 +86,7 @@ export function noted(
   return { ...account, [finishedAt]: first ? 'old' : (status.lastReport?.done ?? []) };
 }
 
-/** The last report, with the steps of all operations since the beginning. Pure. */
+/** The last report, with the steps of all operations that ended while this command watched. Pure. */
 export function withEarlier(account: Account, last: OperationReport): OperationReport {
   const told = Object.values(account).filter((done) => done !== 'old');
   return told.length === 0 ? last : { ...last, done: told.flat() };
@@ -99,7 +99,7 @@ interface Look {
   run?: string;
 }
 
-/** Every query costs a worker time. The entity's status stays the same while an operation runs, so it is queried once per operation. */
+/** Every query takes time on a worker. The entity's status stays the same while an operation runs, so it is queried once per operation. */
 async function lookAgain(client: Client, cluster: string, last: Look): Promise<Look> {
   try {
     const { run, retries } = await askOperation(client, cluster);

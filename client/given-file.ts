@@ -10,13 +10,13 @@ export function withFile(command: Command): Command {
   return command.option('-f, --file <file>', 'the same as the argument');
 }
 
-/** The file, named in either way; undefined when none was named. @throws CkeError InvalidRequest for two */
+/** The file given as the argument or with `-f`; undefined when neither is given. @throws CkeError InvalidRequest when both are given */
 export function givenFile(argument: string | undefined, { file }: FileOptions): string | undefined {
   if (argument === undefined || file === undefined) return argument ?? file;
   throw refused(`two files are named: ${argument} and ${file}`, `leave out one of them`);
 }
 
-/** The file of a command that needs one; the error suggests `example`. @throws CkeError InvalidRequest for two files, and for none */
+/** The file of a command that needs one; the error suggests `example`. @throws CkeError InvalidRequest unless exactly one is given */
 export function demandFile(argument: string | undefined, options: FileOptions, example?: string): string {
   return givenFile(argument, options) ?? missingFile(example);
 }
@@ -38,7 +38,7 @@ export function withSources(command: Command): Command {
   return command.option('-f, --file <source...>', 'the same as the arguments');
 }
 
-/** @throws CkeError InvalidRequest when none is named */
+/** @throws CkeError InvalidRequest when no source is given */
 export function givenSources(sources: string[], { file = [] }: SourceOptions): string[] {
   const all = [...sources, ...file];
   return all.length > 0 ? all : missingFile('manifests/web.yaml');

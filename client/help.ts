@@ -1,9 +1,9 @@
 import { type Command, Help } from 'commander';
 
-/** Narrowest column for descriptions. On narrower terminals they are printed below their terms. */
+/** Minimum width of the description column, in characters. With less room, descriptions are printed below their terms. */
 const narrowest = 34;
 
-/** Formats help for terminals from 60 columns on. */
+/** Formats help for terminals that are at least 60 columns wide. */
 export function withReadableHelp(command: Command): Command {
   return command.configureHelp({
     minWidthToWrap: 20,

@@ -6,12 +6,12 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import type { GivenDeclaration } from './judged-file.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
-/** Shows the host keys that a file lacks, asks, and writes them into it. Returns whether the file has them now. */
+/** Shows the host keys that a file lacks, asks for confirmation, and writes them into the file. Returns whether the file has them now. */
 export async function offerHostKeys(
   { file, text }: GivenDeclaration,
   keys: ReadonlyMap<string, string>,
 ): Promise<'written' | 'not written'> {
-  // Cloned machines have the same key, which a declaration may contain only once.
+  // Cloned machines share a host key, but a declaration may contain each key only once.
   const areOwn = new Set(keys.values()).size === keys.size;
   const changed = keys.size > 0 && areOwn && canAsk() && isInFile(file, text) ? declareHostKeys(text, keys) : undefined;
   if (changed === undefined) return 'not written';
@@ -23,7 +23,7 @@ export async function offerHostKeys(
 /** Whether the file still holds exactly `text`. False for standard input, for a text that was converted on reading, and after an edit. */
 const isInFile = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
 
-/** `keys`: by the names or addresses of servers. */
+/** `keys` maps server names or addresses to host keys. */
 export function hostKeysQuestion(keys: ReadonlyMap<string, string>, file: string): string {
   return `These servers show SSH host keys that are not in ${file} yet:
 ${hostKeysText(keys)}

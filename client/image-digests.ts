@@ -5,7 +5,7 @@ import { CkeError } from '../cluster/errors.ts';
 
 const patienceMilliseconds = 30_000;
 
-/** Accepted manifests: an index of all platforms if the registry has one, else that of a single image. */
+/** Accepted manifest types: a multi-platform index if the registry has one, otherwise the manifest of a single image. */
 const manifestTypes = [
   'application/vnd.oci.image.index.v1+json',
   'application/vnd.docker.distribution.manifest.list.v2+json',
@@ -14,7 +14,8 @@ const manifestTypes = [
 ].join(', ');
 
 /**
- * Image references with the present digests of their tags. References with a digest stay as they are. Asks the registries, without a login.
+ * Adds the current digest of its tag to each image reference. References that have a digest are unchanged. Queries the registries
+ * anonymously.
  * @throws CkeError ImageMissing
  */
 export async function withDigests(images: Partial<Images>): Promise<Partial<Images>> {
@@ -54,7 +55,7 @@ async function manifestOf(image: string): Promise<Buffer> {
 const ask = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
   fetch(url, { headers, signal: AbortSignal.timeout(patienceMilliseconds) });
 
-/** Address of the manifest of a tag. As in Docker, short names are those of Docker Hub, and a registry on this machine has no TLS. */
+/** URL of a tag's manifest. As in Docker, short names refer to Docker Hub, and a registry on this machine is reached without TLS. */
 function manifestUrl(image: string): string {
   const { registry = 'docker.io', repository, tag = 'latest' } = parseImageReference(image) ?? { repository: image };
   const isHub = registry === 'docker.io';

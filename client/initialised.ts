@@ -4,13 +4,13 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
 /**
- * Warns before the first declaration of a cluster for which `init` has not run here. That alone is no error: the worker's machine may have
- * the credentials.
+ * Warns before the first declaration of a cluster for which `init` has not run here. That alone is not an error: the worker's machine may
+ * have the credentials.
  * @throws CkeError NotInitialised when this machine has no payload key, so it can't even ask the worker to build the cluster
  */
 export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {
   const { settings } = session;
-  // With a certificate for Vault there are no credentials by cluster.
+  // A machine that logs in to Vault with a certificate has no per-cluster credentials.
   if (settings.vault.cert_file !== undefined) return;
   const known = await clustersWithCredentials(settings.credentials_directory);
   if (known.includes(cluster)) return;

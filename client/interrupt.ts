@@ -1,6 +1,6 @@
 import process from 'node:process';
 
-/** Milliseconds that a command has to end after Ctrl-C: it may be waiting for a silent server. */
+/** Milliseconds that a command gets to finish after Ctrl-C. It may be stuck waiting for a server that does not answer. */
 const PATIENCE_MS = 3000;
 
 /** Exit codes of a program that was ended by a signal. */
@@ -17,7 +17,7 @@ export function endOnSignals(): void {
     });
 }
 
-/** Aborted by the first Ctrl-C, which ends only the watching; a second one ends the program. */
+/** A signal that the first Ctrl-C aborts, which only stops the watching. A second Ctrl-C ends the program. */
 export function interruption(): AbortSignal {
   const interrupted = new AbortController();
   process.once('SIGINT', () => {

@@ -2,7 +2,7 @@ import { isCalm, type InventoryRun } from '../cluster/inventory/inventory-run.ts
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { count } from './output.ts';
 
-/** Maximum number of printed reasons; `--output json` has all. */
+/** Maximum number of printed reasons; `--output json` lists all of them. */
 const mostReasons = 30;
 
 export function inventoryExitCode(run: InventoryRun): ExitCode {

@@ -12,14 +12,14 @@ import { stderr } from './terminal.ts';
 export interface GivenDeclaration {
   file: string;
   text: string;
-  /** Its mistakes, printed before any server was contacted. */
+  /** The declaration's problems that were already printed, before any server was contacted. */
   told?: string[];
 }
 
 /**
- * Reads a file and reports its mistakes before any server is contacted. A text that breaks a rule may still be the accepted one, which is
- * not judged again; only the management etcd knows that.
- * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, for a text that can't be an accepted one
+ * Reads a file and reports its problems before any server is contacted. A text that breaks a rule may still be the accepted declaration,
+ * which is not validated again. Only the management etcd knows whether it is.
+ * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, if the text can't be an accepted declaration
  */
 export async function readGiven(file: string): Promise<GivenDeclaration> {
   const source = await readDeclaration(file);

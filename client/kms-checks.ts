@@ -18,7 +18,7 @@ export interface KmsFacts {
   vault: Pick<Vault, 'transitKey' | 'kmsLoginDrift'>;
 }
 
-/** Checks Vault for the provider `kms`. Empty if neither the declaration nor a Secret needs it. */
+/** Checks Vault for the provider `kms`. Returns no results if neither the declaration nor any Secret needs that provider. */
 export async function kmsChecks(facts: KmsFacts): Promise<CheckResult[]> {
   const { declaration, record } = facts;
   const needs = wrapsByVault(declaration) || versionsNeeded(record).length > 0;

@@ -14,8 +14,8 @@ export type Moment = { since: string; round: number; running: string[] } | undef
 export type LastRound = 'over' | 'unseen';
 
 /**
- * Waits for all steps that were planned before the caller recorded a pause, so that "none is still running" is true when it is printed. Ctrl-C
- * ends only the waiting.
+ * Waits for all steps that were planned before the caller recorded a pause, so that "none is still running" is true when it is printed.
+ * Ctrl-C only stops the waiting.
  */
 export async function untilLastRoundIsOver(connect: () => Promise<Client>, cluster: string): Promise<LastRound> {
   try {

@@ -15,13 +15,13 @@ export interface LoginFile {
 /** Placeholders for a person whose name and role are unknown. */
 export const anybody = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
 
-/** No part may begin with a dot, so that nothing is written outside of the context's directory. */
+/** No path segment may begin with a dot, so that nothing is written outside of the context's directory. */
 const path = z.string().regex(/^[\w][\w.-]*(\/[\w][\w.-]*){0,2}$/u);
 const schema = z
   .strictObject({ context: z.string().refine(isDnsLabel), files: z.record(path, z.string()) })
   .refine(({ files }) => files['cke.yaml'] !== undefined);
 
-/** @throws CkeError InvalidRequest for any other text */
+/** @throws CkeError InvalidRequest if the text is not a login file */
 export function readLoginFile(text: string, name: string): LoginFile {
   const read = schema.safeParse(valueOf(text));
   if (read.success) return read.data;
@@ -42,7 +42,7 @@ function valueOf(text: string): unknown {
   }
 }
 
-/** YAML that survives line breaks of a terminal: every text is one quoted line. */
+/** The login file as YAML that survives a terminal's line wrapping: every string is quoted and on one line. */
 export function loginFileText(file: LoginFile, comment: string): string {
   return `# ${comment}\n${JSON.stringify(file, null, 2)}\n`;
 }

@@ -17,7 +17,7 @@ import { demandWorker, noWorker } from './temporal.ts';
 
 /** Milliseconds after which the client checks why an observation has not ended. */
 const PATIENCE_MS = 10_000;
-/** Milliseconds for an observation: with many unreachable nodes it lasts until their connections time out. */
+/** Timeout of an observation, in milliseconds. With many unreachable nodes, an observation lasts until their connections time out. */
 const LOOK_MS = 120_000;
 
 /** Plans for `text`, or for the accepted declaration. Changes nothing. */
@@ -84,7 +84,7 @@ export async function askSurvivors(client: Client, input: SurvivorsOrder): Promi
   return look<Survivor[]>(client, { type: 'survivorsWorkflow', id: `cluster/${input.cluster}/survivors`, input });
 }
 
-/** Lets the worker write into the management etcd in a person's name. Returns the revision of a declaration. */
+/** Asks the worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
 export async function askToWrite<Result = void>(client: Client, input: PersonalWrite): Promise<Result> {
   return look<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
 }
@@ -107,8 +107,8 @@ async function look<T>(client: Client, question: { type: string; id: string; inp
 type Looking = Pick<WorkflowHandle, 'describe' | 'terminate'>;
 
 /**
- * Terminates a slow observation and throws if no worker has begun it (its history has only two events), or if an activity is being
- * retried: then that activity's failure is the error.
+ * Terminates a slow observation and throws in two cases: no worker has started it (its history has only two events), or an activity is
+ * being retried. In the second case, the activity's failure is thrown.
  */
 async function demandProgress(client: Client, handle: Looking): Promise<void> {
   const { historyLength, status, raw } = await handle.describe();

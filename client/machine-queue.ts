@@ -37,7 +37,7 @@ export const resumeQueue =
     print({ data: { cluster }, format: options.output, asText: () => `${cluster}: ${queue}s go on` });
   };
 
-/** Says on standard error that a queue is paused, since the list of an empty queue would not show that. */
+/** Warns on standard error that a queue is paused, because the listing of an empty queue would not show the pause. */
 export async function warnOfPause(session: Session, cluster: string, queue: Queue): Promise<void> {
   const { rebootPause, repairPause } = await session.store().records.all(cluster);
   const pause = queue === 'reboot' ? rebootPause : repairPause;

@@ -10,7 +10,7 @@ const day = 86_400_000;
 /** deploy/prepare.sh renews a certificate this long before it expires. */
 const renewedBefore = 30 * day;
 
-/** What `cke-client doctor` says of the manager's own certificates: they are not renewed automatically. */
+/** The `cke-client doctor` check of the manager's own certificates, which are not renewed automatically. */
 export async function checkManagerCertificates({ settings, person }: Session): Promise<CheckResult> {
   const client = 'cke-client';
   try {

@@ -8,16 +8,16 @@ export interface NewCluster {
   /** Addresses. */
   controlPlanes: string[];
   workers: string[];
-  /** Who logs in to the nodes. */
+  /** The SSH user for the nodes. */
   user: string;
-  /** Host keys (`SHA256:…`) by address, of the servers that answered. */
+  /** Host keys (`SHA256:…`) of the servers that answered, by address. */
   hostKeys?: ReadonlyMap<string, string>;
 }
 
-/** YAML 1.1 needs quotes for more words than YAML 1.2. With quotes every parser reads them as strings. */
+/** Writes YAML 1.1, which quotes more words than YAML 1.2 does, so that every parser reads those words as strings. */
 const yaml = (value: object): string => stringify(value, { version: '1.1' });
 
-/** Default subnets; the first pair without any of the nodes is used. */
+/** Default subnets. The first pair that contains no node's address is used. */
 const subnets = [
   { service: '10.96.0.0/16', pod: '10.244.0.0/16' },
   { service: '172.30.0.0/16', pod: '172.31.0.0/16' },

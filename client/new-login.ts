@@ -11,7 +11,7 @@ export interface NewLogin {
   settings: Settings;
   /** How the other machine reaches the manager by ssh, if it has to. */
   ssh?: string;
-  /** Host of the servers for the other machine; absent: that of each setting. */
+  /** Host name at which the other machine reaches the servers. If absent, each server keeps its host from the manager's settings. */
   address?: string;
   certificate: ClientCertificate;
   /** Logins to Vault for this file, by cluster. */

@@ -5,7 +5,7 @@ export const outputFormats = ['table', 'json', 'yaml'] as const;
 
 export type OutputFormat = (typeof outputFormats)[number];
 
-/** Options that every command which talks to the manager has. */
+/** Options of every command that talks to the manager. */
 export interface ConnectionOptions {
   config?: string;
 }
@@ -66,8 +66,8 @@ export interface WaitOptions {
 }
 
 /**
- * Adds `--wait` and `--no-wait`. The help shows only the flag that changes the command's default. Where the default is not to wait, `-w`
- * stays short for `--wait`.
+ * Adds `--wait` and `--no-wait`. The help shows only the flag that changes the command's default. If the default is not to wait, `-w` is
+ * short for `--wait`.
  */
 export function withWait(command: Command, { habit, help }: { habit: 'waits' | 'returns'; help: string }): Command {
   const wait = new Option('--wait', help);

@@ -73,7 +73,7 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
   return trimmedLines(parts.join('\n'));
 }
 
-/** Rows per call: the library compares each row with all others, so a table with thousands of rows is drawn in parts. */
+/** Rows per call to the table library. It compares each row with all others, so a table with thousands of rows is drawn in parts. */
 const rowsAtOnce = 50;
 
 /** Pads all cells except the last to the width of their columns, so that the parts are aligned. */
@@ -99,7 +99,7 @@ function block(columns: string[], row: string[]): string {
   return lines.filter((_, index) => (row[index] ?? '') !== '').join('\n');
 }
 
-/** Undefined where everything fits. */
+/** The width to which the last column is wrapped; undefined if the table fits without wrapping. */
 function lastColumnWidth(
   { widest, rows }: { widest: number[]; rows: string[][] },
   width: number,

@@ -9,7 +9,7 @@ export type Paint = Readonly<Record<keyof typeof looks, (text: string) => string
 
 const codes = [...new Set(Object.values(looks).flat())];
 
-/** C1 characters: they take no room in a column. */
+/** The C1 control character with this index. C1 characters have no width in a column. */
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**
@@ -34,7 +34,7 @@ export const plain: Paint = paintWith((text) => text);
 /** Always inserts colour marks, even if the output is not a colour terminal. */
 export const coloured: Paint = paintWith((text, look) => `${mark(looks[look][0])}${text}${mark(looks[look][1])}`);
 
-/** Colours for terminals only, and not with NO_COLOR. */
+/** Uses colours only on a terminal, and only if NO_COLOR is not set. */
 export function paintFor(stream: { isTTY?: boolean | undefined } = stdout): Paint {
   return stream.isTTY === true && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb' ? coloured : plain;
 }
@@ -44,7 +44,7 @@ export function colouredText(text: string): string {
   return pieces(text, (code) => `\u001b[${code}m`);
 }
 
-/** Escapes control characters in text that still has to be laid out in columns: our colours stay marks. */
+/** Escapes control characters in text that still has to be laid out in columns. Our colour marks are kept. */
 export function measurableText(text: string): string {
   return pieces(text, mark);
 }

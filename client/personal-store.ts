@@ -12,8 +12,8 @@ interface User {
 }
 
 /**
- * The management etcd for one command. Approvals depend on who asked for a change, so for people with a login the worker writes the change, with
- * the name in their certificate. On the manager the client itself writes.
+ * The management etcd for one command. Approvals depend on who requested a change. So for a person with a login, the worker writes the
+ * change under the name in that person's certificate. On the manager, the client writes directly.
  */
 export function personalStore(store: Store, { person, temporal }: User): Store {
   const by = operatorName({ person });

@@ -14,7 +14,7 @@ export interface PhaseTrack {
   /** When the current phase began, in milliseconds since the start. */
   since: number;
   phase: Phase | 'queued';
-  /** Whether steps of the phase were seen. A phase without any is not printed. */
+  /** Whether steps of the phase were seen. A phase without steps is not printed. */
   atWork: 'not yet' | 'seen';
   stepsDoneBefore: number;
   stepsDone: number;
@@ -131,7 +131,7 @@ function identity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 
-/** Estimated milliseconds until the running steps end, by the number of finished nodes; undefined while none is finished. */
+/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined until each step has finished a node. */
 export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
   const left = running.map(({ step, done, of }) => {
     const elapsed = at - (stepSince[step] ?? at);

@@ -8,7 +8,7 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
 const EVERY_MS = 300;
-/** After this time the command prints what it waits for. */
+/** Milliseconds after which the command prints what it is waiting for. */
 const PATIENCE_MS = 3000;
 
 interface PlannedChange {

@@ -18,8 +18,8 @@ export interface PreparePorts {
 }
 
 /**
- * Checks the nodes, shows what is missing, asks, fixes it, and checks again, since a newly installed package may need a fix of its own. No
- * fix is tried twice on a node.
+ * Checks the nodes, shows what is missing, and asks for confirmation. Then applies the fixes and checks again, because a newly installed
+ * package may need a fix of its own. No fix is tried twice on a node.
  */
 export async function prepareNodes(
   names: string[],
@@ -49,7 +49,7 @@ interface Patient {
   cures: (readonly string[])[];
 }
 
-/** Runs the fixes one after the other. A failed command only ends its own fix. */
+/** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
 async function cureNode({ name, tried, ran, cures }: Patient, { run, tell }: PreparePorts): Promise<void> {
   for (const cure of cures) {
     tried.add(cure.join('\n'));
@@ -74,7 +74,7 @@ export function needsDrain(seen: NodeLook): boolean {
   return curesIn(seen, ['commands on a drained node']).length > 0;
 }
 
-/** Unmet requirements with the commands. Nodes with the same ones are listed together. Pure. */
+/** Lists unmet requirements and the commands that fix them. Nodes with the same results are listed together. Pure. */
 export function looksText(looks: ({ node: string } & NodeLook)[]): string {
   const alike = Map.groupBy(looks, ({ node: _node, ...seen }) => JSON.stringify(seen));
   return [...alike.values()]

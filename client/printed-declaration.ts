@@ -3,8 +3,8 @@ import { isMapping } from '../cluster/declaration/mapping.ts';
 import { readYaml } from '../cluster/declaration/yaml-document.ts';
 
 /**
- * Turns the output of `validate --output yaml` (or json) back into a declaration, without the names of nodes, which follow from other
- * fields. Any other text stays as it is.
+ * Turns the output of `validate --output yaml` (or json) back into a declaration. Node names are dropped, because they are derived from
+ * other fields. Any other text is returned unchanged.
  */
 export function writtenDeclaration(source: string | Uint8Array): string | Uint8Array {
   const reading = readYaml(source);

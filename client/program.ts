@@ -62,12 +62,12 @@ function inheritSettings(command: Command): void {
   withUsageHints(command);
   for (const sub of command.commands) {
     inheritSettings(sub.copyInheritedSettings(command));
-    // A group that takes names as arguments, as `reboot` does, can't tell a mistyped command from a name.
+    // A command group that takes names as arguments, such as `reboot`, can't distinguish a mistyped subcommand from a name.
     if (sub.commands.length > 0 && sub.registeredArguments.length === 0) withCommandsBelow(sub);
   }
 }
 
-/** In the order and under the headings of `--help`. */
+/** The commands in the order of `--help`, grouped by its headings. */
 const commands = (): Record<string, Command[]> => ({
   'Build and change a cluster:': [
     newCommand(),

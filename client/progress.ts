@@ -5,7 +5,7 @@ import { advance, atTheStart, endOf, type ProgressEvent, type PhaseTrack, type S
 import { type Output, stderr } from './terminal.ts';
 
 const FRAMES = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
-/** Without a terminal, a long phase prints a line this often. */
+/** Without a terminal, a long phase prints a line at this interval, in milliseconds. */
 const STILL_MS = 15_000;
 
 /** Shows a long piece of work on standard error: on a terminal in one changing line, otherwise a line per phase. */
@@ -95,7 +95,7 @@ export function progressLine(track: PhaseTrack, at: number): string {
 const MOST_STEPS = 2;
 const LONGEST = 100;
 
-/** The first steps in short; how many more there are. */
+/** The first few steps, shortened, followed by the number of remaining steps. */
 function fewOf(steps: string[]): string {
   const shown = steps
     .slice(0, MOST_STEPS)

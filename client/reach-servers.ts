@@ -16,8 +16,8 @@ import { complaintOf } from './failure.ts';
 import type { NodeLook, PreparePorts } from './prepare-nodes.ts';
 
 /**
- * Connects to the declared servers by SSH; `demands` replace those of the declaration. Each check logs in again, because sshd reads a
- * user's groups at the login.
+ * Connects to the declared servers by SSH; `demands` override the declaration's requirements for the servers. Each check logs in again,
+ * because sshd reads a user's groups at the login.
  */
 export function reachServers(
   declaration: Declaration,

@@ -7,7 +7,7 @@ import { plain, type Paint } from './paint.ts';
 
 const MOST_STEPS = 20;
 
-/** How an operation ended: what was done, what stands in the way and what helps. */
+/** How an operation ended: what was done, what blocks further progress, and how to fix that. */
 export function reportText(report: OperationReport, paint: Paint = plain): string {
   return [
     headline(report, paint),
@@ -74,12 +74,12 @@ export function waitText({ on, because }: Wait): string {
   return `${on}: ${because}`;
 }
 
-/** 0 when the cluster is as declared, else 3: somebody has to look. */
+/** 0 when the cluster matches its declaration; otherwise 3, which means that it needs a person's attention. */
 export function exitCodeOf({ outcome }: Pick<OperationReport, 'outcome'>): ExitCode {
   return outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Indents all further lines, so that a line of an untrusted message can't pass for our own output. */
+/** A titled section. Continuation lines are indented further, so that a line of an untrusted message can't pass for our own output. */
 export function section(title: string, lines: string[]): string {
   const indented = lines.map((line) => `  ${line.replaceAll(/\n(?! {4})/gu, '\n    ')}`);
   return lines.length === 0 ? '' : `${title}:\n${indented.join('\n')}`;

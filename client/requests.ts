@@ -43,7 +43,7 @@ const WORKER_MS = 60_000;
 const RETRY_MS = 500;
 const QUERY_MS = 5000;
 
-/** The cluster's entity for an update-with-start: started unless it runs. */
+/** The type of the cluster's entity workflow, for an update-with-start, which starts the entity unless it is running. */
 type ClusterWorkflow = (input: { cluster: string }) => Promise<void>;
 
 interface Asking {
@@ -54,9 +54,9 @@ interface Asking {
 }
 
 /**
- * Asks the cluster's entity to reconcile now, and starts it if necessary. Returns the ticket to wait for. Waits for a worker that is just
- * starting.
- * @throws CkeError TemporalUnavailable when no worker accepts it within a minute
+ * Asks the cluster's entity to reconcile now, and starts the entity if necessary. Returns the ticket to wait for. Waits for a worker that
+ * is just starting.
+ * @throws CkeError TemporalUnavailable when no worker accepts the request within a minute
  */
 export async function askToReconcile(client: Client, { cluster, request, onNoWorker }: Asking): Promise<number> {
   const updateId = randomUUID();
@@ -75,7 +75,9 @@ export async function askToReconcile(client: Client, { cluster, request, onNoWor
 
 const FAILED_PRECONDITION = 9;
 
-/** Whether no worker has answered, or Temporal refused at once, as it does while a just-started worker is behind on a long history. */
+/**
+ * Whether no worker has answered, or Temporal refused at once. Temporal does that while a new worker is still replaying a long history.
+ */
 function isNotPickedUp(error: unknown): boolean {
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return true;
   const inner = error instanceof ServiceError ? error.cause : error;
@@ -115,7 +117,7 @@ export async function askProgress(client: Client, cluster: string): Promise<Oper
   return ask(client, () => client.workflow.getHandle(operationWorkflowId(cluster)).query(progress));
 }
 
-/** Undefined while no campaign goes on. */
+/** Undefined while no campaign is running. */
 export async function askRotationProgress(
   client: Client,
   { cluster, of }: { cluster: string; of: string },
@@ -132,7 +134,7 @@ async function ask<T>(client: Client, query: () => Promise<T>): Promise<T | unde
   }
 }
 
-/** Sends a person's answer to the entity. @throws WorkflowUpdateFailedError around ApprovalRefused with the reason */
+/** Sends a person's answer to the entity. @throws WorkflowUpdateFailedError that wraps ApprovalRefused with the reason */
 export async function tellAnswer(
   client: Client,
   cluster: string,

@@ -22,7 +22,7 @@ export interface RestorePreview {
   nodes: string[];
   /** The old members, with the state of their data. */
   members: Survivor[];
-  /** Machines that a person has given up. */
+  /** Machines that a person has declared lost. */
   lost: string[];
 }
 
@@ -32,7 +32,7 @@ interface Wish {
   lost: string[] | undefined;
 }
 
-/** Changes nothing. Fails when the restore would be refused. */
+/** Previews a restore without changing anything. Throws if the restore would be refused. */
 export async function previewRestore(session: Session, { cluster, source, lost = [] }: Wish): Promise<RestorePreview> {
   const declaration = await acceptedDeclaration(session, cluster);
   const from = 'member' in source ? { from: source.member } : { place: source.snapshot };
@@ -58,7 +58,7 @@ export function previewText({ cluster, source, nodes, members, lost }: RestorePr
   ].join('\n');
 }
 
-/** The command that restores from a member which still has its data, unless the snapshot is known to be newer. */
+/** Suggests the command that restores from a member that still has its data, unless the snapshot is known to be newer. */
 function gentlerWay({ cluster, source, members, lost }: Omit<RestorePreview, 'nodes'>): string[] {
   if ('member' in source) return [];
   const { revision: taken = '0' } = source;

@@ -3,7 +3,7 @@ import { firstLine } from './failure.ts';
 import { inClear, type PendingActivity } from './failures-in-clear.ts';
 import { operationWorkflowId } from '../workflows/contracts.ts';
 
-/** A failed step that is being retried. Otherwise an operator would only see it in the Web UI. */
+/** A failed step that is being retried. The client prints retries, because an operator would otherwise see them only in the Web UI. */
 export interface Retry {
   /** What failed, for people. */
   because: string;
@@ -15,16 +15,16 @@ export interface Retry {
   steps: number;
 }
 
-/** Batches of large steps have histories of their own; only this many are read. */
+/** Each batch of a large step has its own Temporal history. At most this many batches are read. */
 const MOST_BATCHES = 5;
 const ASK_MS = 5000;
 
 type Described = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>;
 
 interface Operation {
-  /** Id of its run; undefined when none runs. */
+  /** The operation's run id; undefined when no operation is running. */
   run: string | undefined;
-  /** Each reason once. */
+  /** One entry per reason. */
   retries: Retry[];
 }
 

@@ -26,7 +26,7 @@ export function writePlan(file: string, plan: SavedPlan): void {
   }
 }
 
-/** @throws CkeError InvalidRequest for a file that `plan --out` has not written */
+/** @throws CkeError InvalidRequest for a file that was not written by `plan --out` */
 export function readPlan(file: string): SavedPlan {
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));

@@ -39,7 +39,7 @@ export async function ensureSchedules(client: Client, declaration: Declaration):
   await ensureDrillSchedule(client, declaration);
 }
 
-/** Creates the schedule for the daily maintenance in Vault, unless it exists: then it stays as people have set it. */
+/** Creates the schedule for the daily maintenance in Vault. An existing schedule is left unchanged, to keep people's edits. */
 export async function ensureVaultSchedule(client: Client, cluster: string): Promise<'made' | 'there'> {
   return make(client, {
     cluster,
@@ -72,7 +72,7 @@ async function ensureBackupSchedule(
   if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
-/** With backups there is a restore drill every day. An existing schedule stays as people have set it. */
+/** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep people's edits. */
 async function ensureDrillSchedule(client: Client, { name: cluster, etcd_backup }: Declaration): Promise<void> {
   const id = drillWorkflowId(cluster);
   if (etcd_backup === undefined) return deleteSchedule(client, id);

@@ -13,7 +13,7 @@ export async function missingSearchAttributes(client: Client): Promise<string[]>
     .filter((name) => !(name in customAttributes));
 }
 
-/** Registers missing ones, and returns their names. */
+/** Registers the missing search attributes, and returns their names. */
 export async function registerSearchAttributes(client: Client): Promise<string[]> {
   const missing = await missingSearchAttributes(client);
   if (missing.length === 0) return [];

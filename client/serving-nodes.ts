@@ -18,7 +18,7 @@ import type { Session } from './session.ts';
 
 const because = 'a new container runtime';
 
-/** Takes nodes of a running cluster out of service and back, with the lease of `pause --node` and recorded drains, as reconcile does. */
+/** Takes nodes of a running cluster out of service and back. Takes the same lease as `pause --node`, and records drains like reconcile. */
 export function servingNodes(session: Session, declaration: Declaration): Omit<DrainPorts, 'tell'> {
   const { name: cluster } = declaration;
   const { leases, records, epochs } = session.store();
@@ -70,7 +70,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
 const mostEpochs = 5;
 
 /**
- * Writes with the newest epoch, and tries again when an operation has begun meanwhile: that operation leaves a paused node alone, but
+ * Writes with the newest epoch, and retries if an operation has begun meanwhile. Such an operation leaves a paused node alone, but it
  * takes a newer epoch.
  */
 export async function underNewestEpoch<T>(
@@ -98,13 +98,13 @@ function heldForOtherWork(node: string, work: string): CkeError {
   });
 }
 
-/** A paused control plane may be stopped at any moment, even if it serves now. */
+/** Another paused control plane is a reason to wait: it may be stopped at any moment, even if it is healthy now. */
 function heldBeside(node: string, declaration: Declaration, { leases = {} }: ClusterRecords): string | undefined {
   const others = Object.entries(leases).filter(([name]) => name !== node && isControlPlane(declaration, name));
   return others.map(([name, { holder, because: why }]) => `${name} is paused by ${holder}: ${why}`)[0];
 }
 
-/** Why a control plane must not be stopped: another one does not serve, and without both, writes may stop. Pure. */
+/** Why a control plane must not be stopped: another control plane is unhealthy, and with both down, writes may stop. Pure. */
 export function whyNotStop({ nodes, etcd }: Pick<ClusterView, 'nodes' | 'etcd'>, name: string): string | undefined {
   if (etcd.state === 'unobservable') return `etcd can't be observed: ${etcd.because}`;
   const behind = etcd.members.filter(({ node, sync }) => node !== name && sync !== 'synced').map(({ node }) => node);

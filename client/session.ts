@@ -17,11 +17,11 @@ import { warnOfWorkerVersion } from './worker-version.ts';
 /** The manager's servers for one command. Each is connected when first used. */
 export interface Session {
   settings: Settings;
-  /** The person for whom the login was made; absent on the manager. */
+  /** The person for whom the login was issued; absent on the manager. */
   person?: Person | undefined;
   temporal(): Promise<Client>;
   store(): Store;
-  /** Vault with the login of the person, or of the worker: for everything that needs no operator's token. */
+  /** Vault, logged in as the person or as the worker. Used for everything that needs no operator's token. */
   vault(): Vault;
 }
 
@@ -68,7 +68,7 @@ const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
   const credentials = etcdCredentials(etcd);
-  // Given these files, errors suggest a command that queries the etcd members. Behind an SSH tunnel that command would not work.
+  // If the store gets these files, its errors suggest a command that queries the etcd members. That would not work through an SSH tunnel.
   const files = ssh === undefined ? etcd : undefined;
   return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });
 }

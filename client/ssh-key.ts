@@ -17,8 +17,8 @@ export interface SshKeyRotation {
 }
 
 /**
- * Replaces the SSH key for the nodes. Vault and the servers show how far it is, so the same command continues after any interruption. At
- * every point the key in use opens every server.
+ * Replaces the SSH key for the nodes. Progress is read from Vault and the servers, so repeating the command resumes after any
+ * interruption. At all times, the key in use can log in to every server.
  */
 export async function rotateSshKey({
   stage,

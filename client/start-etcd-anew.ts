@@ -25,7 +25,7 @@ interface Restart {
   deed: string;
 }
 
-/** Shows what will be done, orders it, and follows the operation that does it. Exit code 0 converged, 3 otherwise. */
+/** Shows what will be done, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
 export async function startEtcdAnew(
   session: Session,
   { cluster, source, confirm, workflow, summary, later, deed }: Restart,

@@ -88,7 +88,7 @@ function drillLine({ backups }: ClusterSituation, { paint, now }: Look): string 
   return `drill      ${colour(`${ended}: ${drill.because}`)}; ${passed}`;
 }
 
-/** The inventory's line. Where a person has to decide, it points to `inventory show`, which has the details. */
+/** The status line about the inventory. If a person has to decide something, the line refers to `inventory show` for the details. */
 function inventoryLine({ inventory, cluster }: ClusterSituation, { paint, now }: Look): string {
   if (inventory === undefined) return '';
   const when = ago(inventory.at, now);

@@ -23,8 +23,8 @@ const CALL_MS = 25_000;
 const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
 /**
- * Connects to Temporal's frontend. Payloads are encrypted and decrypted with the namespace's keys, read from `vault`. Histories show
- * `identity` beside what this client does.
+ * Connects to Temporal's frontend. Payloads are encrypted and decrypted with the namespace's keys, read from `vault`. Workflow histories
+ * attribute this client's actions to `identity`.
  * @throws CkeError TemporalUnavailable with the reason that the network gave
  */
 export async function connectTemporal(
@@ -56,11 +56,11 @@ const isRefusal = (error: unknown): boolean =>
 
 const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 
-/** The SDK's own retries with a limit: without a deadline the SDK waits for a silent server for ever. */
+/** The SDK's own retries, plus a deadline. Without one, the SDK waits forever for a server that does not answer. */
 const inTime: typeof retry = (options, next) =>
   retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_MS }, next);
 
-/** Tries to connect first, because the SDK reports every failure as "deadline". Undefined, or why the port does not answer. */
+/** Tests the port first, because the SDK reports every failure as "deadline". Returns why it does not answer, or undefined if it does. */
 export async function probe(address: string): Promise<string | undefined> {
   const separator = address.lastIndexOf(':');
   const host = address.slice(0, separator).replaceAll(/[[\]]/gu, '');
@@ -97,7 +97,7 @@ function unreachable(address: string, got: string): CkeError {
   });
 }
 
-/** Identities of the workers that asked for workflow tasks in the last minutes. Crashed ones are listed for up to five minutes. */
+/** Identities of the workers that polled for workflow tasks recently. Crashed workers stay listed for up to five minutes. */
 export async function workersOf(client: Client): Promise<string[]> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,

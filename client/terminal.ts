@@ -2,7 +2,7 @@ import process, { stdin } from 'node:process';
 import { createInterface } from 'node:readline/promises';
 import { colouredText } from './paint.ts';
 
-/** The target of an output: standard output, standard error, or a test's. */
+/** The target of an output: standard output, standard error, or a stream in a test. */
 export interface Stream {
   write(text: string): unknown;
   isTTY?: boolean | undefined;
@@ -17,7 +17,7 @@ export interface Output {
   write(text: string): void;
   /** Replaces the current line, cut to the width of the terminal. Only for a terminal. */
   replaceLine(text: string): void;
-  /** Clears a terminal first; elsewhere an empty line separates the text from what was printed before. */
+  /** On a terminal, clears the screen before writing. Otherwise an empty line separates the text from the earlier output. */
   replaceScreen(text: string): void;
 }
 

@@ -18,7 +18,9 @@ export function withManagersAddresses(text: string): string {
   return renamed(text, (own, machine) => `${own} (through ${machine})`);
 }
 
-/** Rewrites an error from behind a tunnel: the user does not know the local ports, and has to apply the fix on the manager. */
+/**
+ * Rewrites an error that came through a tunnel, because the user does not know the local ports and has to apply the fix on the manager.
+ */
 export function asOnManager({ message, got, fix, ...rest }: Complaint): Complaint {
   return {
     ...rest,
@@ -39,7 +41,7 @@ function renamed(text: string, tell: (own: string, machine: string) => string): 
 /**
  * If the settings have `ssh`, forwards local ports to the manager's servers with the user's own `ssh`: its configuration, keys and agent
  * apply. This also reaches servers that listen only on the manager's loopback.
- * @throws CkeError ManagerUnreachable when ssh ends, or has not logged in after `loginSeconds`: long enough to type a password
+ * @throws CkeError ManagerUnreachable when ssh ends, or has not logged in after `loginSeconds` (enough to type a password)
  */
 export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}): Promise<Tunnel> {
   const { ssh, temporal, etcd, vault } = settings;
@@ -63,8 +65,8 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
 }
 
 /**
- * The remote command `cat` ends with its input, so that ssh ends, too, when this program is killed. Ctrl-C does not reach ssh, because
- * this program may still have to ask something.
+ * Starts ssh with the remote command `cat`, which exits when its input closes. So ssh exits, too, when this program is killed. ssh ignores
+ * Ctrl-C, because this program may still need the tunnel afterwards.
  */
 async function startSsh(
   machine: string,

@@ -14,7 +14,7 @@ export function withConfirm(command: Command): Command {
 interface Asking {
   /** What will happen, as a sentence. */
   question: string;
-  /** What needs the confirmation, e.g. `destroyed`. */
+  /** The action to confirm, as a past participle for the error message, e.g. `destroyed`. */
   only: string;
 }
 

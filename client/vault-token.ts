@@ -19,7 +19,7 @@ export function withVaultToken(command: Command): Command {
 }
 
 /**
- * The operator's token for Vault: from standard input if the flag says so, else from VAULT_TOKEN, else typed without an echo.
+ * The operator's token for Vault: from standard input with `--vault-token-stdin`, else from VAULT_TOKEN, else typed without an echo.
  * @throws CkeError InvalidRequest when there is none, or it has a character that an HTTP header can't carry
  */
 export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promise<string> {

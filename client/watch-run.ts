@@ -7,7 +7,7 @@ import { stderr } from './terminal.ts';
 
 const pollMilliseconds = 1000;
 
-/** Prints what is being retried until the workflow has ended. Ctrl-C only detaches, and prints `later`. */
+/** Prints retries until the workflow has ended. Ctrl-C only detaches, and prints the text `later`. */
 export async function watchRun(client: Client, handle: WorkflowHandle, later: string): Promise<'ended' | 'detached'> {
   const detached = interruption();
   let told = '';

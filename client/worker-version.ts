@@ -6,7 +6,7 @@ import { stderr } from './terminal.ts';
 /** Longest wait for the workers' versions, in milliseconds. */
 const patience = 1_000;
 
-/** Prints a warning to standard error when all known workers have another version. Never fails. */
+/** Prints a warning to standard error when all known workers have a different version than this client. Never fails. */
 export async function warnOfWorkerVersion(client: Client): Promise<void> {
   const workers = await client.connection.withDeadline(Date.now() + patience, () => workersOf(client)).catch(() => []);
   const warning = versionWarning(version, workers);

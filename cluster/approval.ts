@@ -6,11 +6,11 @@ import type { Step } from './steps/step.ts';
 export interface ApprovalSubject {
   /** Kind of the step. */
   kind: string;
-  /** Name of a node; or `kubernetes`, `etcd` or `rivers` for a change of its version on all nodes. */
+  /** A node's name; or `kubernetes`, `etcd` or `rivers` when that component's version changes on all nodes. */
   target: string;
   from: string;
   to: string;
-  /** Revision of the declaration that the step follows from. */
+  /** Revision of the declaration that caused the step. */
   revision: number;
 }
 
@@ -24,7 +24,7 @@ export interface PendingApproval extends ApprovalSubject {
   nodes: string[];
   /** Who asked for the step by a command such as `cke-client reboot`; absent when a revision of the declaration caused it. */
   askedBy?: string;
-  /** Set once the question is recorded: who started the operation that asks the question, and when the question expires (RFC 3339). */
+  /** Who started the operation that requests approval, and when the request expires (RFC 3339). Both are set once it is recorded. */
   requestedBy?: string;
   expiresAt?: string;
 }
@@ -36,15 +36,15 @@ export type ApprovalState =
 /** What decide() knows about approvals. */
 export interface ApprovalFacts {
   revision: number;
-  /** The approval policy in force if it demands the approval of another person; absent otherwise. */
+  /** The approval policy in force, if it requires a second person's approval; absent otherwise. */
   policy?: ApprovalPolicy;
-  /** Unanswered questions of campaigns, which ask before they begin. */
+  /** Unanswered approval requests of campaigns. A campaign requests approval before it begins. */
   ofCampaigns?: PendingApproval[];
   fingerprintOf: (subject: ApprovalSubject) => string;
   stateOf: (fingerprint: string) => ApprovalState;
 }
 
-/** For plans without recorded answers: every step that needs approval waits, and its plain text serves as fingerprint. */
+/** Approval facts for plans without recorded answers. Every step that needs approval waits, and fingerprints are the unhashed text. */
 export const unasked: ApprovalFacts = {
   revision: 0,
   fingerprintOf: subjectText,
@@ -54,10 +54,10 @@ export const unasked: ApprovalFacts = {
 /** Kind of the question that a campaign asks before it rotates a CA. */
 export const rotationKind = 'rotate-ca';
 
-/** Kind of the question whether a change of the key for Secrets may go on without a control plane that can't be observed. */
+/** Kind of the question that asks whether a change of the Secrets encryption key may skip a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
-/** The text that a fingerprint is the hash of. */
+/** The text that is hashed to get a fingerprint. */
 export function subjectText({ kind, target, from, to, revision }: ApprovalSubject): string {
   return canonicalJson({ kind, target, from, to, revision });
 }
@@ -67,7 +67,7 @@ export function describeSubject({ kind, target, from, to }: Omit<ApprovalSubject
   return `${kind.replaceAll('-', ' ')}: ${target}, ${from} → ${to}`;
 }
 
-/** Approvals that these steps have used up. `undone`: kinds of steps that failed on some nodes, whose approvals stay valid. */
+/** Approvals that these steps have used up. `undone` lists the kinds of steps that failed on some nodes; their approvals stay valid. */
 export function servedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): string[] {
   return steps.filter((step) => concludes(step) && !undone.has(step.kind)).flatMap(({ approvals = [] }) => approvals);
 }

@@ -3,7 +3,7 @@ import { isAwayForRepair, isOutForRepair } from './repair.ts';
 
 type Known = Parameters<typeof isAwayForReboot>[0] & Parameters<typeof isAwayForRepair>[0];
 
-/** Whether a node's machine may be off: it was told to reboot, or a command of its repair has run. */
+/** Whether a node's machine may be off, because a reboot command or a repair command has been run for it. */
 export const isAway = (known: Known, node: string): boolean =>
   isAwayForReboot(known, node) || isAwayForRepair(known, node);
 

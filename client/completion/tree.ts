@@ -7,12 +7,12 @@ export interface Word {
 
 /** What may be typed after one command. */
 export interface CommandWords {
-  /** `nodes prepare`; empty for cke-client itself. */
+  /** The command's words, such as `nodes prepare`; empty for cke-client itself. */
   path: string;
-  /** Commands below it, or the choices of its argument. */
+  /** The command's subcommands, or the allowed values of its argument. */
   words: Word[];
   flags: Word[];
-  /** What other arguments it takes. */
+  /** The kind of the command's other arguments. */
   argument: 'file' | 'other';
 }
 
@@ -22,7 +22,7 @@ export interface FlagValue {
   value: 'file' | 'other' | readonly string[];
 }
 
-/** All that a script needs to know. */
+/** Everything that a completion script needs to know. */
 export interface CompletionTree {
   commands: CommandWords[];
   values: FlagValue[];
@@ -65,7 +65,7 @@ function valueOf({ argChoices, flags }: Option): FlagValue['value'] {
   return files.includes(placeholder) ? 'file' : 'other';
 }
 
-/** The path as scripts assemble it, word by word: ` nodes prepare`. */
+/** A command's path in the form that the completion scripts build word by word, with a leading space: ` nodes prepare`. */
 export const place = (path: string): string => (path === '' ? '' : ` ${path}`);
 
 export const paths = (commands: CommandWords[]): string[] =>

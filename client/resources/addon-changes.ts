@@ -23,8 +23,8 @@ export interface PreparedAddons {
 }
 
 /**
- * Fetches the declared add-ons that are not stored in their pinned version, and compares them. Changes nothing yet.
- * @throws CkeError InvalidRequest for manifests that are not the pinned ones, or an object that somebody else has set
+ * Fetches the declared add-ons whose pinned version is not stored, and compares them with the stored objects. Changes nothing yet.
+ * @throws CkeError InvalidRequest if manifests differ from the pinned ones, or somebody else has defined one of the objects
  */
 export async function prepareAddons(session: Session, { name: cluster, addons }: Declaration): Promise<PreparedAddons> {
   const stored = await session.store().resources.definitions(cluster);

@@ -70,7 +70,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 }
 
 /**
- * Stored definitions of add-ons that are not declared any more, without those of `kept` add-ons.
+ * Keys of the stored definitions whose add-ons are no longer declared. Definitions of `kept` add-ons are left out.
  * @throws CkeError InvalidRequest when an object of `wishes` was set by a person, or belongs to a kept add-on
  */
 export function undeclaredAddonKeys(
@@ -95,7 +95,7 @@ export function undeclaredAddonKeys(
   });
 }
 
-/** Refuses changes of add-ons, which the declaration manages. @throws CkeError InvalidRequest for an object of an add-on */
+/** Refuses changes to objects of add-ons, because the declaration manages those. @throws CkeError InvalidRequest for such an object */
 export function demandNoAddon(keys: Iterable<ResourceKey>, stored: Definitions): void {
   for (const key of keys) {
     const standing = stored.get(key)?.resource.object;

@@ -3,7 +3,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
 import { secretPlace, type Definitions } from './wish.ts';
 
-/** Those of the keys that are Secrets, whose data are in Vault. */
+/** Filters `keys` down to Secrets, whose data are in Vault. */
 export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[]): ResourceKey[] {
   return keys.filter((key) => {
     const object = defined.get(key)?.resource.object;

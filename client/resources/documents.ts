@@ -33,7 +33,7 @@ export function readDocuments(text: string, file: string): Reading {
   return reading;
 }
 
-/** Times and binary values stay texts. */
+/** Keeps timestamps and binary values as strings. */
 function asKubectlHas(tags: Tags): Tags {
   return tags.filter(
     (tag) =>
@@ -111,7 +111,7 @@ function textProblems(metadata: Mapping, field: 'labels' | 'annotations'): strin
 
 const installing = ['crd-install', 'pre-install', 'post-install', 'pre-upgrade', 'post-upgrade'];
 
-/** Phases in which Helm runs objects that it does not install: tests, deletions, rollbacks. */
+/** The object's Helm hook, if Helm does not install the object and only runs it for a test, a deletion or a rollback. */
 function hookOf({ metadata }: KubernetesObject): string | undefined {
   const hook = metadata.annotations?.['helm.sh/hook'];
   return hook?.split(',').some((one) => installing.includes(one.trim())) ? undefined : hook;
@@ -122,7 +122,7 @@ function typeOf(value: unknown): string {
   return Array.isArray(value) ? 'a list' : value === null ? 'null' : `a ${typeof value}`;
 }
 
-/** Only a few characters, since the value may belong to a Secret. */
+/** Shows only a few characters of a value, because it may belong to a Secret. */
 function shown(value: unknown): string {
   if (typeof value === 'object' || value === undefined) return typeOf(value);
   return JSON.stringify(value).slice(0, 40);

@@ -32,8 +32,8 @@ export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey,
 }
 
 /**
- * The resource that a person named by a kind, in any case and with or without its group, and `[NAMESPACE/]NAME`.
- * @throws CkeError InvalidRequest when there is none, or several
+ * The resource that a person named by kind and `[NAMESPACE/]NAME`. The kind is case-insensitive, and its API group is optional.
+ * @throws CkeError InvalidRequest when no resource matches, or several do
  */
 export function meant(known: readonly ResourceKey[], kind: string, place: string): ResourceKey {
   const [name = '', namespace] = place.split('/').toReversed();

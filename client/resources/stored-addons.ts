@@ -11,8 +11,8 @@ export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, o
 }
 
 /**
- * The add-ons whose objects are completely stored in the pinned version. They need not be fetched, so that a server that is down does not
- * prevent an apply.
+ * The add-ons whose objects are completely stored in the pinned version. They are not fetched again, so an apply works even if their
+ * download server is down.
  */
 export function splitAddons(
   addons: readonly Addon[],

@@ -13,7 +13,9 @@ export interface ResourceChanges {
   /** Changed objects, with a line for each changed field. A Secret shows only the names of its entries. */
   changed: { key: ResourceKey; lines: string[] }[];
   unchanged: ResourceKey[];
-  /** Stored, but not among the given definitions. Without objects of add-ons, which the declaration manages. */
+  /**
+   * Objects that are stored, but not among the given definitions. Objects of add-ons are left out, because the declaration manages them.
+   */
   others: ResourceKey[];
 }
 

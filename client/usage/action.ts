@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { ExitCode } from '../exit-codes.ts';
 import type { Session } from '../session.ts';
 
-/** The function of a command. It gets the typed arguments, then the options, and returns an exit code if that is not always 0. */
+/** A command's implementation. It gets the command-line arguments, then the options. It may return an exit code; the default is 0. */
 type Deed<Typed extends unknown[]> = (...typed: Typed) => Promise<ExitCode | void> | ExitCode | void;
 
 /** The action of a command. Its module is loaded when the command is called, so that other commands and `--help` start faster. */

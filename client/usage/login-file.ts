@@ -4,7 +4,7 @@ import { durationHours, tokenNote, withConfig, withExamples } from '../options.t
 import { withVaultToken } from '../vault-token.ts';
 import { calls } from './action.ts';
 
-/** Vault creates no login with a longer lifetime. */
+/** The longest lifetime of a login that Vault allows, in days. */
 const longestDays = 30;
 
 export function loginFileCommand(): Command {

@@ -26,7 +26,7 @@ It also shows the SSH host keys of the servers, and writes them into the file af
   ]);
 }
 
-/** Separated by commas or blanks. */
+/** Splits a list of addresses that are separated by commas or whitespace. */
 export const addressesIn = (text: string): string[] => text.split(/[\s,]+/u).filter((one) => one !== '');
 
 /** Refuses a file name among the addresses: a list flag takes all words up to the next flag, including a file name that follows it. */

@@ -3,7 +3,7 @@ import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { callsManager } from './action.ts';
 import { pauseQueueCommand, resumeQueueCommand } from './machine-queue.ts';
 
-/** `cke-client repair`: machines that reconcile repairs by commands of the declaration. */
+/** `cke-client repair`: machines that reconcile repairs by running commands from the declaration. */
 export function repairCommand(): Command {
   const command = new Command('repair').description('repair machines by commands of cluster.yaml, a few at a time');
   const subcommands = [

@@ -6,8 +6,8 @@ import { pluginAuthority, type Authority, type CertificateKind, type Certificate
 import { signature } from './trust.ts';
 
 /**
- * The user as which API servers log in to kubelets. It has to be bound to the ClusterRole `system:kubelet-api-admin`, or to ours. (CKE used
- * the serving certificate, user `kubernetes`.)
+ * The user name with which API servers authenticate to kubelets. It has to be bound to the ClusterRole `system:kubelet-api-admin`, or to
+ * our own ClusterRole. (CKE used the serving certificate, user `kubernetes`.)
  */
 export const kubeletClientUser = 'kube-apiserver-kubelet-client';
 
@@ -29,7 +29,7 @@ const longestHours = 87_600;
 
 type Facts = Pick<Declaration, 'certificates' | 'service_subnet' | 'options' | 'trust'>;
 
-/** Kinds that name a person, an application or a Service, which the caller has to pass. */
+/** Kinds of certificates that name a person, an application or a Service. The caller has to pass that name. */
 type NamedKind = 'admin' | 'etcd-user' | 'webhook';
 
 type ClientKind = Exclude<CertificateKind, NodeCertificateKind | NamedKind>;
@@ -42,8 +42,8 @@ export type CatalogueEntry =
   | { kind: 'admin'; declaration: Facts; user?: string; groups?: readonly string[]; ttlHours?: number };
 
 /**
- * The certificate of a kind as it should be: subject, SANs, usages and lifetime. SANs are exactly the declared identities (C-04). Lifetimes
- * come from the declaration, except `admin` and `etcd-root` (2 h).
+ * The desired certificate of a kind: subject, SANs, usages and lifetime. SANs are exactly the declared identities (C-04). Lifetimes come
+ * from the declaration, except `admin` and `etcd-root` (2 h).
  * @throws CkeError InvalidRequest for a user or lifetime that is not allowed
  */
 export function certificateRequest(entry: CatalogueEntry): CertificateRequest {
@@ -63,7 +63,7 @@ function identityRequest(entry: CatalogueEntry): CertificateRequest {
       });
     case 'apiserver':
       return nodeCertificate(entry, { authority: 'kubernetes', commonName: 'kubernetes', usages: ['server'] });
-    // Clients of the API that also serve their own health port and metrics. (CKE gave them the API server's key.)
+    // These components are API clients, and also serve their own health and metrics port. (CKE gave them the API server's key.)
     case 'controller-manager':
       return nodeCertificate(entry, { ...systemUser('system:kube-controller-manager'), usages: ['client', 'server'] });
     case 'scheduler':
@@ -148,7 +148,7 @@ function dnsNames(kind: NodeCertificateKind, declaration: Facts): string[] {
   return kind === 'apiserver' ? [...names, `kubernetes.default.svc.${clusterDomain(declaration)}`] : names;
 }
 
-/** The server of an admission webhook, under the three names that an API server may call its Service by. */
+/** The serving certificate of an admission webhook. It has the three names that an API server may use for the webhook's Service. */
 function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kind: 'webhook' }>): CertificateRequest {
   const { namespace, name } = service;
   return {
@@ -163,7 +163,7 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
   };
 }
 
-/** An application's own etcd user. Its common name is the user's name (C-04), so the names that we use ourselves are refused. */
+/** The certificate of an application's etcd user. Its common name is the user's name (C-04), so our own user names are refused. */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
   const ours = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);

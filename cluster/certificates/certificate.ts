@@ -9,8 +9,8 @@ export const authorities = [
 ] as const;
 
 /**
- * The CA that issues certificates for vault-kms only. Vault verifies them when the plugin logs in. This CA exists only where Vault is
- * prepared for the provider `kms`.
+ * The CA that issues certificates for vault-kms only. Vault verifies these certificates when the plugin logs in. This CA exists only if
+ * Vault is prepared for the provider `kms`.
  */
 export const pluginAuthority = 'vault-kms' as const;
 
@@ -37,11 +37,11 @@ export const certificateKinds = [
 
 export type CertificateKind = (typeof certificateKinds)[number];
 
-/** A certificate as it should be: everything that Vault needs to issue it, and nothing secret. */
+/** A desired certificate: everything that Vault needs to issue it, and nothing secret. */
 export interface CertificateRequest {
   kind: CertificateKind;
   authority: Authority;
-  /** Name of the node that it is for; absent when one certificate fits every node. */
+  /** Name of the node that the certificate is for; absent when all nodes can use the same certificate. */
   node?: string;
   commonName: string;
   organizations: string[];
@@ -50,7 +50,7 @@ export interface CertificateRequest {
   usages: readonly ('client' | 'server')[];
   lifetimeHours: number;
   renewBeforeHours: number;
-  /** Name in Vault of the issuer that has to sign it; absent: the CA's default issuer. */
+  /** Vault's name for the issuer that has to sign the certificate. If absent, the CA's default issuer signs. */
   issuer?: string;
   /** After a rollback: the issuer that was dropped in favour of `issuer`. */
   insteadOf?: string;
@@ -62,6 +62,9 @@ export interface IssuedCertificate {
   serial: string;
   notBefore: string;
   notAfter: string;
-  /** Number of rotations that people had ordered when it was issued, plus one. Absent in records of older releases: 1. */
+  /**
+   * One plus the number of rotations that people had ordered when the certificate was issued. Records of older releases lack this field,
+   * which counts as 1.
+   */
   generation?: number;
 }

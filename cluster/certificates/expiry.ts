@@ -8,7 +8,7 @@ const slack = 5 * 60_000;
 
 /** A person's order to issue new certificates: all, or only those of a kind, of a node, or both. */
 export interface ReissueOrder {
-  /** One more than the generation of the rotation before. Matching certificates with a lower generation are renewed. */
+  /** The previous rotation's generation plus one. Matching certificates with a lower generation are renewed. */
   generation: number;
   kind?: CertificateKind;
   node?: string;
@@ -45,7 +45,7 @@ export function lifetimesOf({ certificates }: Pick<Declaration, 'certificates'>)
   return { lifetimeHours: lifetime_hours, renewBeforeHours: renew_before_hours };
 }
 
-/** Why a component's certificates have to be renewed, as a sentence; undefined when none has to (C-03). */
+/** Why a component's certificates have to be renewed, as a sentence; undefined when no renewal is needed (C-03). */
 export function whyRenew({
   certificates,
   node,
@@ -79,8 +79,8 @@ export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, rene
   Date.parse(notAfter) - renewBeforeHours * hour;
 
 /**
- * State of a certificate. `due`: it should be renewed now; `overdue`: half of the time left for the renewal has passed, and people are
- * warned.
+ * State of a certificate. `due` means that it should be renewed now. `overdue` means that half of the renewal window has passed, and
+ * people are warned.
  */
 export function expiryStateOf(
   { notAfter }: Pick<IssuedCertificate, 'notAfter'>,

@@ -4,7 +4,7 @@ import type { Declaration } from '../declaration/declaration.ts';
 import type { Observation } from '../observation.ts';
 import type { IssuedCertificate } from './certificate.ts';
 
-/** The certificates that a component on a node works with: those it was started with, or newer ones that it was seen to use. */
+/** The certificates that a component on a node uses: those it was started with, or newer ones if it was observed using them. */
 export function heldCertificates(
   { nodes, records }: Pick<Observation, 'nodes' | 'records'>,
   node: string,

@@ -6,7 +6,7 @@ export type Holder = Component | 'worker' | 'people' | 'applications' | 'webhook
 
 export interface Holding {
   holder: Holder;
-  /** Path on the node without its extension (`.crt` and `.key` beside each other), a kubeconfig, or another place in words. */
+  /** Each entry is a path on the node without the extension (`.crt` and `.key`), a kubeconfig, or a description of another place. */
   places: string[];
   lifetime: 'declared' | '2 hours' | 'as asked';
 }
@@ -42,8 +42,8 @@ function on(holder: Component, ...places: string[]): Holding {
 }
 
 /**
- * How a component starts to use a new certificate. etcd reads its files at each handshake, and the API server watches them; all others read
- * their files once, so that they need a restart.
+ * How a component starts to use a new certificate. etcd reads its files at each handshake, and the API server watches them; all other
+ * components read their files once, so they need a restart.
  */
 export function takesUp(component: Component): 'reload' | 'restart' {
   return component === 'etcd' || component === 'kube-apiserver' ? 'reload' : 'restart';

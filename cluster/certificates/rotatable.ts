@@ -5,7 +5,7 @@ import { pluginAuthority } from './certificate.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
 /**
- * Refuses to rotate the CA of vault-kms without the provider `kms`, since nothing uses it then.
+ * Refuses to rotate the CA of vault-kms unless the provider is `kms`, because nothing else uses that CA.
  * @throws CkeError RotationRefused
  */
 export function demandRotatable(declaration: Pick<Declaration, 'name' | 'secrets_encryption'>, of: Rotatable): void {

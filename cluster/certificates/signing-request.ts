@@ -88,7 +88,7 @@ export function isSignedByControllerManager({ options }: Declaration, signer: st
   return flags.includes('cluster-signing-cert-file') || flags.includes(own);
 }
 
-/** The API server refuses such requests itself, unless somebody disables that admission plug-in. */
+/** Refuses the group `system:masters`. The API server refuses such requests too, unless that admission plug-in is disabled. */
 function noAdministrator({ organizations }: SigningRequest): string | undefined {
   return organizations.includes('system:masters')
     ? 'the group system:masters is not given by request: cke-client kubeconfig gives it for some hours'

@@ -3,7 +3,7 @@ import { authorities, pluginAuthority } from './certificate.ts';
 /** The key pair that signs service-account tokens. It is not a CA, but is rotated in the same stages. */
 export const tokenSigner = 'service-account-signer';
 
-/** What can be rotated; the CA of vault-kms only with the provider `kms` (`demandRotatable`). */
+/** Everything that can be rotated. The CA of vault-kms can be rotated only with the provider `kms` (`demandRotatable`). */
 export const rotatables = [...authorities, tokenSigner, pluginAuthority] as const;
 
 export type Rotatable = (typeof rotatables)[number];
@@ -18,22 +18,23 @@ export const rotationStages = ['trust-both', 'reissue', 'overlap', 'drop-old'] a
 export type RotationStage = (typeof rotationStages)[number];
 
 /**
- * What happens to pods that started before a new CA was published: a person is asked to restart them, they are restarted, or left alone.
+ * What happens to pods that started before a new CA was published. `ask`: a person is asked to restart them. `restart`: they are restarted
+ * automatically. `leave`: they are left alone.
  */
 export type PodPolicy = 'ask' | 'restart' | 'leave';
 
 export interface Rotation {
   stage: RotationStage;
-  /** Issuers are named by their names in Vault, which are never reused. */
+  /** Issuers are identified by their names in Vault, which are never reused. */
   from: string;
   to: string;
-  /** Who began it, and when (RFC 3339); `since` is when its stage began. */
+  /** Who began the rotation, and when (RFC 3339); `since` is when the current stage began. */
   by: string;
   startedAt: string;
   since: string;
   /** `back` after a person has rolled the rotation back: then `to` is the issuer from before the rotation. */
   direction: 'forward' | 'back';
-  /** Nodes that the rotation does not wait for, because a person said so. */
+  /** Nodes that a person has told the rotation not to wait for. */
   without: string[];
   pods: PodPolicy;
   /**
@@ -50,8 +51,8 @@ export type AuthorityTrust = { stage: 'settled'; issuer: string; insteadOf?: str
 export type ClusterTrust = Partial<Record<Rotatable, AuthorityTrust>>;
 
 /**
- * The issuers that verifiers must trust; undefined when no rotation has named any. Sorted, so that a change of the signer alone changes no
- * bundle, and restarts no component that only verifies.
+ * The issuers that verifiers must trust; undefined if the CA was never rotated. The list is sorted, so that switching only the signer
+ * changes no CA bundle and restarts no component that only verifies.
  */
 export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): string[] | undefined {
   const one = trust?.[of];
@@ -60,12 +61,12 @@ export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): 
   return one.stage === 'drop-old' ? [one.to] : [one.from, one.to].toSorted();
 }
 
-/** The issuer that signs; undefined when no rotation has named one. */
+/** The issuer that signs; undefined if the CA was never rotated. */
 export function signingIssuer(trust: ClusterTrust | undefined, of: Rotatable): string | undefined {
   return signature(trust, of).issuer;
 }
 
-/** The issuer that signs, and the issuer that a rollback dropped in its favour; empty when no rotation has named any. */
+/** The issuer that signs, and the issuer that a rollback dropped in its favour; empty if the CA was never rotated. */
 export function signature(trust: ClusterTrust | undefined, of: Rotatable): { issuer?: string; insteadOf?: string } {
   const one = trust?.[of];
   if (one === undefined) return {};
@@ -103,7 +104,7 @@ function settledOn({ to: issuer, direction, insteadOf }: Rotation): AuthorityTru
 }
 
 /**
- * The rotation rolled back: certificates are issued by the old issuer again, then the new one is dropped. Undefined once the stage
+ * Rolls a rotation back: the old issuer issues the certificates again, then the new issuer is dropped. Returns undefined once the stage
  * `drop-old` has begun, since some verifiers may not trust the old issuer any more. `at` is RFC 3339.
  */
 export function turnedBack(rotation: Rotation, at: string): Rotation | undefined {

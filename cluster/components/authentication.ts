@@ -9,10 +9,10 @@ import { blockYaml } from './yaml-text.ts';
 const path = '/etc/kubernetes/apiserver/authentication.yml';
 
 /**
- * Allows anonymous requests to the health paths only, which rivers on every node checks without a certificate. This needs an
+ * Allows anonymous requests to the health paths only, because rivers on every node checks them without a certificate. This needs an
  * AuthenticationConfiguration, which Kubernetes 1.32 and later support by default. API servers don't accept our file together with OIDC
- * flags or the user's own file. Kubernetes' default then applies: anonymous requests are accepted, and RBAC limits them to the health
- * paths and discovery.
+ * flags or the user's own file. If the user declares either, Kubernetes' default applies: anonymous requests are accepted, and RBAC limits
+ * them to the health paths and discovery.
  */
 export function authenticationArgs(options: KubeApiOptions): string[] {
   return userDecides(options) ? [] : [`--authentication-config=${path}`];

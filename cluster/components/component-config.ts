@@ -23,7 +23,7 @@ export function configText({ apiVersion, kind, defaults, declared, forced }: Con
   return blockYaml({ apiVersion, kind, ...merged });
 }
 
-/** `above` over `below`: objects merge, arrays and scalars replace. */
+/** Merges `above` over `below`. Objects are merged; arrays and scalars are replaced. */
 export function overlay(below: JsonObject, above: JsonObject): JsonObject {
   const result: JsonObject = { ...below };
   for (const [field, value] of Object.entries(above)) {

@@ -4,17 +4,18 @@ import type { Options } from '../declaration/service-options.ts';
 
 interface Naming {
   runsOn: 'every node' | 'control planes';
-  /** Its field of `options` in cluster.yaml. */
+  /** The component's field of `options` in cluster.yaml. */
   options: keyof Options;
-  /** Its field of `images` in cluster.yaml, which has to be in the schema and have a default. */
+  /** The component's field of `images` in cluster.yaml. The field has to be in the schema and have a default. */
   image: keyof Images & keyof (typeof imagesSchema)['shape'];
-  /** Ports that it listens on. No other program of the node may use them. */
+  /** Ports that the component listens on. No other program on the node may use them. */
   ports: readonly number[];
 }
 
 /**
- * The containers that we run on nodes, in the order in which they start, and what cluster.yaml calls them. The names are those of CKE, so
- * that its runbooks still work. `definitions` (component-spec.ts) describes each container, and `decide()` says when it runs.
+ * The containers that we run on nodes, in the order in which they start, and what cluster.yaml calls them. The containers have the same
+ * names as in CKE, so that CKE's runbooks still work. `definitions` (component-spec.ts) describes each container, and `decide()` says when
+ * it runs.
  */
 export const namingOf = {
   rivers: { runsOn: 'every node', options: 'rivers', image: 'rivers', ports: [16443] },

@@ -6,7 +6,7 @@ export interface ContainerParts {
   /** Name of the binary in the image, found on its PATH. */
   binary: string;
   args: string[];
-  /** Where the user's `extra_args` go; when absent, to the end of the command line. */
+  /** Where the user's `extra_args` go. If absent, they are appended to the command line. */
   extraArgs?: 'into its configuration';
   /** Our environment variables; a user's variable with the same name replaces ours. */
   env?: Record<string, string>;
@@ -19,7 +19,7 @@ export interface ContainerParts {
   stop_seconds?: number;
 }
 
-/** A container from our parts and the user's settings. A bind mount of the user replaces ours with the same destination. */
+/** Builds a container from our parts and the user's settings. A user's bind mount replaces ours if both have the same destination. */
 export function containerOf(
   { binary, args, extraArgs, mounts, ...rest }: ContainerParts,
   { image, params }: { image: string; params: ServiceParams },
