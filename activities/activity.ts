@@ -10,19 +10,19 @@ const unforeseenLength = 200;
 
 type AnyActivity = (input: never) => Promise<unknown>;
 
-/** Attempts of an activity, without those whose worker crashed. */
+/** Limit on the attempts of an activity. Attempts whose worker crashed don't count. */
 const mostAttempts = 4;
 
 interface Attempts {
   attempts?: number;
-  /** Attempts while Vault does not answer: few, so that the operation soon ends and names the reason. */
+  /** Limit on attempts while Vault is sealed or unreachable. It is low, so that the operation soon ends and names the reason. */
   withoutVault?: number;
 }
 
 /**
- * Wraps every activity. It sends heartbeats, so that a crashed worker is noticed within seconds, and turns errors into failures: our error
- * code as the type, a message for people, and no cause. From attempt `attempts` on a failure is final. Temporal's own limit is higher,
- * because it also counts attempts whose worker crashed.
+ * Wraps every activity. The wrapper sends heartbeats, so that a crashed worker is noticed within seconds, and turns errors into failures:
+ * our error code as the type, a message for people, and no cause. A failure is final once the attempt number reaches `attempts`.
+ * Temporal's own limit is higher, because it also counts attempts whose worker crashed.
  */
 export function asActivities<T extends object>(
   activities: T,

@@ -4,7 +4,7 @@ const debounceMilliseconds = 30;
 /** Longest delay of repeated alarms. */
 const longestDelayMilliseconds = 60_000;
 
-/** After this time without an alarm, the next one of the same key is not delayed. */
+/** After this time without an alarm, the next alarm with the same key is not delayed. */
 const forgetMilliseconds = 120_000;
 
 /** A container that ran this long is not in a crash loop. After the same time Docker resets its restart delay. */
@@ -69,7 +69,7 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
   };
 }
 
-/** Four alarms are passed on at once: some restarts, by hand or with the node, are not a loop yet. */
+/** The first four alarms are not delayed: a few restarts, by hand or by a reboot, are not a crash loop yet. */
 function delayAfter(raised: number): number {
   if (raised < 4) return debounceMilliseconds;
   return Math.min(longestDelayMilliseconds, 1_000 * 2 ** (raised - 3));

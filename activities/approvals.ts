@@ -20,7 +20,7 @@ import { isOpen, type AnswerInput, type ApprovalRecord } from './store/approvals
 import type { StoredDeclaration } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 
-/** Hexadecimal digits of a fingerprint, which people may have to compare: 80 bits. */
+/** Length of a fingerprint in hexadecimal digits (80 bits). People may have to compare fingerprints. */
 const fingerprintLength = 20;
 
 /** A short hash of a text, for people. */
@@ -102,7 +102,7 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
 
 type AnswerStore = Pick<Store, 'approvals' | 'declarations' | 'inventory'>;
 
-/** @throws CkeError ApprovalRefused when the policy in force demands another person than the one who asked for the change */
+/** @throws CkeError ApprovalRefused when the policy in force forbids people to approve a change that they requested */
 async function demandAnother(store: AnswerStore, cluster: string, { fingerprint, by }: AnswerInput): Promise<void> {
   if ((await store.approvals.policy(cluster))?.by_another_person !== true) return;
   const question = (await store.approvals.list(cluster)).find((one) => one.fingerprint === fingerprint);
@@ -121,8 +121,8 @@ async function demandAnother(store: AnswerStore, cluster: string, { fingerprint,
 }
 
 /**
- * Who asked for the change that a question is about: by a command, or by the last edit of that part of the declaration. Edits of other
- * parts don't count. Empty when nobody is on record.
+ * The people who requested the change that awaits approval: they ran the command, or last edited that part of the declaration. Edits of
+ * other parts don't count. The list is empty when nobody is on record.
  */
 async function askersOf(store: AnswerStore, cluster: string, question: ApprovalRecord): Promise<string[]> {
   if (question.askedBy !== undefined) return [question.askedBy];
@@ -147,7 +147,7 @@ async function askersOf(store: AnswerStore, cluster: string, question: ApprovalR
   return askers;
 }
 
-/** Who applied the text of a revision. For a text from an inventory: who set the template, and who approved its removals. */
+/** The people who applied a revision. If an inventory generated it, they include whoever set the template or approved the removals. */
 async function authorsOf(
   { inventory }: AnswerStore,
   cluster: string,

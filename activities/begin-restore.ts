@@ -26,7 +26,7 @@ export interface RestorePorts extends DownloadPorts {
 
 type Begun = Exclude<EtcdRecord, { state: 'never' }>;
 
-/** Orders a restore by changing the record. The next operation carries it out, and a later one can continue it. */
+/** Orders a restore by changing the record. The next operation carries out the restore, and a later operation can resume it. */
 export function restoreActivities(ports: RestorePorts): RestoreActivities {
   return {
     async beginRestore(order) {
@@ -72,7 +72,7 @@ async function begin(ports: RestorePorts, declaration: Declaration, { order, sna
     return;
   }
   await demandLostQuorum(ports, declaration, { order, known });
-  // The new epoch locks out running operations: what they changed would be lost in the restore.
+  // The new epoch locks out running operations: their changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
   const { token, memberships } = founding(declaration);
   const restored: EtcdRecord = {
@@ -121,8 +121,8 @@ async function factsOf(ports: RestorePorts, declaration: Declaration, { order, k
     throw silentControlPlanes(declaration.name, silent, lost);
   if (voters !== undefined) return { ...rest, voters };
   const total = Object.values(known.memberships).filter(({ state }) => state !== 'removed').length;
-  // A majority that runs and can't be asked may have a quorum, so a person has to look first. One of the recorded members may be a learner
-  // without a vote.
+  // If a majority runs but can't be queried, it may still have a quorum, so a person has to check first. One of the recorded members may
+  // be a learner without a vote.
   if (running.length >= quorum(Math.max(1, total - 1))) return { ...rest, voters: undefined, running };
   return { ...rest, voters: { synced: running.length, total } };
 }

@@ -18,8 +18,8 @@ interface CampaignPorts {
 }
 
 /**
- * Activities of campaigns: they change what the cluster should be, and watch. Only reconcile acts on the cluster, so that the safety rules
- * are asked in one place.
+ * Activities of campaigns: they change the cluster's desired state, and watch the progress. Only reconcile acts on the cluster, so that
+ * the safety rules are checked in one place.
  */
 export function campaignActivities({ store, declarations, observe }: CampaignPorts): CampaignActivities {
   return {
@@ -112,7 +112,9 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
   };
 }
 
-/** Whether a machine under repair was not checked for two minutes: the cluster's workflow has to be woken, since its interval is long. */
+/**
+ * Whether a machine under repair was not checked for two minutes. Then the cluster's workflow has to be woken, since its interval is long.
+ */
 function isForgotten(record: RepairRecord | undefined): boolean {
   if (record === undefined || !hasTurn(record)) return false;
   return Date.now() - Date.parse(record.unhealthyAt ?? record.at) > 120_000;

@@ -33,7 +33,10 @@ export interface ChangePorts {
   operation(): Promise<'running' | 'none'>;
 }
 
-/** Why a change is refused; empty: it may be accepted. Looks at both declarations, at other clusters, and at the running cluster. */
+/**
+ * Returns the reasons to refuse a change, or an empty list if it may be accepted. Looks at both declarations, at other clusters, and at
+ * the running cluster.
+ */
 export async function findChangeProblems(
   ports: ChangePorts,
   { accepted, wished, lost }: DeclarationChange,

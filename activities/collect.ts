@@ -3,7 +3,7 @@ interface Limit {
   tooLong: () => Error;
 }
 
-/** Reads a stream to its end, or until it exceeds the limit. @throws the error that `tooLong` makes */
+/** Reads a stream to its end, or until it exceeds the limit. @throws the error that `tooLong` returns */
 export async function collect(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   { mostBytes, tooLong }: Limit,

@@ -11,14 +11,14 @@ interface CommandOptions {
   field: string;
   /** Name of the node, or address of the machine, for error messages; absent for a command without a machine. */
   machine?: string;
-  /** Limit for one attempt; 0: no limit. */
+  /** Time limit for one attempt; 0 means no limit. */
   timeoutSeconds: number;
   /** Field of the declaration that can raise this limit. */
   timeoutField?: string;
   /** Attempts after the first one. */
   retries: number;
   intervalSeconds: number;
-  /** Asked before each further attempt: whether the previous attempt has done its work, although it seemed to fail. */
+  /** Called before each retry. Returns true if the previous attempt did its work, although it seemed to fail. */
   isDone?: () => Promise<boolean>;
   /** Longest accepted output; 1 MiB when absent. */
   mostBytes?: number;

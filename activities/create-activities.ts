@@ -61,7 +61,7 @@ export interface Ports {
   snapshots: string;
   /** Called with each observation of an operation, for the worker's gauges. */
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
-  /** Signals the entity of a cluster. */
+  /** Signals a cluster's workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
   takeLooks: WatchPorts['takeLooks'];
   /** Deletes the schedules of a destroyed cluster; succeeds if there are none. */

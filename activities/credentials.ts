@@ -18,18 +18,18 @@ export interface OwnCredentials {
   kubernetes(declaration: Declaration): Promise<ClientCredentials>;
 }
 
-/** What audit logs call the worker. */
+/** The worker's user name in audit logs. */
 const workerUser = 'cke:worker';
 
 interface Held {
   credentials: ClientCredentials;
-  /** When half of its lifetime is over: milliseconds since 1970. */
+  /** When half of the certificate's lifetime is over, in milliseconds since 1970. */
   renewAt: number;
 }
 
 /**
- * Issued by Vault when first needed, and again after half of their lifetime. The cluster's own certificates are not used, since they may
- * have expired.
+ * Vault issues these certificates when they are first needed, and again after half of their lifetime. The cluster's own certificates are
+ * not used, since they may have expired.
  */
 export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnCredentials {
   const held = new Map<string, Promise<Held>>();

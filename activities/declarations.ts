@@ -44,8 +44,8 @@ export function acceptedDeclarations(stored: Pick<StoredDeclarations, 'get'>): A
 }
 
 /**
- * A stored revision with its trusted CAs. It is not judged again by the rules of this release.
- * @throws CkeError DeclarationRefused where this release can't read its form
+ * A stored revision with its trusted CAs. The revision is not validated again against the rules of this release.
+ * @throws CkeError DeclarationRefused if this release can't read the revision's format
  */
 export function declarationOf(
   cluster: string,
@@ -73,7 +73,7 @@ export interface NextDeclaration {
   text: string;
 }
 
-/** Judges a text as the next revision, by this release's rules. Versions and defaults that it does not name are kept. */
+/** Judges a text as the next revision, by this release's rules. Versions and defaults that the text omits keep their current values. */
 export function parseNext({ cluster, latest, text }: NextDeclaration): DeclarationParsing {
   if (latest === undefined) return parseDeclaration(text);
   return parseDeclaration(text, versionsInForce(cluster, latest));
@@ -93,9 +93,9 @@ export function judgeDeclaration(next: NextDeclaration): Declaration {
 }
 
 /**
- * Judges an accepted text in which a node was replaced by the program. Only problems that the edit causes count: rules of a later release
- * must not prevent the replacement of a dead control plane.
- * @throws CkeError DeclarationRefused with the problems that the edit has brought
+ * Validates an accepted text after this program has replaced a node in it. Only problems that the edit causes count: rules of a later
+ * release must not prevent the replacement of a dead control plane.
+ * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
 export function judgeEdit({ cluster, latest, text }: NextDeclaration): Declaration {
   const parsing = parseNext({ cluster, latest, text });

@@ -13,7 +13,7 @@ export interface FollowNode {
   alarms: Alarms;
   begun: WatchBegun;
   signal: AbortSignal;
-  /** Resolves when the node answers to any other caller, such as an observation or a step. */
+  /** Resolves when the node answers any other caller, such as an observation or a step. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
   /** Called before any alarm: at each event, and when the stream opens or breaks. */
   onChange?: (stream: EventStream) => void;
@@ -62,14 +62,15 @@ const shortestPause = 1_000;
 const longestPause = 60_000;
 
 /**
- * Longest pause after a refused login, in milliseconds. It can be short: the connection remembers the refusal, so asking again causes no
- * further login, but a new key from Vault is tried at once.
+ * Longest pause after a refused login, in milliseconds. The pause can be short: the connection remembers the refusal, so a retry causes no
+ * further login. A new key from Vault is still tried at once.
  */
 const longestPauseWhenRefused = 10_000;
 
 /**
  * Milliseconds until a silent node is tried again: an eighth of the time it has been silent, a minute at most, so that a reboot of two
- * minutes is noticed within 15 s. Up to a third less at random, so that nodes which failed together are not contacted together.
+ * minutes is noticed within 15 s. The pause is shortened by up to a third at random, so that nodes which failed together are not contacted
+ * together.
  */
 export function reconnectPause(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
   const longest = isRefusal(error) ? longestPauseWhenRefused : longestPause;

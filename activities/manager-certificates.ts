@@ -11,12 +11,12 @@ export interface ManagerCertificate {
   notAfter: Date;
 }
 
-/** How long a server may take to show its certificate. */
+/** How long a server may take to present its certificate. */
 const longestMilliseconds = 5_000;
 
 /**
- * The certificates that the manager's servers show now, and the caller's own certificate, with `caller` as its owner. A server that does
- * not answer, or does not use TLS, is left out. Rejects when the caller's own files can't be read.
+ * The certificates that the manager's servers present now, and the caller's own certificate, with `caller` as its owner. A server that
+ * does not answer, or does not use TLS, is left out. Rejects when the caller's own files can't be read.
  */
 export async function managerCertificates(
   { etcd, temporal, vault }: Settings,

@@ -32,7 +32,7 @@ export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declar
 /**
  * Downloads a snapshot from the declared bucket to this machine, unless an earlier attempt did. The file gets its final name once it is
  * complete and verified.
- * @throws CkeError BackupFailed, InvalidRequest where no bucket is declared, NotInitialised
+ * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
 export async function download(ports: DownloadPorts, declaration: Declaration, place: string): Promise<SnapshotFile> {
   const path = pathOfDownload(ports, declaration, place);
@@ -42,7 +42,7 @@ export async function download(ports: DownloadPorts, declaration: Declaration, p
   const home = snapshotDirectory(declaration, ports.snapshots);
   await mkdir(home, { recursive: true, mode: 0o700 });
   await demandRoom({ place, home, bytes: await sizeInS3(wanted) });
-  // A name of its own for each attempt: an earlier one that lost its worker's heartbeat may still be writing.
+  // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
     await copyFromS3({ ...wanted, path: partial });
@@ -55,8 +55,8 @@ export async function download(ports: DownloadPorts, declaration: Declaration, p
 }
 
 /**
- * Checks that there is a snapshot in this place, a file or an object, without reading it.
- * @throws CkeError BackupFailed, InvalidRequest where no bucket is declared, NotInitialised
+ * Checks that a snapshot exists at `place` (a file or an S3 object), without reading the snapshot.
+ * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
 export async function demandSnapshot(ports: DownloadPorts, declaration: Declaration, place: string): Promise<void> {
   if (!isInBucket(place)) return demandSnapshotFile(place);

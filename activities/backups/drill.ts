@@ -60,7 +60,7 @@ const logBytes = 256e6;
 
 /**
  * Restores the newest snapshot of this machine into a temporary etcd, and compares its keys with the cluster's.
- * @throws CkeError BackupFailed, and those of Vault
+ * @throws CkeError BackupFailed, or an error from Vault
  */
 async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
   const { kept, counted } = await ports.store.backups.get(declaration.name);
@@ -96,7 +96,9 @@ async function missingPrograms(): Promise<string | undefined> {
   return `${missing.join(' and ')} can't be run on ${hostname()}: install etcd's programs into the PATH of the worker`;
 }
 
-/** The disk has to keep room for the next snapshot. In memory etcd needs an index of the keys, which is smaller than the database. */
+/**
+ * The drill must leave disk space for the next snapshot. In memory etcd needs an index of the keys, which is smaller than the database.
+ */
 async function missingRoom(path: string, { bytes }: Backup): Promise<string | undefined> {
   const { bavail, bsize } = await statfs(dirname(path));
   const room = [
@@ -110,7 +112,7 @@ async function missingRoom(path: string, { bytes }: Backup): Promise<string | un
 /** Name and address in the drill's certificate. No node has this name. */
 const serverAddress = '127.0.0.1';
 
-/** Request for a certificate like a member's, valid for two hours. */
+/** Builds the request for a server certificate like an etcd member's, but valid for two hours. */
 export function drillCertificate(declaration: Declaration): CertificateRequest {
   const [node] = controlPlanes(declaration);
   if (node === undefined) throw new RangeError('a declaration has control planes');

@@ -37,7 +37,7 @@ interface Copied {
   undeleted?: string;
 }
 
-/** Size of one part of an upload. S3 accepts 10,000 parts, so snapshots up to 160 GB. */
+/** Size of one part of an upload. S3 accepts 10,000 parts, so a snapshot can have up to 160 GB. */
 const partBytes = 16 * 1024 * 1024;
 
 /**
@@ -103,7 +103,7 @@ function objectAt(place: string): { Bucket: string; Key: string } {
   return { Bucket, Key };
 }
 
-/** The SDK adds checksum headers to every upload with `WHEN_SUPPORTED`, and only where the API demands them with `WHEN_REQUIRED`. */
+/** The SDK adds checksum headers to every upload with `WHEN_SUPPORTED`, but with `WHEN_REQUIRED` only if the API demands them. */
 type Checksums = 'WHEN_REQUIRED' | 'WHEN_SUPPORTED';
 
 function clientOf({ target: { endpoint, region }, credentials }: Access, checksums: Checksums): S3Client {

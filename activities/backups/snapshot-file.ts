@@ -9,7 +9,7 @@ import { checksumBytes, checksumFits, endsInChecksum } from '../../cluster/etcd/
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { fileTrouble } from '../../cluster/file-trouble.ts';
 
-/** Ending of the names of snapshots that were downloaded for one restore. They don't count as kept snapshots. */
+/** File name suffix of snapshots that were downloaded for one restore. They don't count as kept snapshots. */
 export const downloadEnding = '.downloaded';
 
 /** A verified snapshot on this machine. */
@@ -21,8 +21,8 @@ export interface SnapshotFile {
 }
 
 /**
- * The file at `machine:/path` (or `/path`), whose content fits the SHA-256 that etcd put at its end (W-10).
- * @throws CkeError BackupFailed when it is on another machine, is not there, or is no snapshot
+ * Verifies the file at `machine:/path` (or `/path`) against the SHA-256 that etcd appended to it (W-10).
+ * @throws CkeError BackupFailed when the file is on another machine, is missing, or is not a snapshot
  */
 export async function openSnapshotFile(place: string): Promise<SnapshotFile> {
   return verifiedFile(place, pathHere(place));
@@ -39,7 +39,7 @@ function pathHere(place: string): string {
   return path;
 }
 
-/** Verifies the checksum of the snapshot at `path`. Errors name `place`, where it came from. @throws CkeError BackupFailed */
+/** Verifies the checksum of the snapshot at `path`. Errors name the snapshot's origin, `place`. @throws CkeError BackupFailed */
 export async function verifiedFile(place: string, path: string): Promise<SnapshotFile> {
   const bytes = await sizeOf(place, path);
   demandUsable(place, endsInChecksum(bytes));
@@ -64,7 +64,7 @@ export function placeHere(path: string): string {
   return `${hostname()}:${path}`;
 }
 
-/** Path of `machine:/path` if that is this machine; undefined for another machine or a bucket. */
+/** The path in `machine:/path` if `machine` is this machine; undefined for another machine or a bucket. */
 export function pathOnThisMachine(place: string): string | undefined {
   const here = placeHere('');
   const path = place.startsWith(here) ? place.slice(here.length) : place;

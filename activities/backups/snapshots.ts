@@ -14,7 +14,7 @@ export interface BackupPorts {
   store: Pick<Store, 'records' | 'backups'>;
   etcd: Pick<EtcdClusters, 'snapshot'>;
   credentials: OwnCredentials;
-  /** Directory of this machine for snapshots, where the declaration names none. */
+  /** Directory of this machine for snapshots, if the declaration names none. */
   snapshots: string;
 }
 
@@ -26,7 +26,7 @@ const beforeChangeMs = 100_000;
 const backupMs = 20 * 60_000;
 
 /**
- * Takes a verified snapshot before members are changed, keeps it on this machine, and puts it on record.
+ * Takes a verified snapshot before members are changed, keeps it on this machine, and records it.
  * @throws CkeError EtcdUnavailable, QuorumAtRisk, SettingsInvalid, StoreConflict
  */
 export async function snapshotBeforeChange(ports: BackupPorts, declaration: Declaration): Promise<void> {
@@ -34,7 +34,7 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
 }
 
 /**
- * Takes a verified snapshot, no older than the one before it (W-10), keeps it on this machine, and puts it on record.
+ * Takes a verified snapshot, no older than the one before it (W-10), keeps it on this machine, and records it.
  * @throws CkeError as snapshotBeforeChange
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {
@@ -54,7 +54,7 @@ interface CopyPorts {
  */
 export async function copyToBucket(ports: CopyPorts, declaration: Declaration, backup: Backup): Promise<Backup> {
   const { name: cluster, etcd_backup: wanted } = declaration;
-  // The bucket was taken out of the declaration since.
+  // The bucket was removed from the declaration after the snapshot was taken.
   if (wanted?.s3 === undefined) return backup;
   const { s3: target, retention: keep } = wanted;
   const { backups } = ports.store;
@@ -62,7 +62,7 @@ export async function copyToBucket(ports: CopyPorts, declaration: Declaration, b
     const path = pathOnThisMachine(backup.place);
     if (path === undefined) throw elsewhere(backup);
     const credentials = await ports.vault.bucketCredentials({ cluster, entry: target.credentials_secret });
-    // Loaded only for clusters that back up to S3: its client takes 10 MB.
+    // The S3 client takes 10 MB, so it is loaded only for clusters that back up to S3.
     const { copyToS3 } = await import('./s3.ts');
     const { place, ...pruned } = await copyToS3({ target, credentials, cluster, path, bytes: backup.bytes, keep });
     const copied = { ...backup, at: new Date().toISOString(), place };
@@ -76,7 +76,7 @@ export async function copyToBucket(ports: CopyPorts, declaration: Declaration, b
   }
 }
 
-/** Retryable: with several workers, the next attempt may run on the machine that has the snapshot. */
+/** This error is retryable: with several workers, the next attempt may run on the machine that has the snapshot. */
 function elsewhere({ place }: Backup): CkeError {
   return new CkeError({
     code: 'BackupFailed',
@@ -86,7 +86,7 @@ function elsewhere({ place }: Backup): CkeError {
   });
 }
 
-/** Takes a snapshot, keeps it on this machine, and puts it on record. */
+/** Takes a snapshot, keeps it on this machine, and records it. */
 async function keepHere(
   { store, etcd, credentials, snapshots }: BackupPorts,
   declaration: Declaration,

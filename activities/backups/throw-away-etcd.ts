@@ -32,7 +32,7 @@ const endsWithUs = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
 
 /**
  * Restores a snapshot into a temporary etcd with one member, on a random port of 127.0.0.1, and calls `read` with it. The process and its
- * files are removed afterwards; those of a killed attempt are removed by the next one.
+ * files are removed afterwards; if an attempt is killed, the next attempt removes its files.
  * @throws CkeError BackupFailed
  */
 export async function inThrowAwayEtcd<T>(given: Throwaway, read: (endpoint: string) => Promise<T>): Promise<T> {
@@ -86,7 +86,7 @@ async function serve<T>(
   }
 }
 
-/** etcd chooses its port, and logs it when it serves. */
+/** etcd chooses its port, and logs the address once it accepts clients. */
 async function addressIn(log: string): Promise<string> {
   const deadline = Date.now() + startMs;
   for (;;) {

@@ -5,13 +5,13 @@ export interface EtcdUserActivities {
   ensureEtcdUser(input: { cluster: string } & EtcdUser): Promise<void>;
 }
 
-/** The servers' part of a rotation of the SSH key. Vault's secret says which keys are meant, so no key is passed. */
+/** Activities that change the servers during an SSH key rotation. They read the keys from Vault, so no key is passed. */
 export interface SshKeyActivities {
-  /** Names of the nodes, and of the bastion, that the common key opens; and of those that have a key of their own. */
+  /** `servers` names the nodes and the bastion that use the common key; `own` names those that have their own key. */
   serversOfSshKey(input: { cluster: string }): Promise<{ servers: string[]; own: string[] }>;
-  /** Adds the new key, and checks that it opens the server. */
+  /** Adds the new key, and checks that the server accepts it. */
   authoriseNextKey(input: { cluster: string; node: string }): Promise<void>;
-  /** Removes the old key, and checks that it is refused. Does nothing where the new key does not open the server. */
+  /** Removes the old key, and checks that it is refused. Does nothing if the server does not accept the new key. */
   withdrawPreviousKey(input: { cluster: string; node: string }): Promise<void>;
 }
 

@@ -29,7 +29,7 @@ export interface DestructionActivities {
 export type DismantlingActivities = DestructionActivities &
   Pick<DepartureActivities, 'removeContainer' | 'removeFiles' | 'removeFileContainer' | 'forgetNode'>;
 
-/** A campaign changes what the cluster should be, then watches until reconcile has done it. */
+/** A campaign changes the cluster's desired state, then watches until reconcile has reached that state. */
 export interface CampaignActivities {
   /** Accepts a declaration that was edited from revision `baseRevision`. Idempotent: a text that is accepted already is no conflict. */
   acceptDeclaration(input: {
@@ -101,7 +101,7 @@ export interface RotationWish {
   by: string;
   /** Nodes that the rotation does not wait for. */
   without: string[];
-  /** What happens to pods that know only the old CA; absent: no change. */
+  /** What happens to pods that know only the old CA. If absent, the policy stays unchanged. */
   pods?: PodPolicy;
   /** `back` rolls back: the old issuer signs again, and the new one is dropped. */
   turn?: 'back';
@@ -116,17 +116,20 @@ export interface RotationLook {
   more: number;
 }
 
-/** The campaign changes which CAs are trusted and which one signs. Reconcile installs them; `settleHolders` reaches what reconcile does not. */
+/**
+ * The campaign changes which CAs are trusted and which one signs. Reconcile installs the CAs; `settleHolders` updates the holders of a CA
+ * that reconcile does not manage.
+ */
 export interface RotationActivities {
-  /** Creates the new issuer and begins the rotation; a running one is continued. Throws RotationRefused. */
+  /** Creates the new issuer and begins the rotation; a running rotation is continued. Throws RotationRefused. */
   beginRotation(input: RotationPlace & RotationWish & { to: string }): Promise<Rotation>;
   directRotation(input: RotationPlace & RotationWish): Promise<Rotation>;
   lookAtRotation(input: RotationPlace): Promise<RotationLook>;
-  /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last one. Idempotent. */
+  /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last stage. Idempotent. */
   advanceRotation(input: RotationPlace & { stage: RotationStage }): Promise<void>;
   /**
-   * Where the stage needs it: restarts workloads, removes the old CA from what API servers publish, updates the CAs that Vault trusts for
-   * the plugins' login.
+   * Depending on the stage, restarts workloads, removes the old CA from the CAs that API servers publish, or updates the CAs that Vault
+   * trusts for the plugins' login.
    */
   settleHolders(input: RotationPlace): Promise<void>;
 }
@@ -156,6 +159,9 @@ export interface EncryptionActivities {
   beginKeyChange(input: { cluster: string; by: string }): Promise<{ change: string }>;
   /** Records the next stage if the present one is complete. `clean`: a pass over all Secrets found none with the old key. */
   advanceKeyChange(input: { cluster: string; secrets: 'clean' | 'unknown' }): Promise<KeyChangeLook>;
-  /** Rewrites Secrets that the old key encrypts, for some seconds. `after` in the result is where to continue; absent: all are done. */
+  /**
+   * Rewrites Secrets that the old key encrypts, for some seconds. `after` in the result is the key to continue from; it is absent when the
+   * pass is complete.
+   */
   rewriteSecrets(input: RewriteInput): Promise<RewriteInput>;
 }

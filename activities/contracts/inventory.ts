@@ -4,7 +4,7 @@ import type { RepairOrder } from './campaigns.ts';
 
 export interface InventoryOrder {
   cluster: string;
-  /** Who asked, such as `alice@bastion`; absent when the schedule did, which never builds a new cluster. */
+  /** Who requested the run, such as `alice@bastion`. Absent for a scheduled run, which never builds a new cluster. */
   by?: string;
   /** Fingerprint of the withheld node removals that `by` approves. */
   approved?: string;
@@ -27,11 +27,11 @@ export interface InventoryNews {
 export interface InventoryActivities {
   /** Returns what `applyInventory` would change, and changes nothing. */
   planFromInventory(input: InventoryOrder): Promise<InventoryRun>;
-  /** Like `planFromInventory`, for a template that is not stored. Asks the template's inventory, which may run a command. */
+  /** Like `planFromInventory`, for a template that is not stored. Queries the template's inventory, which may run a command. */
   planFromTemplate(input: TemplateOrder): Promise<InventoryRun>;
   /**
-   * Generates the declaration from the inventory, accepts it as the next revision, and records the run. `repairs`: machines that it added
-   * to the repair queue; absent when there are none.
+   * Generates the declaration from the inventory, accepts it as the next revision, and records the run. `repairs` lists the machines that
+   * the run added to the repair queue, and is absent when there are none.
    */
   applyInventory(input: InventoryOrder): Promise<InventoryNews & { repairs?: RepairOrder[] }>;
   /** Records that the inventory could not be read. */

@@ -17,7 +17,7 @@ export interface Round {
   /** Fencing epoch. Absent in an operation's first round, which takes the next epoch and so locks out earlier operations (E-03). */
   epoch?: number;
   setAside: SetAside[];
-  /** Only in the first round: a saved plan whose declaration is accepted if this round would plan the same steps. */
+  /** Only in the first round: a saved plan. Its declaration is accepted if this round would plan the same steps. */
   planned?: PlannedChange;
   /** Shown to people who are asked for an approval. */
   requestedBy?: string;
@@ -36,7 +36,7 @@ export interface Decision {
   intervalSeconds: number;
   /** How many nodes a batch may change at the same time. */
   lanes: number;
-  /** Into how many shares a look at all nodes is cut; absent for a small cluster. */
+  /** Number of shares that a look at all nodes is split into; absent for a small cluster. */
   shares?: number;
   /** RFC 3339. The decision covers everything that happened before this time. */
   observedAt: string;
@@ -59,14 +59,14 @@ export interface OperationActivities {
   }): Promise<void>;
 }
 
-/** Answers of people to questions for approval. */
+/** Activities that request approvals and record people's answers. */
 export interface ApprovalActivities {
   /** @throws CkeError ApprovalRefused with the reason */
   answerApproval(input: { cluster: string } & AnswerInput): Promise<PendingApproval>;
   /**
    * Asks for the approval of another person before a CA is rotated, if the policy in force demands it. Returns what is missing, as part of
-   * a sentence, or undefined when the rotation may begin. `to`: name of the new CA.
-   * @throws CkeError RotationRefused when somebody has rejected it
+   * a sentence, or undefined when the rotation may begin. `to` is the name of the new CA.
+   * @throws CkeError RotationRefused when somebody has rejected the rotation
    */
   missingForRotation(input: { cluster: string; of: Rotatable; to: string; by: string }): Promise<string | undefined>;
 }
@@ -81,7 +81,9 @@ export interface TellWebhook {
 }
 
 export interface NotifyActivities {
-  /** Posts one story to one webhook; does nothing when the webhook is not declared any more. Throws NotificationFailed. */
+  /**
+   * Posts one notification (`story`) to one webhook; does nothing when the webhook is not declared any more. Throws NotificationFailed.
+   */
   tellWebhook(input: TellWebhook): Promise<void>;
 }
 
@@ -102,13 +104,13 @@ export interface ViewActivities {
 
 /** Daily maintenance of Vault. */
 export interface VaultUpkeepActivities {
-  /** Deletes expired certificates of one authority from Vault. Does nothing for the CA of vault-kms where there is none. */
+  /** Deletes expired certificates of one authority from Vault. Does nothing for the CA of vault-kms if the cluster has no such CA. */
   tidyAuthority(input: { cluster: string; authority: Authority }): Promise<void>;
   /** Replaces the secret-id of this machine when less than a third of its lifetime is left. */
   renewSecretId(input: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }>;
 }
 
-/** `copy` is there while the snapshot still has to be copied to the declared bucket. */
+/** `copy` is set while the snapshot still has to be copied to the declared bucket. */
 export type BackupOutcome = { outcome: 'kept'; backup: Backup; copy?: 'to come' } | { outcome: 'no etcd yet' };
 
 /** Backups of a cluster's etcd. Nothing in the cluster is changed. */
@@ -148,7 +150,7 @@ export interface RestoreActivities {
   beginRestore(input: RestoreOrder): Promise<void>;
 }
 
-/** Before a restore, `place` says from which snapshot; before a recovery, `from` names the node whose data are used. */
+/** Before a restore, `place` names the snapshot; before a recovery, `from` names the node whose data are used. */
 export interface SurvivorsOrder extends Pick<RestoreOrder, 'cluster' | 'lost' | 'by'> {
   from?: string;
   place?: string;
@@ -187,8 +189,8 @@ export type WatchBegun = 'at first' | 'again';
 
 export interface WatchActivities {
   /**
-   * Watches the management etcd and the nodes' Docker events, and wakes the entity; ends when it is cancelled or its worker stops.
-   * `again`: the watch was interrupted, so it wakes the entity at once for what it may have missed.
+   * Watches the management etcd and the nodes' Docker events, and wakes the cluster's workflow; ends when it is cancelled or its worker
+   * stops. `again` means that the watch was interrupted and may have missed events, so the workflow is woken at once.
    */
   watchCluster(input: { cluster: string; begun: WatchBegun }): Promise<void>;
 }

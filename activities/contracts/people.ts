@@ -1,8 +1,8 @@
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 
 /**
- * Writes into the management etcd that the worker does for people with a login. Approvals depend on the names in them, so people's own etcd
- * users may not write them.
+ * The worker writes these records to the management etcd on behalf of logged-in people. Approvals depend on the names in the records, so
+ * people's own etcd users may not write them.
  */
 export interface PeopleActivities {
   setInventoryTemplate(input: { cluster: string; text: string; replaces: number; by: string }): Promise<void>;

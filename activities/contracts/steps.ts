@@ -5,7 +5,10 @@ import type { Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Mandate, NodeMandate, ComponentMandate } from './mandates.ts';
 
-/** Activities on one node, each with one outside call. Each reads, checks, acts and verifies; a retry adopts what it finds. */
+/**
+ * Activities on one node, each with one outside call. Each reads, checks, acts and verifies; a retry adopts the work of an earlier
+ * attempt.
+ */
 export interface NodeActivities {
   /** Lists all unmet requirements of the node. Throws PreflightFailed. */
   checkNode(input: NodeMandate): Promise<void>;
@@ -19,9 +22,9 @@ export interface NodeActivities {
   stopContainer(input: ComponentMandate & { containerId: string }): Promise<void>;
   /** Records how the node is reached, before anything is installed there. */
   enrolNode(input: NodeMandate): Promise<void>;
-  /** Waits some seconds until the component serves. Throws CrashLoop with its last log lines, or NotHealthy when it does not run. */
+  /** Waits some seconds until the component is healthy. Throws CrashLoop with its last log lines, or NotHealthy when it does not run. */
   awaitHealthy(input: ComponentMandate): Promise<void>;
-  /** Waits until the container serves with the installed certificates, and records that. Throws NotHealthy. */
+  /** Waits until the container presents the installed certificates, and records that it does. Throws NotHealthy. */
   awaitCertificates(input: ComponentMandate & { containerId: string }): Promise<void>;
   installCniConfiguration(input: NodeMandate & { podCidr?: string }): Promise<void>;
 }
@@ -37,17 +40,19 @@ export interface EtcdActivities {
   /** Waits until every member is in sync, and records the end of the bootstrap. */
   concludeBootstrap(input: Mandate): Promise<void>;
   moveLeaderAway(input: NodeMandate): Promise<void>;
-  /** Pulls the image, checks on fresh facts that the quorum survives a restart, and replaces or starts the voter's container. */
+  /**
+   * Pulls the image, checks against the current state that the quorum survives a restart, and replaces or starts the voter's container.
+   */
   restartMember(input: NodeMandate & { containerId?: string }): Promise<void>;
   /** Starts the stopped container of a voter unchanged, if its data directory is intact; also on a node that is leaving. */
   startMember(input: NodeMandate & { containerId: string }): Promise<void>;
   awaitMemberSynced(input: NodeMandate): Promise<void>;
   enableEtcdAuthentication(input: Mandate): Promise<void>;
-  /** Streams a snapshot to the worker's machine and verifies it (W-10): before every membership change. */
+  /** Streams a snapshot to the worker's machine and verifies it (W-10). Runs before every membership change. */
   takeEtcdSnapshot(input: Mandate): Promise<void>;
-  /** Records a new membership of the node with a new data directory, or adopts that of an interrupted attempt. */
+  /** Records a new membership of the node with a new data directory, or adopts an interrupted attempt's membership. */
   recordMembership(input: NodeMandate): Promise<void>;
-  /** Adds the node's member as a learner and records its id, or adopts it. */
+  /** Adds the node's member as a learner and records its id, or adopts the learner that an earlier attempt added. */
   addLearner(input: NodeMandate): Promise<void>;
   /** Starts a learner for the first time, on its empty directory (W-04). */
   startLearner(input: NodeMandate): Promise<void>;
@@ -69,8 +74,8 @@ export interface EtcdActivities {
 /** Activities on nodes that have left the declaration. All except `evictPods` refuse a declared node. */
 export interface DepartureActivities {
   /**
-   * Cordons the node and asks each of its pods once to leave (Eviction API). Refusals are recorded with their reasons. A declared node is
-   * drained only for an upgrade, a reboot or a repair, and a former one only for its removal.
+   * Cordons the node and tries once to evict each of its pods (Eviction API). Refusals are recorded with their reasons. A declared node is
+   * drained only for an upgrade, a reboot or a repair, and a former node only for its removal.
    */
   evictPods(input: NodeMandate & { before: DrainNode['before'] }): Promise<void>;
   /** Stops and removes the container of a component. Not for etcd. */
@@ -91,12 +96,12 @@ export interface BootActivities {
 /** Activities for a requested reboot; each does nothing when the reboot was cancelled. */
 export interface RebootActivities {
   /**
-   * Records the machine's boot id, then tells it to reboot. When that fails, postpones the reboot and throws NotHealthy or DockerFailed.
+   * Records the machine's boot id, then reboots the machine. When that fails, postpones the reboot and throws NotHealthy or DockerFailed.
    */
   rebootMachine(input: NodeMandate): Promise<void>;
-  /** Ends the reboot when the machine has booted since it was told to. */
+  /** Ends the reboot when the machine has booted since the reboot command. */
   checkBoot(input: NodeMandate): Promise<void>;
-  /** Records that a drain was given up, and when the next may begin: later each time. */
+  /** Records that a drain was given up, and when the next drain may begin. The delay grows each time. */
   postponeReboot(input: NodeMandate & { because: string }): Promise<void>;
 }
 
@@ -109,7 +114,7 @@ export interface RepairActivities {
   checkRepair(input: NodeMandate): Promise<void>;
   /** Records that the next command begins, then runs it. A failed command throws NotHealthy, and the repair has failed. */
   repairMachine(input: NodeMandate): Promise<void>;
-  /** Records that a drain was given up, and when the next one may begin: later after each time. */
+  /** Records that a drain was given up, and when the next drain may begin. The delay grows each time. */
   postponeRepair(input: NodeMandate & { because: string }): Promise<void>;
 }
 
@@ -122,7 +127,10 @@ export interface KubernetesActivities {
   updateNodeAttributes(input: NodeMandate): Promise<void>;
 }
 
-/** Objects of users. Only their keys are passed: definitions are in the management etcd, and data of Secrets in Vault. */
+/**
+ * Activities on user-defined objects. Only the objects' keys are passed: definitions are in the management etcd, and data of Secrets in
+ * Vault.
+ */
 export interface ResourceActivities {
   /** Applies the objects by rank. Refusals of API servers are recorded. */
   applyResources(input: Mandate & { keys: ResourceKey[] }): Promise<void>;
@@ -131,7 +139,7 @@ export interface ResourceActivities {
 }
 
 export interface SigningActivities {
-  /** Gives approved CertificateSigningRequests a certificate, or the condition Failed where a request breaks its signer's rules. */
+  /** Gives approved CertificateSigningRequests a certificate, or the condition Failed if a request breaks its signer's rules. */
   signRequests(input: Mandate & { names: string[] }): Promise<void>;
 }
 

@@ -16,7 +16,7 @@ export interface RecordPorts {
   vault: Pick<Vault, 'firstCiphers' | 'transitKey'>;
 }
 
-/** Records how a new cluster encrypts its Secrets, before its first process starts, unless that is recorded. */
+/** Records how a new cluster encrypts its Secrets, before its first process starts. Keeps an existing record. */
 export async function recordEncryption({ store, vault }: RecordPorts, declaration: Declaration): Promise<void> {
   const { name: cluster, secrets_encryption } = declaration;
   if ((await store.encryption.get(cluster)) !== undefined) return;
@@ -38,13 +38,13 @@ async function ownKeys(
   return fits.length > 0 ? fits : first.slice(0, 1).map((cipher) => asDeclared(cipher, provider));
 }
 
-/** The first key, which `init` created and nothing has used, serves any provider. */
+/** The first key works with any provider, because `init` created it and nothing has used it yet. */
 function asDeclared(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);
   return provider === 'none' || parts.provider === 'identity' ? 'identity' : `${provider} ${parts.key}`;
 }
 
-/** The cluster's record. A cluster without one writes with the keys that Vault had when it was created. */
+/** The cluster's record. A cluster without a record encrypts with the keys that Vault had when the cluster was created. */
 export async function encryptionRecordOf(
   { store, vault }: RecordPorts,
   cluster: string,
@@ -55,7 +55,7 @@ export async function encryptionRecordOf(
   return store.encryption.put(cluster, firstRecord(first), { version: '0' });
 }
 
-/** New key numbers follow those of existing keys. CKE's keys are named after times. */
+/** New key numbers follow those of existing keys. CKE's keys have timestamps as names. */
 function firstRecord(settled: Cipher[]): EncryptionRecord {
   const numbers = settled.map((cipher) => Number(/ key-(\d{1,6})$/.exec(cipher)?.[1] ?? 0));
   return { generation: Math.max(1, ...numbers), settled };

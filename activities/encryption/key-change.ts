@@ -38,7 +38,7 @@ export interface KeyChangePorts {
   credentials: OwnCredentials;
 }
 
-/** Moves the record of the encryption from stage to stage, each time once the previous stage is complete everywhere (C-05). */
+/** Advances the encryption record stage by stage. A stage begins only when the previous stage is complete everywhere (C-05). */
 export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities {
   return {
     beginKeyChange: (input) => beginKeyChange(ports, input),

@@ -25,7 +25,7 @@ export async function nextCipher(input: NextInput): Promise<Pick<EncryptionRecor
   return { generation: generation + 1, to: `${provider} ${key}` };
 }
 
-/** When Secrets come from another provider, the newest version of the transit key is new enough. */
+/** When the cluster switches to kms from another provider, the transit key's newest version is used without a rotation. */
 async function nextVersion({ declaration: { name: cluster }, record, vault }: NextInput): Promise<number> {
   const present = kmsVersion(writingCipher(record));
   return present === undefined

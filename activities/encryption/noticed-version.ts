@@ -15,8 +15,8 @@ interface NoticedInput {
 }
 
 /**
- * Why some API server may not write with this version of the transit key yet; undefined when all do. Each API server asks its plugin once a
- * minute, and exposes the hash of the key id in its metrics.
+ * Returns why an API server might not encrypt with this version of the transit key yet; undefined when all use it. Each API server polls
+ * its plugin once a minute, and exposes the hash of the key id in its metrics.
  */
 export async function whyNotNoticed(input: NoticedInput): Promise<string | undefined> {
   const { declaration, version, without, kubernetes } = input;

@@ -13,13 +13,13 @@ const registry = '/registry/secrets/';
 const pageSize = 50;
 const lanes = 8;
 
-/** Milliseconds after which the activity returns how far it has come. */
+/** Milliseconds after which the activity returns with its progress so far. */
 const spellMilliseconds = 10_000;
 
 /**
- * Rewrites the Secrets after the key `after` that the new key did not encrypt. Etcd itself shows what is left to do, so the pass can be
- * interrupted anywhere. No content is kept: of each value only the key that encrypted it is read, and API servers rewrite a Secret for an
- * empty patch.
+ * Rewrites the Secrets that are not encrypted with the new key yet, starting after the etcd key `after`. Etcd itself shows what is left to
+ * do, so the pass can be interrupted anywhere. No content is kept. A value is only checked for which key encrypted it, and an empty patch
+ * makes the API server rewrite the Secret.
  * @throws CkeError KubernetesRefused with the Secret's name, EtcdUnavailable and others
  */
 export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput): Promise<RewriteInput> {

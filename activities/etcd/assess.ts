@@ -22,7 +22,7 @@ export function leaderAmong(probes: ReadonlyMap<string, Probe>, clusterId: strin
 
 /**
  * Combines the member list with the member's own answer. A voter is in sync when it belongs to this cluster and answered a linearizable
- * read itself; a learner, which refuses such reads, when it has caught up with the leader.
+ * read itself. A learner refuses such reads, so it is in sync when it has caught up with the leader.
  */
 export function assessMember({ member, node, probe, clusterId, leaderId, probes }: AssessMember): EtcdMember {
   const { id, name, peerUrls, role } = member;

@@ -12,7 +12,7 @@ export interface EtcdClientOptions {
   /** One endpoint, `https://10.0.0.11:2379`: all calls go to this member only. */
   endpoint: string;
   credentials: EtcdCredentials;
-  /** Deadline in milliseconds of each call without one of its own. */
+  /** Default deadline of a call, in milliseconds. */
   timeoutMs: number;
 }
 
@@ -23,7 +23,7 @@ const nothingHappens = () => ({ dispose: () => undefined });
 
 /**
  * Sends each call once. The library's default policies repeat calls that must not be repeated, and its circuit breaker blocks unrelated
- * ones.
+ * calls.
  */
 const once: Policy = {
   get _altReturn(): never {
@@ -44,7 +44,7 @@ const keepalive = {
   'grpc.max_receive_message_length': 64 * 1024 * 1024,
 };
 
-/** A client of one etcd member: no retries, no circuit breaker, a deadline on every call. Close it. */
+/** A client of one etcd member: no retries, no circuit breaker, a deadline on every call. The caller must close the client. */
 export function openEtcdClient({ endpoint, credentials, timeoutMs }: EtcdClientOptions): Etcd3 {
   return new Etcd3({
     hosts: endpoint,

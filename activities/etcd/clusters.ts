@@ -22,7 +22,7 @@ import type { ObserveEtcd } from './observe.ts';
 
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
 export interface EtcdClusters extends Memberships {
-  /** Costs two calls per member while nothing changes. Never throws for a sick cluster: the result says `unobservable`. */
+  /** Costs two calls per member while nothing changes. Never throws for an unhealthy cluster: the result is then `unobservable`. */
   observe(reach: ObserveEtcd): Promise<EtcdObservation>;
   /** Each member's own status, also without a quorum; absent for a member that does not answer. */
   statuses(reach: EtcdReach): Promise<{ node: string; status?: MemberStatus }[]>;
@@ -52,7 +52,7 @@ export interface EtcdClustersOptions {
 /** After a move of leadership: how often the members are asked for their leader, and the milliseconds between two checks. */
 const [looks, pauseMs] = [10, 100];
 
-/** How long "authentication is enabled" is remembered: asking for it writes to etcd's log. */
+/** How long "authentication is enabled" is remembered: each query of that status writes to etcd's log. */
 const authenticationMemoryMs = 300_000;
 
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
@@ -140,7 +140,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     },
     async snapshot(input) {
       const etcd = await facts(input);
-      // A snapshot slows its member down: followers first, since every write waits for the leader.
+      // A snapshot slows its member down. Prefer a follower, since every write waits for the leader.
       const voters = etcd.members.filter(({ role, sync }) => role === 'voter' && sync === 'synced');
       const member = voters.find(({ leader }) => leader === 'follower') ?? voters[0];
       const endpoint = member && clientUrlOf(member);

@@ -1,11 +1,11 @@
 /**
- * What an etcd error means for the caller. The library loses the status codes, so texts decide.
+ * What an etcd error means for the caller. The library loses the status codes, so errors are classified by their text.
  * - `unavailable`: the member was not reached, and did nothing
- * - `unknown`: the call may have had its effect: read before anything else
- * - `maybe-applied`: the effect seems to exist already: read, and adopt it
+ * - `unknown`: the call may have taken effect; read the state before anything else
+ * - `maybe-applied`: the change seems to be applied already; read the state, and adopt the change
  * - `wait`: refused now, may be accepted later
  * - `refused`: refused for good
- * - `no-space`: the store is full: as `unknown`, after the procedure for the alarm
+ * - `no-space`: the database is full; clear the NOSPACE alarm, then proceed as for `unknown`
  * - `stop`: corruption or a foreign cluster: a person has to look
  */
 export type EtcdFailureKind = 'unavailable' | 'unknown' | 'maybe-applied' | 'wait' | 'refused' | 'no-space' | 'stop';

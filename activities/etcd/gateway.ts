@@ -55,7 +55,7 @@ export interface EtcdGateway {
   promote(id: string): Promise<void>;
   remove(id: string): Promise<void>;
   moveLeader(to: string): Promise<void>;
-  /** Users, roles and the switch of authentication. */
+  /** Manages users and roles, and enables authentication. */
   auth<T>(call: (client: Etcd3['auth']) => Promise<T>): Promise<T>;
   /** A page of keys below a prefix, in order; linearizable. */
   page(query: PageQuery): Promise<Page>;
@@ -75,9 +75,9 @@ export interface PageQuery {
 
 export interface Page {
   entries: { key: string; mark: string }[];
-  /** Number of keys from the first one of this page on. */
+  /** Number of keys in this page and all later pages. */
   left: number;
-  /** Whether there are keys behind the last one. */
+  /** Whether more keys follow this page. */
   more: 'yes' | 'no';
 }
 
@@ -144,7 +144,7 @@ function statusOf(answer: StatusResponse): MemberStatus {
   };
 }
 
-/** Parses the alarms in a status, `memberID:123 alarm:NOSPACE `, which saves a call. */
+/** Parses an alarm in a status, such as `memberID:123 alarm:NOSPACE `. This saves a separate call to list alarms. */
 function alarmOf(text: string): { memberId: string; alarm: string }[] {
   const [, memberId, alarm] = /memberID:(\d+)\s+alarm:(\w+)/u.exec(text) ?? [];
   return memberId === undefined || alarm === undefined ? [] : [{ memberId, alarm }];

@@ -9,8 +9,8 @@ export interface Grant {
 type Authentication = Pick<EtcdGateway, 'auth'>;
 
 /**
- * Creates a role, and gives it exactly `grants` below their prefixes: an older release may have granted more there. Rights below other
- * prefixes stay, since an application can have several. Idempotent.
+ * Creates a role with `grants`, and revokes its other rights below the same prefixes: an older release may have granted more. Rights below
+ * other prefixes stay, since an application can have several prefixes. Idempotent.
  */
 export async function ensureRole({ auth }: Authentication, name: string, grants: readonly Grant[]): Promise<void> {
   const { roles } = await auth((client) => client.roleList());
@@ -33,7 +33,7 @@ export async function ensureRole({ auth }: Authentication, name: string, grants:
     await auth((client) => client.roleRevokePermission({ role: name, key, range_end }));
 }
 
-/** The keys from `key` up to, but without, `range_end`; only `key` when `range_end` is empty. */
+/** The keys from `key` up to, but excluding, `range_end`; only `key` when `range_end` is empty. */
 export interface Range {
   key: Buffer;
   range_end: Buffer;

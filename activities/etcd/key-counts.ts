@@ -28,7 +28,10 @@ export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Pr
   }
 }
 
-/** Up to the third slash, as in `/registry/pods/default/a`, or up to the last one; a key without any is its own prefix. */
+/**
+ * The key up to its third slash (`/registry/pods/` for `/registry/pods/default/a`), or up to its last slash if it has fewer. A key without
+ * a slash is its own prefix.
+ */
 function prefixOf(key: string): string {
   return /^(?:[^/]*\/){1,3}/u.exec(key)?.[0] ?? key;
 }

@@ -15,15 +15,16 @@ import type { EtcdReach } from './gateways.ts';
 import type { ObserveEtcd } from './observe.ts';
 
 /**
- * Changes the members of a cluster, with one irreversible call each. Each method reads, checks the rules on fresh facts, acts once, and
- * verifies; a retry adopts what it finds. They throw CkeError QuorumAtRisk (a rule), EtcdRefused, EtcdUnavailable.
+ * Changes the members of a cluster, with one irreversible call each. Each method reads, checks the rules against the current state, acts
+ * once, and verifies; a retry adopts the work of an earlier attempt. They throw CkeError QuorumAtRisk (a rule), EtcdRefused,
+ * EtcdUnavailable.
  */
 export interface Memberships {
   /** Adds a learner, never a voter (I-05). An unstarted learner with this peer URL is adopted. Returns its id. */
   addLearner(add: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string>;
   /** Promotes a learner, through the leader (I-17). Does nothing for a voter. */
   promote(promotion: ObserveEtcd & Omit<PromoteLearner, 'etcd'>): Promise<void>;
-  /** Removes a member. One that is gone already counts as removed, since ids are never reused. */
+  /** Removes a member. A member that is already gone counts as removed, since ids are never reused. */
   removeHealthyVoter(removal: ObserveEtcd & Omit<RemoveHealthyVoter, 'etcd'>): Promise<void>;
   removeFailedVoter(removal: ObserveEtcd & Omit<RemoveFailedVoter, 'etcd'>): Promise<void>;
   removeLearner(removal: ObserveEtcd & Omit<RemoveLearner, 'etcd'>): Promise<void>;
@@ -102,7 +103,10 @@ async function remove(
     throw unavailable(cluster, `member ${memberId} is still listed after its removal`);
 }
 
-/** When an answer is lost, or says that the change was made before, the following read decides. The call is never repeated. */
+/**
+ * If the response is lost, or reports that the change already exists, the caller's next read shows the outcome. The call is never
+ * repeated.
+ */
 async function sentOnce(cluster: string, act: string, call: Promise<unknown>): Promise<void> {
   try {
     await call;

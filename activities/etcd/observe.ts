@@ -34,12 +34,12 @@ interface Looking {
 }
 
 /**
- * Asks all members at the same time, and combines their answers. Never throws for a sick cluster: it is `unobservable` when no member can
- * read through a quorum, or when the members disagree (I-14).
+ * Asks all members at the same time, and combines their answers. Never throws for an unhealthy cluster: the result is `unobservable` when
+ * no member can read through a quorum, or when the members disagree (I-14).
  */
 export async function observeMembers(looking: Looking, reach: ObserveEtcd): Promise<EtcdObservation> {
   const first = await lookOnce(looking, reach);
-  // Asked again: member lists that were read a moment apart differ when a change was committed in between.
+  // Retry once: member lists that were read a moment apart differ when a change was committed in between.
   return (first.lists === 'differ' ? await lookOnce(looking, reach) : first).etcd;
 }
 
@@ -76,8 +76,8 @@ async function lookOnce({ gateways, prober }: Looking, reach: ObserveEtcd): Prom
 type View = { state: 'read'; list: MemberList } | { state: 'none'; because: string };
 
 /**
- * The member list of our cluster: read through a quorum, reported by the most members, and with a recorded member. A wiped member that
- * founded its own cluster is outvoted.
+ * Picks our cluster's member list. It must be read through a quorum and contain a recorded member; of such lists, the one whose cluster id
+ * most members report wins. A wiped member that founded its own cluster is outvoted.
  */
 function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes): View {
   const lists = [...probes.values()].flatMap((probe) =>
@@ -122,13 +122,13 @@ function nodeOf({ nodes }: ObserveEtcd, { peerUrls }: ListedMember): string | un
   return nodes.find(({ address }) => peerUrls.includes(peerUrl(address)))?.name;
 }
 
-/** The client URL of a member: by its node's address, or else the one that it advertises. */
+/** The client URL of a member: built from its node's address, or else the URL that the member advertises. */
 function endpointOf({ nodes }: ObserveEtcd, { peerUrls, clientUrls }: ListedMember): string | undefined {
   const node = nodes.find(({ address }) => peerUrls.includes(peerUrl(address)));
   return node ? clientUrl(node.address) : clientUrls[0];
 }
 
-/** Where a member of an observation is reached, by the port that etcd has on all our nodes. */
+/** The client URL of an observed member: the host of its peer URL, with the client port that all our nodes use. */
 export function clientUrlOf({ peerUrls }: EtcdMember): string | undefined {
   const [url] = peerUrls;
   return url === undefined ? undefined : `https://${new URL(url).hostname}:2379`;

@@ -15,7 +15,7 @@ export type Probe =
   /** No answer, or an implausible one. */
   | { state: 'silent'; because: string };
 
-/** Milliseconds for a connection to a machine that did not answer last time, instead of the whole deadline of a call. */
+/** Connect timeout in milliseconds for a machine that did not answer last time. It avoids waiting for a call's whole deadline. */
 const connectMs = 500;
 
 /** Probes members, and remembers which ones did not answer. Never throws. */
@@ -56,7 +56,7 @@ function connects(endpoint: string): Promise<boolean> {
 
 async function probeMember(gateway: EtcdGateway): Promise<Probe> {
   const first = await probeOnce(gateway);
-  // A broken connection says nothing about the member, so a new one is tried.
+  // A broken connection says nothing about the member, so the probe is repeated on a new connection.
   return first.state === 'broken' ? settled(await probeOnce(gateway)) : first;
 }
 

@@ -16,13 +16,13 @@ import type { KeyCounts } from './key-counts.ts';
 export interface SnapshotOrder {
   /** Directory on this machine. Each cluster has a directory below it. */
   directory: string;
-  /** How many are kept; at least one. */
+  /** How many snapshots are kept; at least one. */
   keep: number;
   /** Time limit of the transfer. */
   withinMs: number;
   /** The consequence of having no snapshot. Ends an error message: "…, and without one <otherwise>". */
   otherwise: string;
-  /** The previous snapshot. A new one must not be older. */
+  /** The previous snapshot. The new snapshot must not have an older revision. */
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
 }
 
@@ -44,7 +44,7 @@ export interface Snapshot {
   revision: string;
   keys?: KeyCounts;
   bytes: number;
-  /** Paths of older ones that were deleted. */
+  /** Paths of older snapshots that were deleted. */
   dropped: string[];
 }
 
@@ -53,7 +53,7 @@ const partialMs = 86_400_000;
 
 /**
  * Streams a snapshot of one member into a file and verifies the SHA-256 that etcd puts at its end (W-10).
- * @throws CkeError EtcdUnavailable, QuorumAtRisk when it can't be relied on, SettingsInvalid when it can't be written
+ * @throws CkeError EtcdUnavailable, QuorumAtRisk when the snapshot is unreliable, SettingsInvalid when the file can't be written
  */
 export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
   const { cluster, directory, revision, keys, keep, clusterId, previous } = input;
@@ -86,7 +86,7 @@ export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
   }
 }
 
-/** Deletes the oldest snapshots beyond `keep`, whose paths it returns, and files of crashed workers. */
+/** Deletes the oldest snapshots beyond `keep`, and returns their paths. Also deletes files that crashed workers left behind. */
 async function dropOld(home: string, keep: number): Promise<string[]> {
   const names = (await readdir(home)).toSorted();
   const whole = names.filter((name) => name.endsWith('.db'));

@@ -13,7 +13,7 @@ interface Seen {
 }
 
 /**
- * Remembers since when each member has been in sync, or out of it. Any change of the member list resets the time of all members in sync
+ * Remembers since when each member has been in sync or out of sync. Any change of the member list resets the time of all members in sync
  * (I-04), so that no peer URL is reused soon after its member was removed (I-12).
  */
 export interface Steadiness {
@@ -21,7 +21,7 @@ export interface Steadiness {
   note(cluster: string, etcd: EtcdObservation): EtcdObservation;
 }
 
-/** Kept in this worker's memory. After a restart, or on another worker, the time starts at 0: that only delays changes. */
+/** The times are kept in this worker's memory. After a restart, or on another worker, they start at 0, which only delays changes. */
 export function createSteadiness(now: () => number = Date.now): Steadiness {
   const known = new Map<string, Seen>();
   return {

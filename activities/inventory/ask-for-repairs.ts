@@ -5,8 +5,8 @@ import type { RepairOrder } from '../contracts/campaigns.ts';
 import type { Store } from '../store/store.ts';
 
 /**
- * Adds broken machines to the repair queue, as far as it has room. Returns the added ones as `orders`, by node name; undefined when there
- * is nothing to repair.
+ * Adds broken machines to the repair queue, while the queue has room. Returns the added machines as `orders`, by node name; undefined when
+ * there is nothing to repair.
  */
 export async function queueRepairs(
   store: Pick<Store, 'records' | 'repairs'>,

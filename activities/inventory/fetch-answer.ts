@@ -6,7 +6,7 @@ const deadlineSeconds = 30;
 export const mostAnswerBytes = 16 * 1024 * 1024;
 
 /**
- * The body of an inventory's answer: within 30 s, of at most 16 MiB, without following redirects.
+ * Fetches the body of an inventory's response. Allows 30 s and 16 MiB at most, and follows no redirects.
  * @throws CkeError InventoryFailed
  */
 export async function fetchAnswer(url: string, request: { query?: object } = {}): Promise<string> {

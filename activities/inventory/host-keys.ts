@@ -8,7 +8,7 @@ import { withoutHostKey } from '../change-rules.ts';
 import { fingerprintCommand } from '../node/host-key.ts';
 
 export interface ListedMachine extends Machine {
-  /** SSH host key, as `ssh.host_key` of a node has it. */
+  /** SSH host key, in the format of a node's `ssh.host_key`. */
   hostKey?: string;
 }
 
@@ -18,7 +18,7 @@ interface Known {
   nodes: readonly NodeEntry[];
 }
 
-/** Adds the host keys that the inventory lists to the nodes. Where it lists none, the key of the declaration in force stays. Pure. */
+/** Gives each node its host key from the inventory. If the inventory lists none, the node keeps its currently declared key. Pure. */
 export function withHostKeys(next: readonly NodeEntry[], { machines, nodes }: Known): NodeEntry[] {
   const listed = new Map(machines.map(({ address, hostKey }) => [address, hostKey]));
   const declared = new Map(nodes.map((node) => [node.address, sshOf(node)['host_key']]));
@@ -37,8 +37,8 @@ interface Wish {
 }
 
 /**
- * Why new control planes are refused when the template has `ssh.require_host_keys`: nobody compares host keys during an inventory run.
- * Undefined when all have one. Pure.
+ * Refuses new control planes without a host key if the template sets `ssh.require_host_keys`, because nobody compares host keys during an
+ * inventory run. Returns undefined when all have a host key. Pure.
  */
 export function hostKeysMissing({ inventory, ...change }: Wish): InventoryRefusal | undefined {
   const nodes = change.wished.ssh.require_host_keys ? withoutHostKey(change) : [];

@@ -45,7 +45,7 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
   };
 }
 
-/** Ports whose store acts as if this template had just been set, so that it overrides every earlier change by hand. */
+/** Ports whose store acts as if this template had just been set, so that the template overrides every earlier manual change. */
 function withTemplate(ports: InventoryPorts, { by, text }: Omit<TemplateOrder, 'cluster'>): InventoryPorts {
   const template = async () => ({ text, by, replaces: Infinity, at: new Date().toISOString() });
   return { ...ports, store: { ...ports.store, inventory: { ...ports.store.inventory, template } } };

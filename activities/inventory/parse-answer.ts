@@ -3,7 +3,10 @@ import type { PathStep } from '../../cluster/declaration/problem.ts';
 import { valueAt } from '../../cluster/declaration/schema-problems.ts';
 import { CkeError } from '../../cluster/errors.ts';
 
-/** An inventory's answer in JSON, checked. @throws CkeError InventoryFailed, which names the machine and its first wrong field */
+/**
+ * Parses and validates an inventory's JSON response.
+ * @throws CkeError InventoryFailed, which names the machine and its first wrong field
+ */
 export function parseAnswer<T>(text: string, schema: z.ZodType<T>): T {
   const answer = jsonOf(text);
   const parsed = schema.safeParse(answer);
@@ -13,7 +16,7 @@ export function parseAnswer<T>(text: string, schema: z.ZodType<T>): T {
   throw unusable(`${placeIn(answer, steps)}: ${message}`);
 }
 
-/** Such as `machine R7F2K1: address`: a person finds a serial number sooner than a position in a list. */
+/** Names the wrong field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
 function placeIn(answer: unknown, steps: readonly PathStep[]): string {
   const at = steps.findIndex((step) => typeof step === 'number');
   if (at < 0) return steps.join('.') || 'the answer';

@@ -42,9 +42,9 @@ export interface Proposal {
 }
 
 /**
- * Generates the next declaration from the inventory, and judges it by the same rules as one that a person applies.
- * @throws CkeError InventoryFailed, InvalidRequest without a template, ApprovalRefused when the approved removals are not the ones that
- * wait
+ * Generates the next declaration from the inventory, and judges it by the same rules as a declaration that a person applies.
+ * @throws CkeError InventoryFailed, InvalidRequest without a template, ApprovalRefused when the approved removals differ from the pending
+ * removals
  */
 export async function propose(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
   const { store, machinesOf = listMachines } = ports;
@@ -192,8 +192,8 @@ const controlPlanesIn = (nodes: FleetFacts['nodes']): string =>
     .join();
 
 /**
- * The reasons for the approved removals, if the latest revision contains exactly these: an earlier attempt of this run stored that
- * revision, and failed afterwards.
+ * Returns the reasons for the approved removals if the latest revision already made exactly these removals. That happens when an earlier
+ * attempt of this run stored the revision and then failed.
  */
 async function approvedBefore(
   { declarations }: InventoryPorts['store'],
@@ -211,7 +211,7 @@ async function approvedBefore(
   return removed.map((address) => `remove worker ${address}: ${by} has approved it`);
 }
 
-/** @throws CkeError ApprovalRefused when other removals are waiting than the approved ones */
+/** @throws CkeError ApprovalRefused when the pending removals differ from the approved removals */
 function withApproval(facts: FleetFacts, approved: string | undefined): NextNodes {
   const next = nextNodes(facts);
   if (approved === undefined || next.outcome === 'refused') return next;

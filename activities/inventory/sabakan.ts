@@ -41,7 +41,7 @@ const answerSchema = z.object({
 type Found = NonNullable<z.output<typeof answerSchema>['data']>['searchMachines'][number];
 
 /**
- * Lists the machines in sabakan, without those that have no IPv4 address, since they are not installed yet.
+ * Lists the machines in sabakan, except those without an IPv4 address, which are not installed yet.
  * @throws CkeError InventoryFailed
  */
 export async function sabakanMachines(sabakan: NonNullable<InventorySettings['sabakan']>): Promise<Machine[]> {

@@ -30,11 +30,11 @@ interface ObjectName {
 }
 
 interface Selection {
-  /** Namespace; absent: all. */
+  /** If absent, all namespaces are selected. */
   namespace?: string;
   labelSelector?: string;
   fieldSelector?: string;
-  /** Objects in one page; `continue` of a page leads to the next one. */
+  /** Maximum number of objects per page. A page's `continue` token selects the next page. */
   limit?: string;
   continue?: string;
 }

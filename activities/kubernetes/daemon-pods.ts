@@ -5,8 +5,8 @@ import { deletePod, podKey } from './drain.ts';
 import type { ApiServer } from './servers.ts';
 
 /**
- * Deletes the pods on a node whose DaemonSet has the update strategy OnDelete. They come back with the DaemonSet's present template: a reboot
- * interrupts them anyway.
+ * Deletes a node's pods that belong to a DaemonSet with the update strategy OnDelete, since a reboot interrupts them anyway. They are
+ * recreated from the DaemonSet's current template.
  */
 export async function deleteOnDeletePodsAt(server: ApiServer, node: string): Promise<void> {
   const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });

@@ -46,9 +46,9 @@ const versionPath = (apiVersion: string): string =>
 interface Located {
   apiVersion: string;
   plural: string;
-  /** Absent: all namespaces, or a cluster-scoped kind. */
+  /** Absent for all namespaces, or for a cluster-scoped kind. */
   namespace?: string;
-  /** Name of an object; absent: the path of the list. */
+  /** Name of an object. Without a name, the path is that of the list. */
   name?: string;
 }
 

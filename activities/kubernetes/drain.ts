@@ -30,7 +30,7 @@ export async function podsToEvictAt(server: ApiServer, node: string): Promise<Po
   });
 }
 
-/** Whether a node is schedulable; true without a Node object. */
+/** Whether a node is schedulable. A node without a Node object counts as schedulable. */
 export async function schedulabilityAt(server: ApiServer, node: string): Promise<'schedulable' | 'cordoned'> {
   try {
     const { spec } = await readCore(server, 'nodes', { name: node });
@@ -45,8 +45,8 @@ export async function schedulabilityAt(server: ApiServer, node: string): Promise
 export type Protection = Pick<EvictionLimits, 'protected_namespaces' | 'protected_job_pods'>;
 
 /**
- * Cordons the node, then asks each pod once to leave, by the Eviction API, which respects PodDisruptionBudgets. With `protection` nothing
- * is evicted while a protected pod has to stay, and unprotected pods are deleted if their budget refuses.
+ * Cordons the node, then tries once to evict each pod through the Eviction API, which respects PodDisruptionBudgets. With `protection`,
+ * nothing is evicted while a protected pod has to stay, and unprotected pods are deleted if their budget refuses.
  */
 export async function evictPodsAt(
   server: ApiServer,
@@ -124,8 +124,8 @@ async function setUnschedulable(server: ApiServer, node: string, unschedulable: 
 }
 
 /**
- * Why the pod stays for now; undefined when it was evicted. Status 429 means a PodDisruptionBudget refuses, 500 that the pod has two of
- * them.
+ * Why the pod stays for now; undefined when it was evicted. Status 429 means that a PodDisruptionBudget refuses; 500 means that two
+ * budgets match the pod.
  */
 async function evict({ send }: ApiServer, { metadata }: Pod, how: 'now' | 'as a trial'): Promise<string | undefined> {
   const { name = '', namespace = '' } = metadata ?? {};

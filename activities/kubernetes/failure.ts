@@ -11,7 +11,7 @@ export interface KubernetesFailure {
   remedy: Remedy;
 }
 
-/** Reads an error of a request. */
+/** Classifies the error of a request. */
 export function classifyKubernetesError(error: unknown): KubernetesFailure {
   if (!(error instanceof ApiRefusal)) return { kind: 'unavailable', because: transportText(error), remedy: 'retry' };
   const because = `${error.code} ${statusMessage(error.body)}`.trim();
@@ -43,7 +43,7 @@ function statusMessage(body: string): string {
   return typeof message === 'string' ? oneLine(message) : '';
 }
 
-/** The message of a Status, or the text itself if it is not JSON. */
+/** The parsed Status, or the body itself if it is not JSON. */
 function statusOf(body: string): unknown {
   try {
     return JSON.parse(body);
@@ -52,7 +52,7 @@ function statusOf(body: string): unknown {
   }
 }
 
-/** A refused eviction names its PodDisruptionBudget and the numbers only in the causes. */
+/** A refused eviction names its PodDisruptionBudget and the pod counts only in `details.causes`. */
 function budgetMessage(status: unknown): unknown {
   const causes = fieldOf(fieldOf(status, 'details'), 'causes');
   if (!Array.isArray(causes)) return undefined;

@@ -16,7 +16,7 @@ export interface FollowSigningRequests {
   signal: AbortSignal;
 }
 
-/** An API server accepts a connection and begins its answer within this. */
+/** Time limit for an API server to accept the connection and begin its response. */
 const openMilliseconds = 5_000;
 
 /** API servers send a bookmark every minute. After two minutes of silence the connection is given up. */

@@ -3,7 +3,7 @@ interface HedgeInput<S, T> {
   servers: readonly S[];
   /** Milliseconds without an answer after which the next server is asked as well. */
   patience: number;
-  /** A read of several requests calls `progress` after each answer, which restarts the `patience` timer. */
+  /** A read that consists of several requests calls `progress` after each answer, which restarts the `patience` timer. */
   ask: (server: S, progress: () => void) => Promise<T>;
   /** Whether a failure is a final answer, which every server would give. */
   isAnswer: (failure: unknown) => boolean;

@@ -9,11 +9,11 @@ const pullFailures = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageN
 
 interface Explain {
   health: DnsHealth;
-  /** Names of Ready nodes. Each needs a DNS cache that serves; other nodes are reported elsewhere. */
+  /** Names of Ready nodes. Each needs a ready DNS cache; other nodes are reported elsewhere. */
   readyNodes: readonly string[];
 }
 
-/** Adds the reason when DNS pods do not serve. Only that case costs more requests. */
+/** Adds the reason when DNS pods are not ready. Only that case costs more requests. */
 export async function explained(server: ApiServer, { health, readyNodes }: Explain): Promise<DnsHealth> {
   const { cluster, nodes } = health;
   const areCached = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
@@ -27,7 +27,7 @@ export async function explained(server: ApiServer, { health, readyNodes }: Expla
   };
 }
 
-/** The pods that should serve and don't; undefined when all is well. */
+/** The pod that best explains why `app` is not ready; undefined when `idle` finds no problem. */
 async function idleAt(
   server: ApiServer,
   app: string,
@@ -43,7 +43,7 @@ async function idleAt(
   return { ...telling, because: (await lastWarning(server, telling.name)) ?? telling.because };
 }
 
-/** Ready nodes without a DNS cache that serves; undefined when there are none. During an update a node has two of these pods. */
+/** Ready nodes without a ready DNS cache; undefined when there are none. During an update a node has two of these pods. */
 export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
   const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
   const without = new Set(readyNodes.filter((node) => !served.has(node)));
@@ -54,7 +54,7 @@ export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]):
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 
-/** Why a pod is not even created (a webhook, a quota) is only in events of its workload, which last for an hour. */
+/** Only the workload's events show why a pod was not even created (a webhook, a quota). Events last for an hour. */
 async function missingPod(server: ApiServer, app: string): Promise<IdlePod> {
   const { items } = await listCore(server, 'events', { namespace, fieldSelector: 'reason=FailedCreate,type=Warning' });
   return refusedPod(app, items, new Date());
@@ -77,7 +77,7 @@ export function mostTelling(pods: readonly IdlePod[]): IdlePod | undefined {
   return (placed.length > 0 ? placed : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
 
-/** Why a pod's container is not created is only in events. */
+/** Only events show why a pod's container was not created. */
 async function lastWarning(server: ApiServer, pod: string): Promise<string | undefined> {
   const fieldSelector = `involvedObject.name=${pod},type=Warning`;
   const { items } = await listCore(server, 'events', { namespace, fieldSelector });
@@ -89,7 +89,7 @@ function latest(events: readonly Event[]): Event | undefined {
   return events.toSorted((a, b) => at(a).localeCompare(at(b))).at(-1);
 }
 
-/** The reason in the status of a pod that does not serve. */
+/** Reads from a pod's status why the pod is not ready. */
 export function idlePod({ metadata, spec, status }: Pod): IdlePod {
   const condition = (type: string) => status?.conditions?.find((one) => one.type === type);
   const since = condition('Ready')?.lastTransitionTime ?? metadata?.creationTimestamp;

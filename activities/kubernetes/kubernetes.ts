@@ -67,17 +67,17 @@ export interface Kubernetes {
   builtInObjects(input: Omit<ApiServers, 'cluster'> & { declaration: Declaration }): Promise<KubernetesObject[]>;
   /** Server-side apply of an object, as field manager `cke`. */
   apply(input: ApiServers & { object: KubernetesObject }): Promise<void>;
-  /** Observes the objects of users by one list call per kind: their names, and who manages their fields. */
+  /** Observes user-defined objects with one list call per kind: their names, and who manages their fields. */
   listResources(
     input: ApiServers & { kinds: readonly Pick<KubernetesObject, 'apiVersion' | 'kind'>[] },
   ): Promise<ListedResources>;
-  /** Applies an object of a user. A refusal of the API server is returned, not thrown. */
+  /** Applies a user-defined object. A refusal of the API server is returned, not thrown. */
   applyResource(input: ApiServers & { object: KubernetesObject }): Promise<ResourceOutcome>;
   /** Deletes an applied object. Does nothing when it is gone, or not ours. */
   deleteResource(
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
-  /** An approved CertificateSigningRequest without a certificate; undefined when it has got one, or is gone. */
+  /** An approved CertificateSigningRequest without a certificate; undefined when the request already has a certificate, or is gone. */
   openRequest(input: ApiServers & { name: string }): Promise<OpenRequest | undefined>;
   /** Completes a request with its certificate, or with the condition Failed and a reason. */
   answerRequest(input: ApiServers & { open: OpenRequest; answer: SigningAnswer }): Promise<void>;
@@ -91,7 +91,7 @@ export interface Kubernetes {
   taintBootedNode(input: ApiServers & BootTaints): Promise<void>;
   /** Uncordons a node. */
   uncordon(input: ApiServers & { node: string }): Promise<void>;
-  /** Cordons a node and asks each pod once to leave. Returns the pods that may not leave yet, with the API server's reasons. */
+  /** Cordons a node and tries once to evict each pod. Returns the pods whose eviction was refused, with the API server's reasons. */
   evictPods(input: ApiServers & { node: string; protection?: Protection }): Promise<RefusedEviction[]>;
   /** Deletes the pods of a node that get a new template only when they are deleted. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
@@ -105,7 +105,7 @@ export interface Kubernetes {
   unpublishClientCa(
     input: ApiServers & { key: 'client-ca-file' | 'requestheader-client-ca-file'; certificate: string },
   ): Promise<'was there' | 'not there'>;
-  /** Secrets whose tokens never expire, made before `at`. */
+  /** Secrets whose tokens never expire, created before `at`. */
   lastingTokens(input: ApiServers & { at: string }): Promise<string[]>;
   /** Deletes a Node object, if it exists. */
   deleteNode(input: ApiServers & { node: string }): Promise<void>;
@@ -115,7 +115,7 @@ export interface Kubernetes {
   updateNodeAttributes(input: Omit<ApiServers, 'cluster'> & NodeUpdate): Promise<OwnedAttributes>;
 }
 
-/** Makes the adapter; it keeps connections to API servers. */
+/** Creates the adapter, which keeps its connections to API servers open. */
 export function createKubernetes(): Kubernetes {
   const pool = createServerPool();
   const probes = keepConnections({ maxFreeSockets: 64 });
@@ -218,7 +218,7 @@ async function builtInAt(server: ApiServer, declaration: Declaration): Promise<K
   return builtInObjects({ declaration, upstreams: await upstreamsAt(server, declaration) });
 }
 
-/** The built-in objects that are outdated, and how many of their pods serve, from the same lists. */
+/** The built-in objects that are outdated, and how many of their pods are ready. Both come from the same list calls. */
 async function lookAtBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
   const wanted = await builtInAt(server, declaration);
   const live = await labelledAt(server, wanted, builtIn);

@@ -42,7 +42,7 @@ const pageSchema = z.object({
 
 type Metadata = z.infer<typeof objectSchema>['metadata'];
 
-/** Our fields of a live object, by name: changing a value makes its writer the field's manager. */
+/** Hashes the names of the fields that we manage in a live object. Names suffice: whoever changes a value becomes the field's manager. */
 export function ownershipOf({ managedFields = [] }: Pick<Metadata, 'managedFields'>): LiveResource {
   const ours = managedFields.find(isApplied);
   const others = managedFields.filter((one) => one !== ours && one.subresource === undefined && one.time !== undefined);
@@ -60,7 +60,7 @@ export interface ListedResources {
   unknown: Map<string, string>;
 }
 
-/** All objects of users that are of these kinds, one list call for each. */
+/** Lists all user-defined objects of these kinds, with one list call per kind. */
 export async function listAllAt(
   server: ApiServer,
   kinds: readonly Pick<KubernetesObject, 'apiVersion' | 'kind'>[],
@@ -79,7 +79,7 @@ export async function listAllAt(
   return { live: new Map(lists.flatMap((list) => [...list])), unknown };
 }
 
-/** All objects of users of one kind; none when the API server does not know the kind. */
+/** All user-defined objects of one kind; none when the API server does not know the kind. */
 async function listAt(
   { send, locate }: ApiServer,
   { apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>,

@@ -7,7 +7,7 @@ import { classifyKubernetesError } from './failure.ts';
 import { nodeOf } from './nodes.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Attempts: a kubelet that has just started updates its Node object several times a second. */
+/** Conflicts are retried: a kubelet that has just started updates its Node object several times a second. */
 const attempts = 10;
 
 export interface NodeUpdate {
@@ -20,8 +20,8 @@ export interface NodeUpdate {
 }
 
 /**
- * Brings labels, annotations and taints of a Node object to what is declared, by read-modify-write. Returns what is ours now,
- * to be recorded. Can be repeated.
+ * Sets the declared labels, annotations and taints on a Node object, by read-modify-write. Returns the attributes that we now own, for the
+ * caller to record. Idempotent.
  */
 export async function updateNodeAt(
   server: ApiServer,

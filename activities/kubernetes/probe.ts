@@ -16,8 +16,9 @@ interface ProbeInput {
 }
 
 /**
- * Asks an API server whether it is ready, by the same path as rivers, but with a client certificate, since anonymous requests may be
- * disabled. An API server that is not ready may be waiting for its KMS plugin, so the plugin's readiness is checked as well. Never throws.
+ * Asks an API server whether it is ready, at the same URL path that the rivers proxy checks, but with a client certificate, since
+ * anonymous requests may be disabled. An API server that is not ready may be waiting for its KMS plugin, so the plugin's readiness is
+ * checked as well. Never throws.
  */
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await ask(probe, readyPath);
@@ -49,8 +50,8 @@ function ask({ address, credentials, agent }: ProbeInput, path: string): Promise
 }
 
 /**
- * Why the KMS plugin is not ready, in Vault's words (`* Vault is sealed`) where it has them; undefined when it is well. The plugin asks
- * Vault for some time before it answers.
+ * Why the KMS plugin is not ready, with Vault's message (`* Vault is sealed`) if there is one; undefined when the plugin is ready. The
+ * plugin keeps trying Vault for some time before it answers.
  */
 function whyWaiting(answer: Answer): string | undefined {
   if (answer.state === 'silent') return slow;

@@ -24,7 +24,7 @@ export function readCsr(pem: string): CsrContents {
   };
 }
 
-/** A DER element: its tag, what is in it, and all of it. */
+/** A DER element: its tag, its content, and its whole encoding. */
 interface Element {
   tag: number;
   content: Buffer;

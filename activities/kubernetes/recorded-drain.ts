@@ -14,13 +14,13 @@ interface Drain {
 interface Round extends Drain {
   purpose: DrainPurpose;
   kubernetes: Pick<Kubernetes, 'evictPods' | 'schedulability'>;
-  /** Limits beyond PodDisruptionBudgets; absent: none. */
+  /** Optional eviction limits, in addition to PodDisruptionBudgets. */
   protection?: Protection;
   /** Called right before the first effect. */
   mayAct: () => Promise<void>;
 }
 
-/** One round of a drain: cordons the node and asks each pod once to leave. Returns the pods that may not leave yet. */
+/** One round of a drain: cordons the node and tries once to evict each pod. Returns the pods whose eviction was refused. */
 export async function evictOnRecord(round: Round): Promise<RefusedEviction[]> {
   const { servers, node, purpose, records, kubernetes, protection } = round;
   const { cluster } = servers;
@@ -28,7 +28,7 @@ export async function evictOnRecord(round: Round): Promise<RefusedEviction[]> {
   const at = new Date().toISOString();
   const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = known ?? {};
   await round.mayAct();
-  // Recorded before the node is cordoned: after a crash it would look as if a person had cordoned it.
+  // Record the drain first. Otherwise, after a crash, it would look as if a person had cordoned the node.
   await records.putDrain(cluster, node, { purpose, before, since, at, refused: known?.refused ?? [] }, round);
   const refused = await kubernetes.evictPods({ ...servers, node, ...(protection && { protection }) });
   const asked = (known?.asked ?? 0) + 1;

@@ -12,7 +12,7 @@ export interface ApiRequest {
   body?: unknown;
 }
 
-/** Returns the JSON of a successful answer. Throws ApiRefusal for an answer with an error status, and other errors without an answer. */
+/** Returns the JSON of a successful answer. Throws ApiRefusal for an error status, and another error if no answer arrives. */
 export type SendRequest = (request: ApiRequest) => Promise<unknown>;
 
 /** An error status of an API server. */

@@ -9,14 +9,14 @@ import { classifyKubernetesError, isMissing, isWithoutPath } from './failure.ts'
 import { metadataOf, objectSchema, ownershipOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Milliseconds until a new CRD has to be served. */
+/** How long to wait for a new CRD to be established. */
 const establishedMilliseconds = 10_000;
 
 /** Result of applying or deleting one object. */
 export type ResourceOutcome =
   { outcome: 'applied'; fields: string; namespace?: string } | { outcome: 'refused'; because: string };
 
-/** Applies one object, and waits until a CRD is served. Throws only when the API server does not answer. */
+/** Applies one object, and for a CRD waits until it is established. Throws only when the API server does not answer. */
 export async function applyResourceAt(server: ApiServer, object: KubernetesObject): Promise<ResourceOutcome> {
   const { apiVersion, kind } = object;
   const unknown = { outcome: 'refused', because: `the cluster does not know ${kind} of ${apiVersion}` } as const;
@@ -41,7 +41,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
   }
 }
 
-/** Status 500 is an answer about this object, too: unknown fields, or a failing webhook. */
+/** Status 500 also counts as a refusal of this object: unknown fields or a failing webhook cause it. */
 function refusalOf(error: unknown): ResourceOutcome {
   const { kind, because } = classifyKubernetesError(error);
   if (kind === 'unavailable' && !because.startsWith('500 ')) throw error;
@@ -83,7 +83,7 @@ export async function deleteResourceAt(
   const { kind, name } = nameOf(key);
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
-    // An object that was never seen applied has no recorded namespace, so the namespace of its definition is used.
+    // If no apply was ever confirmed, the object has no recorded namespace, so the namespace of its definition is used.
     const within = namespace ?? nameOf(key).namespace;
     const object = { apiVersion, kind, metadata: { name, ...(within !== undefined && { namespace: within }) } };
     const at = (await placeOf(server.locate, object))?.path;

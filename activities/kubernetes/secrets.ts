@@ -3,12 +3,12 @@ import { classifyKubernetesError } from './failure.ts';
 import { metadataOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Attempts: another writer may change the Secret at the same time. The API server itself retries five times. */
+/** Conflicts are retried: another writer may change the Secret at the same time. The API server itself retries five times. */
 const attempts = 10;
 
 /**
- * Makes the API server rewrite a Secret by an empty patch. That changes nothing, but the Secret is encrypted again if an older key was
- * used. Neither the request nor the answer contains its data. Idempotent.
+ * Makes the API server rewrite a Secret by an empty patch. The content stays the same, but a Secret that an older key encrypted is
+ * encrypted again. Neither the request nor the answer contains its data. Idempotent.
  */
 export async function rewriteAt(
   { send }: ApiServer,

@@ -19,7 +19,7 @@ export interface ApiServers {
 export interface ApiServer {
   address: string;
   send: SendRequest;
-  /** What the API server says that it serves. */
+  /** API path of a kind, from the API server's discovery. */
   discover: Discovery;
   /** API path of a kind: as discovered, or else as declared. */
   locate: Discovery;

@@ -50,8 +50,8 @@ const tableSchema = z.object({
 });
 
 /**
- * Approved requests without a certificate. No field selector finds them, and there may be thousands of others (kubelets keep asking while
- * nobody approves), so this reads the table that kubectl prints: one short line per request.
+ * Approved requests without a certificate. No field selector finds them, and there may be thousands of others (kubelets keep creating
+ * requests while nobody approves them). So this function reads the table that kubectl prints: one short line per request.
  */
 export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
   const found: ApprovedRequest[] = [];
@@ -75,7 +75,7 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
 /** A request that awaits its certificate, with its contents parsed. */
 export interface OpenRequest {
   name: string;
-  /** Resource version: an answer to a request that has changed since is refused. */
+  /** The API server refuses our answer if the request has changed since this version. */
   resourceVersion: string;
   conditions: z.infer<typeof condition>[];
   asked: Asked;

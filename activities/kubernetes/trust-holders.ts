@@ -53,7 +53,7 @@ export interface Workload {
   name: string;
 }
 
-/** Pods that mount the CA and started before the present one was published. Most clients read it only when they start. */
+/** Pods that mount the CA and started before the current CA was published. Most clients read the CA only when they start. */
 export async function stalePods(server: ApiServer): Promise<StalePod[]> {
   const published = new Map((await publishedMaps(server)).map((map) => [namespaceOf(map), publishedAt(map)]));
   const stale: StalePod[] = [];
@@ -122,8 +122,8 @@ export async function restartWorkload(
 }
 
 /**
- * Removes a CA from what API servers publish for extension servers and for health ports of the control plane. API servers only add CAs
- * there. Call this only after the last API server with the old CA has stopped, or that server would publish the CA again.
+ * Removes a CA from the client CAs that API servers publish for extension servers and for health ports of the control plane. API servers
+ * only add CAs there. Call this only after the last API server with the old CA has stopped, or that server would publish the CA again.
  */
 export async function unpublishClientCa(
   server: ApiServer,

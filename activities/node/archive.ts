@@ -57,7 +57,7 @@ export async function writeLargeFile(engine: Engine, { from, bytes, to, millisec
 export interface Download {
   /** On the node, below a mount of the file container. */
   from: string;
-  /** On this machine; for its owner only. */
+  /** Path on this machine. Only the file's owner may read it. */
   to: string;
   milliseconds: number;
 }

@@ -6,7 +6,7 @@ import { nodeError } from './node-errors.ts';
  * changed.
  */
 export interface AuthorizedKeys {
-  /** Adds a public key line, unless the file has its key. */
+  /** Adds a public key line, unless the file already contains that key. */
   add(publicKey: string): Promise<void>;
   /** Removes every line with this key. */
   remove(publicKey: string): Promise<void>;
@@ -40,7 +40,7 @@ else
   echo "$rest" >"$file" && echo done
 fi`;
 
-/** Text that may stand between single quotes in a shell. */
+/** Text that is safe between single quotes in a shell. */
 const plain = /^[A-Za-z0-9+/=@%_. -]+$/;
 
 /** The command for the login shell. Throws TypeError for a file or key with unexpected characters. */

@@ -5,7 +5,7 @@ import { inspect } from 'node:util';
 import { asError } from './dial.ts';
 
 export interface ChannelAgentOptions {
-  /** Most channels of this agent. Together with other agents of a connection they stay below sshd's MaxSessions of 10. */
+  /** Maximum number of channels of this agent. The total of all agents on a connection stays below sshd's MaxSessions of 10. */
   channels: number;
   open: () => Promise<Duplex>;
 }
@@ -21,7 +21,7 @@ export class ChannelAgent extends Agent {
 
   /**
    * docker-modem prints its options into a debug string at each request, even if nobody reads it. Printing this agent, and the connections
-   * below it, took minutes of CPU time and gigabytes, so it prints as a constant.
+   * below it, took minutes of CPU time and gigabytes, so the agent prints as a constant.
    */
   [inspect.custom](): string {
     return 'ChannelAgent';

@@ -6,7 +6,7 @@ import { asError } from './dial.ts';
 /** Asks ssh2 for a channel. */
 export type Ask = (client: Client, done: (error: Error | undefined, channel: ClientChannel) => void) => unknown;
 
-/** `refused`: by the server. `lost`: no answer, so the connection is dead. */
+/** `refused` means that the server refused the channel. `lost` means that it did not answer, so the connection is dead. */
 export type Opened =
   | { outcome: 'open'; client: Client; channel: ClientChannel }
   | { outcome: 'refused'; client: Client; because: string; by: 'sshd' | 'the port' }
@@ -18,7 +18,7 @@ const connectFailed = 2;
 /** sshd always refuses to connect to a directory, at once. The refusal proves that sshd still answers. */
 export const askNothing: Ask = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
-/** Opens a channel within so many milliseconds. Never throws. */
+/** Opens a channel within `milliseconds`. Never throws. */
 export async function openChannel(client: Client, ask: Ask, milliseconds: number): Promise<Opened> {
   const answer = new Promise<Opened>((resolve) => {
     ask(client, (error, channel) => {

@@ -12,8 +12,8 @@ const containerName = 'cke-cni-programs';
 const copyMilliseconds = 120_000;
 
 /**
- * Copies missing programs. Each appears under its name once it is complete and synced, by a hard link, which can't overwrite a program that
- * a network add-on has installed meanwhile.
+ * Copies missing programs. Each program is hard-linked to its final name once it is complete and synced. A hard link can't overwrite a
+ * program that a network add-on has installed meanwhile.
  */
 export const cniProgramScript = `set -eu
 umask 022
@@ -30,7 +30,7 @@ for program in *; do
 done
 `;
 
-/** Runs a short-lived container of the image, whose programs are in the same directory as the node's. */
+/** Copies the CNI programs with a short-lived container. The image has them at the same path as the node. */
 export async function installCniPrograms(engine: Engine, image: string): Promise<void> {
   const { id, outcome } = await createContainer(engine, containerName, requestOf(image));
   if (outcome === 'exists') {

@@ -32,8 +32,8 @@ export interface NodeConnection {
   /** A byte stream to a TCP port as the server sees it. Throws CkeError as `openDocker`, and NodeUnreachable when nobody listens. */
   openPort: (address: string, port: number) => Promise<Duplex>;
   /**
-   * Opens a stream to a port on the server's loopback interface. Returns `nobody listens` there, or `not forwarded` when sshd forbids it.
-   * Throws CkeError as a login does.
+   * Opens a stream to a port on the server's loopback interface. Returns `nobody listens` if the port is closed, or `not forwarded` if
+   * sshd forbids forwarding. Throws CkeError as a login does.
    */
   openLocalPort: (port: number) => Promise<LocalPort>;
   /** Runs one of our commands and returns its output; see `authorized-keys.ts`. Throws CkeError as a login does. */
@@ -97,13 +97,13 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
         if (dialling === mine) dialling = undefined;
       },
     );
-    // A refusing server answers quickly, so it is asked again: the reason may have been fixed.
+    // A refusing server answers quickly, so wait for the new attempt: the cause may have been fixed.
     const found = await (isFresh(failure) && !isRefusal(failure.error) ? soonOr(mine, failure.error) : mine);
     checkKey(found, options, () => drop(found));
     return found;
   };
 
-  /** Opens a channel. If the connection turns out to be lost, it is opened again, once. */
+  /** Opens a channel. If the connection turns out to be lost, reconnects once. */
   const channel = async (ask: Ask, wantedBy?: LoginTicket['wantedBy']): Promise<Opened> => {
     const standing = await connected(wantedBy);
     const first = await openChannel(standing.client, ask, deadlines.channel);

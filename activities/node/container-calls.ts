@@ -64,7 +64,9 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
  */
 const whateverTheDaemonSays: Docker.HostConfig = { UsernsMode: 'host', LogConfig: rotatedLog };
 
-/** Names are unique on a node: the container that has the name already is returned as `exists`. Throws ImageMissing too. */
+/**
+ * Creates a container. Names are unique on a node, so if the name is taken, returns that container as `exists`. Also throws ImageMissing.
+ */
 export async function createContainer(
   engine: Engine,
   name: string,

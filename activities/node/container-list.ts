@@ -11,9 +11,9 @@ const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$
 const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
 /**
- * All containers with our names. Every look asks every node for them, so this bypasses dockerode, which takes a fifth of a look's CPU
- * time, and has no limit on the size of an answer that it reads into memory. Throws for an answer above 4 MB, and an error with
- * `statusCode` for a refusal.
+ * All containers with our names. Every look lists them on every node, so this function bypasses dockerode. dockerode would take a fifth of
+ * a look's CPU time, and it reads responses of any size into memory. Throws for an answer above 4 MB, and an error with `statusCode` for a
+ * refusal.
  */
 export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<Docker.ContainerInfo[]> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
