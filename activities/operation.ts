@@ -102,7 +102,7 @@ export function operationActivities({
   };
 }
 
-/** The policy in force is stored only if another person has to approve, or to replace such a policy. */
+/** The policy in force is stored only if it requires approval by another person, or differs from a policy that is stored already. */
 function isNews(inForce: ApprovalPolicy, kept: ApprovalPolicy | undefined): boolean {
   if (kept === undefined) return inForce.by_another_person === true;
   return canonicalJson(inForce) !== canonicalJson(kept);
@@ -137,7 +137,7 @@ interface Asking {
   plan: Plan;
 }
 
-/** The plan with its questions recorded: who caused them, and when they expire. */
+/** Records the plan's approval requests. Returns the plan, with the requester and the expiry time added to each request. */
 async function asked({ store, declaration, round, plan }: Asking): Promise<Plan> {
   const { pending } = plan;
   if (pending === undefined) return plan;
@@ -157,7 +157,10 @@ function restSeconds(declaration: Declaration, observation: Observation): number
   return Math.min(declaration.reconcile.interval_seconds, secondsUntilRenewal({ declaration, observation }));
 }
 
-/** Nodes per batch for a node component, plus those of the control plane's components. */
+/**
+ * How many steps may run at the same time: the declared batch size for node components, but at least 10, for the control plane's
+ * components.
+ */
 function lanesFor({ update_strategy }: Declaration): number {
   return Math.max(update_strategy.max_concurrent_updates, 10);
 }

@@ -31,7 +31,7 @@ export function identityOf({ plan, observation, revision, text }: Identified): P
   };
 }
 
-/** Includes the whole step: its kind, its targets with their containers, and the reasons with the old and new values. */
+/** The fingerprint covers the whole step: its kind, its targets with their containers, and the reasons with the old and new values. */
 function stepFingerprint({ approvals: _approvals, ...step }: Step, revision: number): string {
   return shortHashOf(canonicalJson({ step, revision }));
 }

@@ -5,7 +5,7 @@ import { declarationOf, judgeDeclaration, type Accepted, type NextDeclaration } 
 import { identityOf } from './plan-identity.ts';
 import type { Store } from './store/store.ts';
 
-/** Opens a text as it would be if it were accepted now, with its next revision. @throws CkeError DeclarationRefused */
+/** Returns the declaration and the revision that a text would get if it were accepted now. @throws CkeError DeclarationRefused */
 export function ifAccepted({ cluster, latest, text }: NextDeclaration): Accepted {
   if (latest?.text === text) return { declaration: declarationOf(cluster, latest), revision: latest.revision };
   const declaration = judgeDeclaration({ cluster, latest, text });
@@ -25,7 +25,7 @@ interface Proposal extends Accepted {
 
 /**
  * Accepts the declaration of a saved plan, if the present observation still leads to the same steps. Called in the first round of an
- * operation, which then does exactly these steps. A retry whose first answer was lost finds the accepted declaration.
+ * operation, which then does exactly these steps. If an attempt's answer was lost, the retry finds the declaration accepted already.
  * @throws CkeError StalePlan, StoreConflict; then nothing was changed
  */
 export async function acceptPlanned({

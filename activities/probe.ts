@@ -21,7 +21,7 @@ interface Probe {
   openLocalPort: (port: number) => Promise<LocalPort>;
 }
 
-/** Asks a component on a node for its health. Never throws. */
+/** Probes the health of a component on a node. Never throws. */
 export async function probeComponent({ declaration, node, component, ca, openLocalPort }: Probe): Promise<Health> {
   const at = healthPortOf(declaration, node, component);
   if (at === undefined) return { state: 'healthy' };

@@ -53,7 +53,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
   };
 }
 
-/** Ending of the name of a file with the data of a node's member. */
+/** File name suffix for a copy of the data of a node's member. */
 const ending = (node: string) => `-of-${node}.db`;
 
 function underWay(cluster: string, place: string): CkeError {

@@ -30,7 +30,7 @@ export function digestOf(text: string): string {
 }
 
 /**
- * Creates the content of a file set: issues certificates, each request once, and reads secrets. The result is only sent to its node.
+ * Creates the content of a file set: issues one certificate per distinct request, and reads secrets. The result is only sent to its node.
  * @throws CkeError of Vault
  */
 export async function renderFiles(input: {

@@ -95,7 +95,7 @@ export async function forgetClientCa(ports: HolderPorts, { declaration, of, rota
   await ports.kubernetes.unpublishClientCa({ ...servers, key: publishedUnder[of], certificate });
 }
 
-/** Undefined when Vault does not have the issuer any more: then its CA was removed before. */
+/** The old CA's certificate. Undefined if Vault no longer has the issuer, which means that the CA was removed earlier. */
 async function oldCa(
   { vault }: HolderPorts,
   { cluster, of, name }: { cluster: string; of: keyof typeof publishedUnder; name: string },

@@ -16,7 +16,7 @@ interface PluginRotation {
   rotation: Rotation;
 }
 
-/** Why Vault's login of the plugin does not trust exactly the CAs of this stage, as sentences. */
+/** Why the plugin's login in Vault does not trust exactly the CAs of this stage, as sentences. */
 export async function missingInLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
   const drift = await vault.kmsLoginDrift(loginOf(campaign));
   return drift === undefined ? [] : [drift];

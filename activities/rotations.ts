@@ -25,13 +25,13 @@ export interface RotationPorts {
   credentials: OwnCredentials;
 }
 
-/** Most reasons in one result, since it is sent as a payload and printed. */
+/** Maximum number of reasons in one result, since the result is sent as a payload and printed. */
 const mostMissing = 12;
 
 /**
  * Activities of the campaign that rotates a CA. They change which CAs are trusted, by compare-and-swap on the declaration's revision, and
- * check whether everything follows; reconcile does the work. They also update what reconcile does not reach: CAs that Kubernetes publishes,
- * and Vault's login of the plugin.
+ * check whether the cluster has caught up. Reconcile does the actual rollout. These activities also update what reconcile does not manage:
+ * CAs that Kubernetes publishes, and the KMS plugin's login in Vault.
  */
 export function rotationActivities(ports: RotationPorts): RotationActivities {
   const { store, vault } = ports;
@@ -121,7 +121,9 @@ async function put({ store }: RotationPorts, cluster: string, { stored, of, next
   await store.declarations.putTrust(cluster, trust, { by, expectedRevision: stored.revision });
 }
 
-/** Checks a stage without changing anything. What Kubernetes publishes is only checked once all our components are complete. */
+/**
+ * Checks a stage without changing anything. What Kubernetes publishes is only checked once all our components have completed the stage.
+ */
 async function look(ports: RotationPorts, { cluster, of }: { cluster: string; of: Rotatable }): Promise<RotationLook> {
   const stored = await ports.declarations.get(cluster, 'latest');
   const rotation = rotationOf(stored, of);

@@ -13,7 +13,7 @@ interface MemberPorts {
   nodes: Pick<Nodes, 'docker'>;
 }
 
-/** A declared control plane that can't be asked, and why. */
+/** A declared control plane that can't be queried, and why. */
 export interface SilentNode {
   name: string;
   error: unknown;
@@ -25,7 +25,7 @@ export interface RunningMembers {
   silent: SilentNode[];
 }
 
-/** Asks each control plane, declared or former, whether its etcd runs. `lost`: machines that a person has given up. */
+/** Asks each control plane, declared or former, whether its etcd runs. `lost` names the machines that a person has given up. */
 export async function runningMembers(
   { store, nodes }: MemberPorts,
   declaration: Declaration,

@@ -7,7 +7,10 @@ import { CkeError } from '../cluster/errors.ts';
 import { fileTrouble } from '../cluster/file-trouble.ts';
 import { nearest } from '../cluster/declaration/suggestion.ts';
 
-/** Addresses of the manager's own servers, for the worker and for cke-client. Names files with secrets, and contains none. */
+/**
+ * Addresses of the manager's own servers, for the worker and for cke-client. The settings contain no secrets, only paths of files with
+ * secrets.
+ */
 export type Settings = z.output<ReturnType<typeof schema>>;
 export type TemporalSettings = Settings['temporal'];
 export type TemporalTls = NonNullable<TemporalSettings['tls']>;
@@ -122,11 +125,14 @@ function schema(directory: string) {
       namespace: z.string().min(1).default('default'),
       /** Web UI, shown to people only. */
       ui: z.url().optional(),
-      /** Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface; absent: no codec server. */
+      /**
+       * Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface. If absent, no codec server
+       * runs.
+       */
       codec_server: hostAndPort.optional(),
       /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
       codec_login: z.boolean().optional(),
-      /** File with a token that opens the codec server. */
+      /** File with a token that gives access to the codec server. */
       codec_token_file: file.optional(),
       tls: tls.refine(pairOrNothing, 'cert_file and key_file go together').optional(),
     }),

@@ -14,7 +14,10 @@ interface SshKeyPorts {
   vault: Pick<Vault, 'sshKeys'>;
 }
 
-/** The servers' part of a rotation of the SSH key. What has to be done follows from the keys in Vault, so each activity is idempotent. */
+/**
+ * Activities that change the authorized keys on the servers during a rotation of the SSH key. What has to be done follows from the keys in
+ * Vault, so each activity is idempotent.
+ */
 export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): SshKeyActivities {
   const at = async (cluster: string, server: string): Promise<SshServer> => {
     const { declaration } = await declarations.get(cluster, 'latest');

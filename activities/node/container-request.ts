@@ -41,13 +41,13 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
 /** At most 30 MB of log per container. */
 export const rotatedLog = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } };
 
-/** Short form: Docker creates a missing source. */
+/** A mount in the short form (`-v`). Docker creates its source if that is missing. */
 function bind({ source, destination, access, propagation, selinux_label }: BindMount): string {
   const flags = [access, propagation, selinux_label].filter((flag) => flag !== undefined);
   return `${source}:${destination}:${flags.join(',')}`;
 }
 
-/** Long form: Docker refuses a missing source, at creation and at every start (W-06). */
+/** A mount in the long form (`--mount`). Docker refuses a missing source, at creation and at every start (W-06). */
 function mountOf({ source, destination, access, propagation }: BindMount): Docker.MountConfig[number] {
   return {
     Type: 'bind',

@@ -20,8 +20,8 @@ const unitSeconds: Record<string, number> = {
 };
 
 /**
- * Seconds since the start, from the sentence in Docker's list (`Up 3 minutes (healthy)`): rounded down as Docker rounds,
- * 0 when it is not running. The exact time would cost one more request per container.
+ * Seconds since a container started, from the status text in Docker's list (`Up 3 minutes (healthy)`): rounded down as Docker rounds, 0
+ * when the container is not running. The exact time would cost one more request per container.
  */
 export function upSeconds(status: string): number {
   const spoken = /^Up (.*?)(?: \(.*\))?$/.exec(status)?.[1];
@@ -36,7 +36,7 @@ function secondsIn(spoken: string): number {
   return number * (unitSeconds[unit.toLowerCase()] ?? 0);
 }
 
-/** Seconds since the end, from `Exited (0) 3 minutes ago`, rounded down as Docker rounds; undefined when it does not say so. */
+/** Seconds since a container exited, from `Exited (0) 3 minutes ago`, rounded down as Docker rounds; undefined for any other status. */
 export function endedSeconds(status: string): number | undefined {
   const spoken = /^Exited \(-?\d+\) (.+) ago$/.exec(status)?.[1];
   return spoken === undefined ? undefined : secondsIn(spoken);

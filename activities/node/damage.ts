@@ -2,14 +2,15 @@ import { readArchive } from './archive.ts';
 import type { Engine } from './engine.ts';
 import { damageFile } from './publish-script.ts';
 
-/** An installed file that has changed since. */
+/** An installed file that has changed since its installation. */
 export interface Damage {
-  /** Name of the file set: the component's. */
+  /** Name of the file set, which is the name of its component. */
   set: string;
-  /** Below the root of the set. */
+  /** Path relative to the root of the set. */
   path: string;
   /**
-   * `content`, `link` (the public path leads elsewhere), `resolvers` (it names other DNS servers than the node's), or its mode and owner.
+   * What is wrong: `content`, `link` (the public path leads elsewhere), `resolvers` (the file names other DNS servers than the node's), or
+   * a text with the file's present mode and owner.
    */
   what: string;
 }

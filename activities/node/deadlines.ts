@@ -43,8 +43,8 @@ export class DeadlineExceeded extends Error {
 const parts = 10;
 
 /**
- * Settles as `promise` does, or throws DeadlineExceeded after so many milliseconds. The deadline is counted in ten parts: time in which
- * this process is too busy to read an answer counts as one part at most, and time in which `isHeldUp` returns true does not count.
+ * Settles as `promise` does, or throws DeadlineExceeded after `milliseconds`. The deadline is counted in ten timer ticks, so a period in
+ * which this process is too busy to read an answer costs one tick at most. Ticks at which `isHeldUp` returns true don't count.
  */
 export function within<T>(
   milliseconds: number,

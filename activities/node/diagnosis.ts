@@ -6,7 +6,7 @@ export const dockerSocketPath = '/var/run/docker.sock';
 
 /**
  * sshd refuses the channel in the same way whether Docker is missing, the user may not use it, or sshd does not forward. This constant
- * command, which any login shell understands, tells these apart. It prints one of missing, idle, denied, usable.
+ * command, which any login shell understands, distinguishes these cases. It prints `missing`, `idle`, `denied` or `usable`.
  */
 export const diagnosticCommand = `sh -c 'if [ ! -S ${dockerSocketPath} ]; then echo missing; elif [ ! -r ${dockerSocketPath} ] || [ ! -w ${dockerSocketPath} ]; then echo denied; elif ! grep -q " 00010000 .*/run/docker.sock" /proc/net/unix; then echo idle; else echo usable; fi; id -nG'`;
 

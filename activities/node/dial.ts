@@ -19,7 +19,7 @@ export interface DialOptions {
   deadlines: Deadlines;
   /** Opens the byte stream to the server; called once per handshake. */
   stream: () => Promise<Duplex>;
-  /** The server's last answer to the same login. This refusal is thrown again while the server blocks our address. */
+  /** The server's last refusal of the same login. It is thrown again while the server blocks our address. */
   lastRefusal?: CkeError | undefined;
   ticket: LoginTicket;
 }
@@ -115,8 +115,8 @@ function handshake(
 }
 
 /**
- * Whether sshd closed the connection before it sent its version. It does so with addresses that it has penalised, and with every client
- * while too many are logging in. Its explanation is often lost with the connection.
+ * Whether sshd closed the connection before it sent its version. sshd does so for addresses that it has penalised, and for every client
+ * while too many are logging in. sshd's explanation is often lost with the connection.
  */
 function isTurnedAway(greeting: string, { message }: Error): boolean {
   return !greeting.startsWith('SSH-') && /ECONNRESET|EPIPE|lost before handshake|was closed/.test(message);

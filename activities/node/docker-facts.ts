@@ -4,7 +4,7 @@ import type { Engine } from './engine.ts';
 
 export interface DockerFacts {
   version: string;
-  /** Podman answers on Docker's socket where its package podman-docker is installed. */
+  /** Podman answers on Docker's socket if the package podman-docker is installed. */
   engine: 'Docker' | 'Podman';
   /** Names such as `selinux` (containers are labelled), `rootless` and `userns` (containers have user ids of their own). */
   securityOptions: string[];
@@ -32,7 +32,7 @@ const engineSchema = z.object({
   OperatingSystem: z.string(),
   NCPU: z.number(),
   MemTotal: z.number(),
-  /** As `name=seccomp,profile=builtin`. */
+  /** Each entry looks like `name=seccomp,profile=builtin`. */
   SecurityOptions: z.array(z.string()).nullish(),
   /** RFC 3339 with nanoseconds. */
   SystemTime: z.string(),

@@ -21,7 +21,7 @@ import { withLessPatience } from './less-patience.ts';
 
 export type ContainerState = ContainerObservation['state'];
 
-/** A container with one of our names, as Docker lists it: one request returns all of a node. */
+/** A container with one of our names, as Docker lists it: one request returns all containers of a node. */
 export interface ListedContainer {
   id: string;
   name: string;
@@ -47,7 +47,7 @@ export interface InspectedContainer {
   exitCode: number;
   /** Restarts by Docker's restart policy since the container was created. */
   restarts: number;
-  /** Docker's error message if it could not be started. */
+  /** Docker's error message if the container could not be started. */
   startFailure?: string;
 }
 
@@ -68,19 +68,19 @@ export interface NodeDocker {
   /** Creates a container. If the name is taken, returns the existing container as `exists`. Throws ImageMissing too. */
   create: (wanted: CreateContainer) => Promise<{ outcome: 'created' | 'exists'; id: string }>;
   start: (id: string) => Promise<'started' | 'already-running' | 'gone'>;
-  /** SIGTERM, and SIGKILL after so many seconds. */
+  /** Sends SIGTERM, then SIGKILL after `graceSeconds`. */
   stop: (id: string, graceSeconds: number) => Promise<'stopped' | 'already-stopped' | 'gone'>;
   /** Removes a stopped container; a running one is refused with DockerFailed. */
   remove: (id: string) => Promise<'removed' | 'being-removed' | 'gone'>;
   /** The last lines of stdout and stderr; empty when the container is gone. */
   logs: (id: string, lines: number) => Promise<string[]>;
   hasImage: (image: string) => Promise<boolean>;
-  /** Pulls an image. Throws ImageMissing when there is none, RegistryRefused when the login is not accepted. */
+  /** Pulls an image. Throws ImageMissing when the image is not available, RegistryRefused when the login is not accepted. */
   pull: (image: string, options?: PullOptions) => Promise<void>;
   images: () => Promise<NodeImage[]>;
-  /** Removes a name from an image, and the image with its last name. Images of existing containers stay. */
+  /** Removes a name from an image, and the image itself if that was its last name. Images of existing containers stay. */
   removeImage: (image: string) => Promise<'removed' | 'in-use' | 'gone'>;
-  /** Follows what happens to containers with our names until the signal ends it; throws CkeError when the stream breaks. */
+  /** Follows what happens to containers with our names until the signal aborts; throws CkeError when the stream breaks. */
   events: (follow: FollowEvents) => Promise<void>;
   facts: () => Promise<DockerFacts>;
 }

@@ -14,13 +14,13 @@ export interface Call<T> {
   doing: string;
   /** `agent` is for a request that bypasses dockerode. */
   use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
-  /** Milliseconds for the whole call; by default those of an ordinary call. */
+  /** Deadline for the whole call, in milliseconds; `deadlines.call` by default. */
   milliseconds?: number;
   /** Cancels the call. */
   signal?: AbortSignal;
   /** Set for reads: they are repeated when the connection broke. */
   repeat?: 'never' | 'when the channel broke';
-  /** `stream` for answers that have no end of their own. */
+  /** Use `stream` for answers that Docker streams, such as events and pulls. */
   channel?: 'call' | 'stream';
 }
 

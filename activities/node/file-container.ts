@@ -19,7 +19,7 @@ export interface FileContainerOptions {
   /** The image of rivers, which has a POSIX shell and coreutils. */
   image: string;
   cluster: string;
-  /** Directories beside the roots of file sets, e.g. that of etcd's data. */
+  /** Directories to mount in addition to the roots of file sets, e.g. the directory of etcd's data. */
   directories: string[];
 }
 
@@ -28,7 +28,9 @@ const digestLabel = 'cke.files';
 /** Milliseconds for one run: a slow disk may take long to sync. */
 const runMilliseconds = 60_000;
 
-/** Creates the container through which files are installed. It only runs while files are published. Returns its id. */
+/**
+ * Creates the container through which files are installed. The container only runs while files are published. Returns the container's id.
+ */
 export async function ensureFileContainer(engine: Engine, options: FileContainerOptions): Promise<string> {
   const standing = await inspectContainer(engine, fileContainerName);
   const request = fileContainerRequest(options);
@@ -50,7 +52,8 @@ export function fileContainerRequest({
     Cmd: [publishScript],
     User: '0:0',
     HostConfig: {
-      // Uses the host's network, since creating a network namespace would take most of its time. The script uses no network.
+      // Uses the host's network, since creating a network namespace would take most of the container's run time. The script uses no
+      // network.
       NetworkMode: 'host',
       LogConfig: rotatedLog,
       RestartPolicy: { Name: 'no' },
@@ -66,8 +69,8 @@ export function fileContainerRequest({
 }
 
 /**
- * Runs the container once, after any run that is under way, and waits for its end. Returns what is known about damaged files since the last
- * check. Throws CkeError DockerFailed with the script's message.
+ * Runs the container once, after any run that is under way, and waits for its end. Returns `damaged` if the last check found damaged files
+ * that were not installed again since. Throws CkeError DockerFailed with the script's message.
  */
 export async function runFileContainer(engine: Engine, id: string): Promise<'sound' | 'damaged'> {
   // A run that another worker started may have missed our pending files, so the container has to run again.

@@ -5,7 +5,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import { hostPrefix } from './publish-script.ts';
 import type { TarEntry } from './tar.ts';
 
-/** One file of a set with its content. Keys are among them, so none of this is ever logged. */
+/** One file of a set with its content. Some files are private keys, so none of this is ever logged. */
 export interface FileToInstall {
   /** Public path of the file, below the set's root. */
   path: string;
@@ -25,7 +25,7 @@ export interface FileSet {
   root: string;
   files: FileToInstall[];
   manifest: Manifest;
-  /** The operation that writes it. Files that a newer operation of the same cluster has published are left alone (E-02). */
+  /** The operation that writes the set. Files that a newer operation of the same cluster has published are left alone (E-02). */
   by: Writer;
 }
 
@@ -49,8 +49,8 @@ export function setDirectory({ root, component }: SetName): string {
 }
 
 /**
- * Builds the generation of a set: its files, its manifest, and last a note that asks for its publication, so that an interrupted upload
- * publishes nothing. Throws CkeError InvalidRequest for a path outside of the set's root.
+ * Builds the generation of a set: its files, its manifest, and a marker file that requests publication. The marker comes last, so that an
+ * interrupted upload publishes nothing. Throws CkeError InvalidRequest for a path outside of the set's root.
  */
 export function generationOf(set: FileSet): Generation {
   const { root, files, manifest, by } = set;
@@ -90,7 +90,10 @@ export function generationOf(set: FileSet): Generation {
 /** The writer as the publishing script reads it: cluster name and epoch. */
 export const writerText = ({ cluster, epoch }: Writer): string => `${cluster} ${epoch}`;
 
-/** Target of the symbolic link at a public path. It leads into the published generation, whatever that is, and never changes. */
+/**
+ * Target of the symbolic link at a public path. The target never changes: it leads through `..data` into whichever generation is
+ * published.
+ */
 function linkTarget({ root, component }: SetName, path: string): string {
   return posix.relative(posix.dirname(path), `${root}/.sets/${component}/..data/${posix.relative(root, path)}`);
 }

@@ -53,11 +53,11 @@ export interface NodeFiles {
   directoryState(path: string): Promise<'absent' | 'empty' | 'intact'>;
   /** Copies a file of any size from this machine to a path below one of our roots, with mode 0600. */
   placeFile(file: { from: string; bytes: number; to: string }): Promise<void>;
-  /** Copies a file of any size to this machine; for its owner only. */
+  /** Copies a file of any size to this machine. Only its owner can read the copy. */
   fetchFile(file: { from: string; to: string }): Promise<void>;
   stat(path: string): Promise<PathState>;
   readFile(path: string): Promise<Buffer | undefined>;
-  /** Renames within one of our roots, and creates parents of `to`. `absent`: there was nothing to rename. */
+  /** Renames within one of our roots, and creates parents of `to`. Returns `absent` if there was nothing to rename. */
   renamePath(paths: { from: string; to: string }): Promise<'renamed' | 'already-renamed' | 'absent'>;
   /** Removes all our file sets from the node, with their public paths. Files of others, and of newer operations, stay. */
   removeFileSets(by: Writer): Promise<void>;

@@ -4,7 +4,7 @@ import { DeadlineExceeded, within, type Deadlines } from './deadlines.ts';
 import { unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
-/** Milliseconds in which sshd sends its version by itself. Some proxies wait for the client's version first. */
+/** Milliseconds to wait for sshd to send its version unprompted. Some proxies wait for the client's version first. */
 const greetingMilliseconds = 1_000;
 
 /**

@@ -12,12 +12,12 @@ const rsa: ServerHostKeyAlgorithm[] = ['rsa-sha2-512', 'rsa-sha2-256'];
 const families = [ed25519, ecdsa, rsa];
 
 /**
- * Types of the keys behind fingerprints, remembered once a server has proved to own them, so that the next login asks for the right type at
+ * Key type by fingerprint. An entry is added once a server has proved to own the key, so that the next login requests the right type at
  * once. sshd penalises our address for failed handshakes.
  */
 const typesMet = new Map<string, string>();
 
-/** Remembers of what type the key of a server is. */
+/** Remembers the type of a server's host key. */
 export function rememberHostKey(blob: Buffer): void {
   typesMet.set(fingerprintOf(blob), keyType(blob));
 }
@@ -53,7 +53,7 @@ export function acceptsHostKey(policy: HostKeyPolicy, blob: Buffer): boolean {
 
 /**
  * The host key algorithms to offer, as alternatives to try in turn: a fingerprint does not reveal the type of its key, and a server shows
- * only one key per handshake. Nothing based on SHA-1.
+ * only one key per handshake. No algorithm based on SHA-1 is offered.
  */
 export function hostKeyAlgorithms(policy: HostKeyPolicy): ServerHostKeyAlgorithm[][] {
   if (policy.kind === 'unknown') return [families.flat()];
@@ -70,7 +70,7 @@ function familyOf(type: string | undefined): ServerHostKeyAlgorithm[] | undefine
   return type === 'ssh-rsa' ? rsa : families.find((algorithms) => algorithms.some((name) => name === type));
 }
 
-/** Command that prints the fingerprint of a server's host key, for its console. */
+/** Command that prints the fingerprint of a server's host key, to be run on the server's console. */
 export const fingerprintCommand = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
 /** `SHA256:…` as ssh-keygen -l prints it. */

@@ -58,7 +58,7 @@ export async function listImages(engine: Engine): Promise<NodeImage[]> {
   }));
 }
 
-/** Removes an image by name, unless a container (running or not) is made from it. */
+/** Removes an image by name, unless a container (running or not) was created from it. */
 export async function removeImage(engine: Engine, image: string): Promise<'removed' | 'in-use' | 'gone'> {
   const doing = `remove image ${image}`;
   const answer = await engine.attempt({ doing, use: (docker) => docker.getImage(image).remove() });
@@ -83,7 +83,10 @@ const mayBeMissing = /repository does not exist|requested access to the resource
 /** Docker Hub limits pulls without a login per address. */
 const pulledTooMuch = /toomanyrequests|pull rate limit/i;
 
-/** Pulls one image by tag or digest. Throws CkeError ImageMissing when it can't be had, RegistryRefused when the login is not accepted. */
+/**
+ * Pulls one image by tag or digest. Throws CkeError ImageMissing when the image is not available, RegistryRefused when the login is not
+ * accepted.
+ */
 export async function pullImage(
   engine: Engine,
   image: string,

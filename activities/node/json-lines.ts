@@ -2,12 +2,12 @@ import { Readable } from 'node:stream';
 import { DeadlineExceeded } from './deadlines.ts';
 
 export interface JsonLinesOptions {
-  /** Milliseconds of silence after which the stream counts as dead; by default none. */
+  /** Milliseconds of silence after which the stream counts as dead; no limit by default. */
   idle?: number;
   onLine: (line: unknown) => void;
 }
 
-/** Reads a stream of one JSON value per line until it ends. Throws what the stream throws, and DeadlineExceeded on silence. */
+/** Reads a stream of one JSON value per line until it ends. Throws the stream's errors, and DeadlineExceeded on silence. */
 export async function readJsonLines(stream: Readable, { idle, onLine }: JsonLinesOptions): Promise<void> {
   let rest = '';
   const silence = idle === undefined ? undefined : setTimeout(() => stream.destroy(new DeadlineExceeded(idle)), idle);

@@ -1,13 +1,13 @@
 import { DeadlineExceeded, within } from './deadlines.ts';
 
-/** Failures in a row after which another one is expected. A single failure may come from our own busy process. */
+/** After this many failures in a row, the next call is expected to fail, too. A single failure may come from our own busy process. */
 const expectedAfter = 2;
 
 const patienceMilliseconds = 1_000;
 
 /**
- * Asks a server, but waits only a second after it has failed twice in a row: callers then get the last failure, so that a slow node does
- * not delay all others. The next successful answer, however late, restores the normal deadline.
+ * Wraps a request to a server. After two failures in a row, callers wait only one second and then get the last failure, so that a slow
+ * node does not delay all others. The next successful answer, however late, restores the normal deadline.
  */
 export function withLessPatience<T>(ask: () => Promise<T>): () => Promise<T> {
   let failures = 0;

@@ -1,6 +1,6 @@
 /**
- * The lines in Docker's log stream, where each frame has eight bytes before it: stream number, three zeros, length. A frame that was cut
- * off gives the part that arrived.
+ * The lines in Docker's log stream, in which each frame has an 8-byte header: stream number, three zeros, length. If a frame was cut off,
+ * the part that arrived is used.
  */
 export function logLines(bytes: Buffer): string[] {
   const parts: Buffer[] = [];

@@ -1,9 +1,9 @@
-/** Logins at the same time. Each blocks this process for about 6 ms. */
+/** Maximum number of concurrent logins. Each blocks this process for about 6 ms. */
 const atOnce = 20;
 
 /** A queued login. */
 export interface LoginTicket {
-  /** Logins that only a stream waits for, such as the watch's, come last. */
+  /** A login comes last if only a stream needs it, such as the watch's event stream. */
   wantedBy: 'a stream' | 'a call';
   /** While the login is queued, deadlines of the calls that wait for it are suspended. */
   state: 'queued' | 'not queued';
@@ -18,8 +18,8 @@ const waiting: Waiting[] = [];
 let running = 0;
 
 /**
- * Runs logins a few at a time, first those that a call waits for. `giveWay` lets the next login begin before the current login has ended,
- * because a silent server costs this process nothing.
+ * Runs logins a few at a time, beginning with the logins that a call is waiting for. `giveWay` lets the next login begin before the
+ * current login has ended, because a silent server costs this process nothing.
  */
 export async function loginInTurn<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
   ticket.state = 'queued';

@@ -34,7 +34,7 @@ export interface SshLoginOptions extends ConnectionPorts {
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
   refused: RefusedLogins;
-  /** Queue for the login; by default that of a call. */
+  /** The login's ticket in the queue; by default it has the priority of a call. */
   ticket?: LoginTicket;
 }
 
@@ -47,8 +47,8 @@ export interface Login {
 }
 
 /**
- * Logs in over a stream. Expects the declared host key, or else the pinned one; an unknown one is pinned. A login that the server has just
- * refused fails without being tried. Throws CkeError as `dial`, and the errors of the ports.
+ * Logs in over a stream. Expects the declared host key, or else the pinned one; if there is neither, pins the server's key. A login that
+ * the server has just refused fails without being tried. Throws CkeError as `dial`, and the errors of the ports.
  */
 export async function sshLogin(
   {
@@ -98,7 +98,7 @@ export async function sshLogin(
   return { client, keyDigest: digest(key), checkedAt: Date.now() };
 }
 
-/** Checks in the background, now and then, whether the private key was replaced. A key that can't be read changes nothing. */
+/** Checks in the background, now and then, whether the private key was replaced. A failure to read the key is ignored. */
 export function checkKey(live: Login, { target, deadlines, privateKey }: SshLoginOptions, replaced: () => void): void {
   if (Date.now() - live.checkedAt < deadlines.keyCheck) return;
   live.checkedAt = Date.now();

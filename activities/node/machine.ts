@@ -16,7 +16,7 @@ import { dockerFailed } from './node-errors.ts';
 export interface NodeHost {
   /** The kernel's boot id; each boot has a new one. */
   bootId(): Promise<string>;
-  /** Reboots the machine through its own system. Returns when systemd has accepted the order. */
+  /** Reboots the machine with `systemctl reboot`. Returns when systemd has accepted the request. */
   reboot(): Promise<void>;
 }
 

@@ -161,7 +161,7 @@ export interface RegistryRefusal {
   cure?: string | undefined;
 }
 
-/** A text of another program as one line of at most 400 characters. */
+/** Shortens another program's output to one line of at most 400 characters. */
 export function oneLine(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim();
   return line.length > 400 ? `${line.slice(0, 397)}…` : line;

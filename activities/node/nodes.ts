@@ -23,7 +23,7 @@ export interface Nodes {
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages who can log in to a node, or to the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
-  /** What a node lacks, as sentences; nothing of the user's is touched. */
+  /** The unmet requirements of a node, as sentences. The check changes nothing that belongs to the user. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;
@@ -35,7 +35,7 @@ export interface Nodes {
 /** Milliseconds without a call after which a connection is closed: the node has probably left its declaration. */
 const unusedMilliseconds = 60 * 60_000;
 
-/** Least time between two searches for unused connections: a new worker adds thousands in a row. */
+/** Minimum time between two searches for unused connections: a new worker adds thousands of connections in a row. */
 const sweepMilliseconds = 60_000;
 
 interface Entry {

@@ -105,7 +105,7 @@ function listeningPort(line: string): number[] {
   return state === '0A' && Number.isInteger(port) ? [port] : [];
 }
 
-/** /proc/PID/mountinfo: the fifth field is the path; `shared:N` stands among optional fields, which a dash ends. */
+/** /proc/PID/mountinfo: the fifth field is the path; `shared:N` is one of the optional fields, which end at a dash. */
 function mountOf(line: string): NodeFacts['mounts'][number] {
   const [, , , , path = '', , ...optional] = line.split(' ');
   const tags = optional.slice(0, optional.indexOf('-'));

@@ -41,7 +41,7 @@ export async function preflightNode(
   return lacksOf(seen, demandsOf(declaration, node)).map(lackText);
 }
 
-/** Names of this cluster's containers that run. */
+/** Names of this cluster's running containers. */
 export async function runningComponents(docker: NodeDocker, cluster: string): Promise<string[]> {
   const listed = await docker.list();
   return listed

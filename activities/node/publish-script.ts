@@ -32,19 +32,21 @@ export const damagedCode = 3;
 export const operationsFile = '/cke/operations';
 
 /**
- * What the file container runs: first the operations, then every pending generation. A fixed text: nothing of a declaration is in it.
+ * The script of the file container. It executes the lines of `operationsFile`, then publishes every pending generation. The text is
+ * constant, and contains nothing from a declaration.
  *
- * A generation lies below ROOT/.sets/SET and has beside its files `.sums` (checksums of them all: an upload that was cut off or lost with
- * the power is never published) and `.paths` (the public path and the link to it, one a line). It is published by one rename of the
- * symlink `..data`, after it is on disk. The current and the previous generation stay; older generations are deleted. The files of the
- * previous generation are touched: programs that watch their certificates look at the file behind the links, which would never change.
+ * A generation is a directory below ROOT/.sets/SET. Besides its files it contains `.sums` and `.paths`. `.sums` has the checksums of all
+ * files, so that an upload that was cut off, or damaged by a power failure, is never published. `.paths` has one line per file: the public
+ * path and the target of its link. Once the generation is on disk, one rename of the symlink `..data` publishes it. The current and the
+ * previous generation stay; older generations are deleted. The files of the previous generation are touched: programs that watch their
+ * certificates watch the file behind the links, which would otherwise never change.
  *
  * A generation that a newer operation of the same cluster has published (`.epoch`: cluster name and epoch) is neither replaced nor
  * withdrawn.
  *
- * When asked for a check, the script publishes nothing; otherwise it also checks if the last check is over ten minutes old. A check
- * compares what is published with its checksums, its modes and owners (`.modes`) and its links, and whether the kubelet's configuration
- * names the file that lists the node's resolvers.
+ * When a check is requested, the script only checks, and publishes nothing. Other runs end with a check only if the last check is over ten
+ * minutes old. A check verifies the published files' checksums, modes and owners (`.modes`), and links. It also verifies that the
+ * kubelet's configuration names the file that lists the node's resolvers.
  */
 export const publishScript = `set -u
 failed=0

@@ -4,7 +4,7 @@ import type { NodeTarget } from './target.ts';
 
 /**
  * Since OpenSSH 9.8 sshd blocks an address whose penalties exceed 15 s (PerSourcePenalties in sshd_config): 5 s for a refused login, 1 s
- * for a connection that ends without one. The block hits everybody at the manager's address, including the operator.
+ * for a connection that ends without a login attempt. The block hits everybody at the manager's address, including the operator.
  */
 const penaltyMilliseconds = 5_000;
 
@@ -38,7 +38,7 @@ interface Server {
   /** Time of the last refused login, and when its penalties end. Milliseconds since 1970. */
   refusedAt: number;
   penalisedUntil: number;
-  /** By cluster and user. */
+  /** Keyed by cluster and user. */
   refusals: Map<string, Refusal>;
 }
 
@@ -69,7 +69,7 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
       const found = find(attempt);
       if (found === undefined) return undefined;
       const { server, refusal } = found;
-      // With one more refusal two penalties are outstanding at most. A third one, by a person's mistake, still blocks nobody.
+      // If this attempt is refused too, at most two penalties are outstanding. Even a third, caused by a person's mistake, blocks nobody.
       const due =
         refusal.cure === 'possible'
           ? server.penalisedUntil - penaltyMilliseconds

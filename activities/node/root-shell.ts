@@ -19,7 +19,7 @@ export interface Ended {
   output: string;
 }
 
-/** Milliseconds for one command: package managers download, and wait for one another. */
+/** Time limit for one command. It is long because package managers download packages, and wait for one another. */
 const commandMilliseconds = 20 * 60_000;
 
 /** The same environment for every user and system: paths of system programs, and no interactive questions. */

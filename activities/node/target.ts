@@ -6,7 +6,7 @@ export interface SshEndpoint {
   address: string;
   port: number;
   user: string;
-  /** `SHA256:…` fingerprint or an OpenSSH public key line; absent: pinned on first contact. */
+  /** `SHA256:…` fingerprint or an OpenSSH public key line. If absent, the key is pinned on first contact. */
   hostKey?: string;
 }
 
@@ -19,10 +19,10 @@ export interface NodeTarget extends SshEndpoint {
   keepaliveSeconds?: number;
 }
 
-/** For worker nodes of a large cluster: every 5 s, the keepalives of 5,000 nodes would take half of a worker's time. */
+/** Keepalive interval for worker nodes of a large cluster. At 5 s, keepalives for 5,000 nodes would take half of this process's time. */
 const rareKeepaliveSeconds = 20;
 
-/** A connection is opened anew when this changes: the address, the user, a host key. */
+/** Identifies a target's access data, such as address, user and host key. The connection is reopened when they change. */
 export const keyOfTarget = ({ keepaliveSeconds: _seconds, ...access }: NodeTarget): string => JSON.stringify(access);
 
 type WithSsh = Pick<Declaration, 'name' | 'ssh' | 'nodes'>;

@@ -2,7 +2,7 @@
 export interface Turns {
   /** Runs calls one after the other. */
   inTurn: <T>(call: () => Promise<T>) => Promise<T>;
-  /** Runs the call when its turn comes, once for all callers who asked before it began. */
+  /** Runs the call when its turn comes, only once: all callers who arrive before the run begins share it. */
   shared: (call: () => Promise<void>) => Promise<void>;
 }
 

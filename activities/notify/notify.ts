@@ -13,7 +13,7 @@ interface NotifyPorts {
   vault: Pick<Vault, 'notificationSecrets'>;
 }
 
-/** Sends notifications. Never part of an operation: each webhook is retried by itself. */
+/** Sends notifications. Sending is never part of an operation: each webhook is retried separately. */
 export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
   return {
     async tellWebhook(told) {

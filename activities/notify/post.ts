@@ -12,7 +12,7 @@ export interface Delivery {
   /** Name of the webhook, for people. */
   name: string;
   url: string;
-  /** Key for the signature; absent: the call is not signed. */
+  /** Key for the signature. If absent, the call is not signed. */
   signingKey?: string;
   /** Id of the notification, the same for each attempt, so that receivers recognise repetitions. */
   id: string;
@@ -25,8 +25,9 @@ export interface Delivery {
 }
 
 /**
- * Posts JSON to a webhook: no redirects, 5 s, signed as `CKE-Signature: t=<unix seconds>,v1=<hex HMAC-SHA256 of "<t>.<body>">`.
- * @throws CkeError NotificationFailed; the address is not in its text, since it may hold a token
+ * Posts JSON to a webhook: follows no redirects, and times out after 5 s. The request is signed as
+ * `CKE-Signature: t=<unix seconds>,v1=<hex HMAC-SHA256 of "<t>.<body>">`.
+ * @throws CkeError NotificationFailed; the message omits the address, which may contain a token
  */
 export async function post(delivery: Delivery): Promise<void> {
   const { name, body, ca } = delivery;

@@ -13,7 +13,7 @@ export interface WebhookTarget {
 }
 
 /**
- * Checks the address of a webhook: https, or http on this machine; resolved once.
+ * Checks the address of a webhook: it must be https, or http on this machine. The host name is resolved only once.
  * @throws CkeError NotificationFailed, never retried, for a denied address; the address itself is not in the text
  */
 export async function webhookTarget(name: string, text: string): Promise<WebhookTarget> {

@@ -46,7 +46,7 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, examinat
   return `${path} was changed`;
 }
 
-/** Whether the certificate of a key is damaged, too. Its own entry says why. */
+/** Whether the certificate of a key is damaged, too. If so, the certificate's own entry explains the damage. */
 function isDamaged(
   { root, component }: ComponentSpec,
   { path }: FileSpec,

@@ -26,17 +26,17 @@ import type { LookAtNode } from './quiet-nodes.ts';
 const lanes = 100;
 
 export interface LookOptions {
-  /** Whether files on the nodes are checked when that is due. Only for callers who may repair them. */
+  /** Whether files on the nodes are checked when that is due. Only callers that may repair files should request a check. */
   files?: 'as checked last' | 'check when due';
   /** Whether to read facts that only upgrades need: versions of etcd's data, and of the nodes' cgroups. */
   upgrades?: 'not judged' | 'judged';
-  /** Which of the declared nodes are asked; all by default. */
+  /** Which of the declared nodes are queried; all by default. */
   lookAtNode?: LookAtNode;
 }
 
 /**
- * Observes a cluster: all nodes at the same time, etcd member by member, the API servers, and Kubernetes. Never throws for a sick cluster,
- * whose missing facts are marked as unknown; throws CkeError only when the management etcd or Vault doesn't answer.
+ * Observes a cluster: all nodes at the same time, etcd member by member, the API servers, and Kubernetes. An unhealthy cluster causes no
+ * error: missing facts are marked as unknown. Throws CkeError only when the management etcd or Vault doesn't answer.
  */
 export async function observeCluster(
   ports: ObservePorts,
@@ -51,8 +51,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = healthSource({ ports, declaration, etcd, servers });
-  // Cgroups are only asked for while the declared Kubernetes accepts version 1. Kubelets of later versions were configured to accept it,
-  // or don't run on such nodes.
+  // The cgroup version is only read while the declared Kubernetes accepts cgroup v1. Kubelets of later Kubernetes versions were either
+  // configured to accept cgroup v1, or don't run on nodes that have it.
   const mayMind = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = mayMind ? 'asked for' : 'not asked for';
   const ask = askNode(ports, { declaration, records, fileCheck: files, cgroups }, health);
@@ -75,8 +75,8 @@ export async function observeCluster(
 }
 
 /**
- * Observes some worker nodes, and checks their files when that is due. Reads no records, and asks neither etcd nor API servers: nodes whose
- * observation depends on them are asked again by the look that decides. Throws nothing.
+ * Observes some worker nodes, and checks their files when that is due. Reads no records, and queries neither etcd nor API servers. If a
+ * node's observation depends on those, the look that leads to the plan queries the node again. Throws nothing.
  */
 export function observeWorkerNodes(
   ports: ObservePorts,

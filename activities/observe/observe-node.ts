@@ -24,7 +24,7 @@ import { explainDamage } from './damage.ts';
 const youngSeconds = 10;
 
 /**
- * Seconds after which a running component that was healthy is not asked any more: Docker's restart policy and the kubelet watch over it.
+ * Seconds after which a running component that was healthy is not probed any more: Docker's restart policy and the kubelet watch over it.
  */
 export const provenSeconds = 60;
 
@@ -41,7 +41,7 @@ export interface NodeToObserve {
   cgroups?: 'not asked for' | 'asked for';
   /** PEM of all CA certificates of an authority; read only when a file is damaged. */
   authorityBundle: (authority: Authority) => Promise<string>;
-  /** Health of a running component that Docker can't report. */
+  /** Probes the health of a running component, which Docker can't report. */
   health: (component: Component, container: ListedContainer) => Promise<Health>;
 }
 
@@ -82,13 +82,13 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
     return { state: 'unreachable', code: 'InvalidRequest', because: `${name}: ${String(error)}`, fix };
   }
   const { code, message, fix, node } = error.complaint;
-  // Only a node that does not answer may be gone for good. When its bastion is down or Vault is sealed, the node itself is well.
+  // Only a node that does not answer may be gone for good. When its bastion is down or Vault is sealed, the node itself is not at fault.
   const isSilent = code === 'NodeUnreachable' && node === name;
   const cures = [fix, isSilent && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
   return { state: 'unreachable', code, because: message, ...(cures.length > 0 && { fix: cures.join('; ') }) };
 }
 
-/** `docker info` can hang while containers are well. Then the version stays unknown. */
+/** `docker info` can hang while containers are healthy. Then the version stays unknown. */
 async function observeCgroups(docker: NodeDocker): Promise<Pick<ObservedNode, 'cgroupVersion'>> {
   const facts = await docker.facts().catch(() => undefined);
   return facts === undefined ? {} : { cgroupVersion: facts.cgroupVersion };
@@ -172,7 +172,10 @@ function checkSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): nu
   return reconcile.file_check_seconds * (1 - share / 3);
 }
 
-/** The state of the data directory is read only where etcd does not run. It decides whether the member may be started (W-05). */
+/**
+ * The state of the data directory is read only if etcd does not run on the node. That state decides whether the member may be started
+ * (W-05).
+ */
 async function observeDirectory(
   { declaration, node, records, files }: NodeToObserve,
   listed: ListedContainer[],

@@ -16,8 +16,8 @@ interface ResourcesInput {
 }
 
 /**
- * Observes the objects of users: revisions of the definitions, records of what was applied, and one list per kind. Undefined when there are
- * none. Throws only when the management etcd does not answer.
+ * Observes user-defined objects: revisions of the definitions, records of what was applied, and one list per kind. Undefined when there
+ * are no such objects. Throws only when the management etcd does not answer.
  */
 export async function observeResources({
   ports: { store, kubernetes },

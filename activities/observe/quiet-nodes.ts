@@ -9,15 +9,15 @@ import { provenSeconds } from './observe-node.ts';
 /** State of the watch's stream of Docker events from a node. */
 export type EventStream = 'open' | 'broken';
 
-/** Returns the observation of a node, for which it may call `ask`. */
+/** Returns the observation of a node, either from memory or by calling `ask`. */
 export type LookAtNode = (
   about: { declaration: Declaration; node: NodeDeclaration; records: ClusterRecords },
   ask: () => Promise<NodeObservation>,
 ) => Promise<NodeObservation>;
 
 /**
- * Keeps the last observation of worker nodes from which the watch has had no event since, so that a look at a large cluster need not ask
- * them again. Without the watch in this process all nodes are asked.
+ * Keeps the last observation of worker nodes from which the watch has had no event since, so that a look at a large cluster need not query
+ * them again. If the watch does not run in this process, all nodes are queried.
  */
 export interface QuietNodes {
   /**
@@ -25,12 +25,14 @@ export interface QuietNodes {
    * breaks.
    */
   follow: (node: Pick<NodeTarget, 'cluster' | 'name'>, signal: AbortSignal) => (stream: EventStream) => void;
-  /** Makes the next look ask these nodes. Called for the nodes that steps change, since their events may not have arrived by that look. */
+  /**
+   * Makes the next look query these nodes. Called for the nodes that steps change, since their events may not have arrived by that look.
+   */
   forget: (cluster: string, nodes: readonly string[]) => void;
   askAll: LookAtNode;
-  /** Asks a quiet node only when its observation is older than `validSeconds`, or of another revision. */
+  /** Queries a quiet node only when its observation is older than `validSeconds`, or belongs to another revision. */
   askChanged: LookAtNode;
-  /** Asks a quiet node only when the digest of its observation is not among those that workers have just made. */
+  /** Queries a quiet node only when the digest of its observation is not in `digests`, which workers have just computed. */
   askUnconfirmed: (digests: readonly string[]) => LookAtNode;
 }
 
@@ -47,7 +49,7 @@ interface LastLook {
   /** Result of the previous look, unless an event came in between. */
   before: NodeObservation['state'] | undefined;
   at: number;
-  /** When any worker last found the node like this. */
+  /** When any worker last found the node in this state. */
   verifiedAt: number;
 }
 
@@ -75,7 +77,7 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
     follow({ cluster, name }, signal) {
       const key = keyOf(cluster, name);
       let own: Followed | undefined;
-      // A watch that has timed out learns of it late: the entry may be its successor's by then.
+      // A watch notices its own timeout late. By then the entry may belong to the next watch.
       signal.addEventListener('abort', () => followed.get(key) === own && followed.delete(key), { once: true });
       return (stream) => {
         if (signal.aborted) return;
@@ -104,7 +106,7 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
   };
 }
 
-/** Eight characters that are the same for two observations of a node, also by different workers, unless the node has changed. */
+/** An 8-character digest of a node's observation. It is the same on all workers, and changes only when the node changes. */
 export function digestOfNode({ name }: Pick<NodeDeclaration, 'name'>, seen: NodeObservation): string {
   return hash('sha256', JSON.stringify([name, withoutTimes(seen)]), 'base64url').slice(0, 8);
 }
@@ -124,8 +126,8 @@ const hasReboots = memoByIdentity(({ reboots = {} }: ClusterRecords) => Object.k
 const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
 
 /**
- * Whether every look has to ask this node. Safety rules read the state of present and former control planes, and of nodes that are drained
- * or repaired. A reboot begins only while few enough other nodes are unreachable.
+ * Whether every look has to query this node. Safety rules read the state of present and former control planes, and of nodes that are
+ * drained or repaired. A reboot begins only while few enough other nodes are unreachable.
  */
 function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
   if (!isLarge(declaration) || node.control_plane) return true;
@@ -145,12 +147,13 @@ function holdsUntilEvent({ seen, before }: LastLook, stream: EventStream): boole
   return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
 }
 
-/** Age in seconds from which a container's health port is asked for the last time, before the container counts as proven. */
+/** Container age, in seconds, at which its health port is probed for the last time, before the container counts as proven. */
 const lastProbeSeconds = provenSeconds - 10;
 
 /**
- * For how long an observation is used. Young containers are judged by their health ports, which send no event. So their nodes are asked
- * again whenever they have run three times as long, and at `lastProbeSeconds`: about five times in a rollout, and not in each of its rounds.
+ * Seconds for which an observation is reused. Young containers are judged by their health ports, which send no event. So a node is queried
+ * again whenever the uptime of a young container has tripled, and at `lastProbeSeconds`. That makes about five queries in a rollout,
+ * instead of one per round.
  */
 function validSeconds({ declaration, seen }: LastLook): number {
   const ages = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];

@@ -8,15 +8,15 @@ import { isPass, isSame } from './pass.ts';
 
 /** Who may use the codec server, by the settings of `temporal`. */
 export interface CodecCallers {
-  /** `codec_server`: host that requests may name, besides those of the loopback interface. */
+  /** The setting `codec_server`. Requests may name its host, or a loopback host. */
   address: string;
-  /** `ui`: the only website whose pages may use it in a browser. */
+  /** The setting `ui`. Only pages of this website may call the codec server from a browser. */
   ui?: string | undefined;
   /** The token in `codec_token_file`. It gives access to the codec server, as a pass does. */
   token?: string | undefined;
   /**
-   * `codec_login`: only callers with a pass or the token get an answer. Otherwise programs on this machine may have payloads decrypted,
-   * unless there is a token.
+   * The setting `codec_login`. If true, only callers with a pass or the token get an answer. Otherwise any program on this machine may
+   * decrypt payloads, unless a token is configured.
    */
   login?: boolean | undefined;
 }
@@ -27,7 +27,10 @@ export interface CodecRequest {
   token?: string | undefined;
 }
 
-/** `/decode`, or `/TOKEN/decode`: the Web UI and the temporal CLI put their endpoint before the path. `/TOKEN` alone is the link of a person. */
+/**
+ * Parses a request for `/decode` or `/TOKEN/decode`: the Web UI and the temporal CLI put their endpoint before the path. `/TOKEN` alone is
+ * the login link that a person opens.
+ */
 export function codecRequest({ url = '', headers }: IncomingMessage): CodecRequest {
   const [, inPath, path = ''] = /^(?:\/([\w.-]{16,}))?(\/\w*)?(?:\?.*)?$/u.exec(url) ?? [];
   return { path, token: inPath ?? headers.authorization?.replace(/^Bearer /iu, '') };

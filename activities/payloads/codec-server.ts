@@ -8,7 +8,7 @@ import { createPayloadCodec } from './codec.ts';
 import type { PayloadKeyring } from './keyring.ts';
 import { isPass, makePass } from './pass.ts';
 
-/** As Temporal's protocol for codec servers has it: bytes in base64. */
+/** Temporal's protocol for codec servers encodes bytes in base64. */
 const bytes = z.base64().transform((text): Uint8Array => Buffer.from(text, 'base64'));
 const request = z.object({
   payloads: z
@@ -48,7 +48,7 @@ interface Exchange extends CodecServerOptions {
 async function respond(exchange: Exchange): Promise<void> {
   const { keyring, callers, asked, answer } = exchange;
   const { origin } = asked.headers;
-  // Refusals get CORS headers, too: otherwise a browser hides their reason.
+  // Refusals get CORS headers, too: otherwise a browser hides the reason for the refusal.
   if (origin !== undefined && isSiteOf(callers.ui, origin)) allow(answer, origin, asked);
   const refusal = await codecRefusal(asked, callers, keyring);
   if (refusal !== undefined) return void answer.writeHead(403, { 'content-type': 'text/plain' }).end(`${refusal}\n`);

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import { fileTrouble } from '../../cluster/file-trouble.ts';
 
-/** Keys by id, base64 of 32 bytes each; `current` names the one that encrypts. The same in Vault and in the file. */
+/** Keys by id, base64 of 32 bytes each; `current` names the one that encrypts. Vault and the file use this same format. */
 export const payloadKeys = z
   .object({
     current: z.string().min(1),
@@ -26,14 +26,14 @@ interface KeysOf {
 }
 
 /**
- * The file is beside the secret-ids, which could read the same keys from Vault. The dot in its name distinguishes it from directories of
- * clusters.
+ * The file is stored beside the secret-ids, since anyone who has those can read the same keys from Vault. The dot in the file's name
+ * distinguishes it from directories of clusters.
  */
 function pathOf({ directory, namespace }: KeysOf): string {
   return join(directory, `payload-keys.${namespace}.json`);
 }
 
-/** @throws CkeError SettingsInvalid when others than the owner may read it, or it is damaged */
+/** @throws CkeError SettingsInvalid when the file is damaged, or readable by anyone but its owner */
 export async function readKeyFile(place: KeysOf): Promise<PayloadKeys | undefined> {
   const path = pathOf(place);
   try {

@@ -3,13 +3,16 @@ import type { PayloadKeyring } from './keyring.ts';
 import type { PayloadKey } from './sealed.ts';
 
 /**
- * A text that opens the codec server for a limited time. Making one needs the payload key, whose owner can read payloads anyway. Nothing is
- * stored: every worker can verify it, until the payload key is rotated.
+ * A token that gives access to the codec server for a limited time. Creating a pass needs the payload key, whose owner can read payloads
+ * anyway. Nothing is stored: every worker can verify a pass, until the payload key is rotated.
  */
 interface Pass {
-  /** `link`: part of the address that `cke-client web-ui` prints. `cookie`: what a browser gets in exchange; it can't be prolonged. */
+  /**
+   * A `link` pass is part of the address that `cke-client web-ui` prints. A browser exchanges it for a `cookie` pass, which can't be
+   * extended.
+   */
   use: 'link' | 'cookie';
-  /** When it ends, in milliseconds since 1970. */
+  /** When the pass expires, in milliseconds since 1970. */
   until: number;
 }
 
@@ -23,7 +26,7 @@ export async function isPass(text: string, use: Pass['use'], keyring: PayloadKey
   const [until, id = ''] = text.split('.');
   if (!(Number(until) > Date.now())) return false;
   try {
-    // After a rotation this worker may not know the new key yet, and asks Vault for the named one.
+    // After a rotation this worker may not know the new key yet, so it fetches the key that the pass names from Vault.
     await keyring.named(id);
     return isSame(text, makePass({ use, until: Number(until) }, await keyring.current()));
   } catch {

@@ -15,8 +15,8 @@ const [nonceLength, tagLength] = [12, 16];
 const text = (value: string): Uint8Array => Buffer.from(value);
 
 /**
- * Encrypts a whole payload, with its metadata, by AES-256-GCM and a random nonce: nonce, tag, ciphertext. The key's id is authenticated.
- * The workflow's id is not, because the codec server does not know it.
+ * Encrypts a whole payload, with its metadata, by AES-256-GCM and a random nonce. The result consists of nonce, tag and ciphertext. The
+ * key's id is authenticated. The workflow's id is not, because the codec server does not know it.
  */
 export function seal(payload: Payload, { id, secret }: PayloadKey): Payload {
   const nonce = randomBytes(nonceLength);
@@ -43,13 +43,13 @@ export function unseal({ data }: Payload, { id, secret }: PayloadKey): Payload {
   return unpacked(Buffer.concat([decrypt.update(bytes.subarray(nonceLength + tagLength)), decrypt.final()]));
 }
 
-/** Four bytes with the length of the metadata, the metadata as JSON with values in base64, the data. */
+/** Serialises a payload: first the length of the metadata (4 bytes), then the metadata as JSON with base64 values, then the data. */
 function packed({ metadata, data }: Payload): Buffer {
   const entries = Object.entries(metadata ?? {}).map(([name, value]) => [name, Buffer.from(value).toString('base64')]);
   const head = Buffer.from(JSON.stringify(Object.fromEntries(entries)));
   const length = Buffer.alloc(4);
   length.writeUInt32BE(head.length);
-  // The workflow sandbox has an empty array where there are no data.
+  // The workflow sandbox represents missing data as an empty array.
   return Buffer.concat([length, head, Buffer.from(data ?? [])]);
 }
 

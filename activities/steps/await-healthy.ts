@@ -23,8 +23,8 @@ interface HealthPorts {
 }
 
 /**
- * Waits until a component serves; fails early, with its last log lines, when it keeps crashing. A component that is still starting at the
- * timeout has not failed: its machine may be slow or busy.
+ * Waits until a component is healthy; fails early, with its last log lines, when it keeps crashing. A component that is still starting at
+ * the timeout has not failed: its machine may be slow or busy.
  */
 export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, 'awaitHealthy'> {
   const { patienceMilliseconds = 45_000 } = ports;

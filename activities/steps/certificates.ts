@@ -29,7 +29,7 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       const certificates = manifest?.certificates ?? [];
       await untilServed({ mandate, address: node.address, certificates });
       const standing = await docker.inspect(mandate.component);
-      // Another container has read the new files when it started. Its label shows that.
+      // If the container was replaced, its successor read the new files at its start, and already lists the certificates in its label.
       if (standing?.id !== mandate.containerId) return;
       await ports.fence.mayAct(mandate);
       await ports.store.records.putTakenUp(

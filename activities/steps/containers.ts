@@ -96,7 +96,7 @@ async function clear(input: Replacement & { spec: ComponentSpec; standing: Inspe
   await stopAndRemove({ docker: place.docker, fence, mandate, containerId: standing.id, seconds });
 }
 
-/** Whether a container was made from exactly this spec. */
+/** Whether a container was created from exactly this spec. */
 export function isWanted(spec: ComponentSpec, { labels }: InspectedContainer): boolean {
   return explainDrift(spec, readLabels(labels).spec) === undefined;
 }
@@ -109,8 +109,8 @@ export function demandOlder(mandate: ComponentMandate, { labels }: InspectedCont
 }
 
 /**
- * The files on the node belong to another spec. The container's label would then name keys for Secrets that its files don't have, and a
- * change of the key relies on labels (C-05).
+ * The files on the node belong to another spec. The container's label would then name keys for Secrets that its files don't have. A change
+ * of the encryption key relies on these labels (C-05).
  */
 function otherFiles({ node, component }: ComponentMandate): CkeError {
   return new CkeError({

@@ -84,7 +84,10 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
   };
 }
 
-/** Skipped when another cluster has taken the machine over, or when the node was never prepared and lacks the image. */
+/**
+ * Whether the node may have files of ours to remove. It has none if another cluster has taken the machine over, or if the node was never
+ * prepared and lacks the image.
+ */
 export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);
   if (container !== undefined)

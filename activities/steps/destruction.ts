@@ -24,11 +24,12 @@ interface DestructionPorts {
 
 const stopSeconds = 30;
 
-/** Attempts to change the etcd record: more than there are control planes, whose writes can conflict. */
+/** Maximum number of attempts to change the etcd record. It exceeds the number of control planes, whose writes can conflict. */
 const conflicts = 10;
 
 /**
- * Activities on the nodes of a cluster that is being destroyed. `places.departed` refuses a declared node unless the order is on record.
+ * Activities on the nodes of a cluster that is being destroyed. `places.departed` refuses a declared node unless the order to destroy the
+ * cluster is recorded.
  */
 export function destructionActivities(ports: DestructionPorts): DestructionActivities {
   const { places, fence, declarations, store } = ports;
@@ -94,7 +95,10 @@ interface PutAway {
   membership: Membership;
 }
 
-/** W-01, W-02: only with the order on record, and only if no container uses the data. The trash is deleted only if the order says purge. */
+/**
+ * Moves a member's data to the trash, or deletes it. The order to destroy must be recorded, and no container may use the data (W-01,
+ * W-02). The trash is deleted only if the order says purge.
+ */
 async function putAway(ports: DestructionPorts, { mandate, place, membership }: PutAway): Promise<void> {
   const { docker, files, declaration } = place;
   const { node, data, epoch } = mandate;
@@ -122,7 +126,7 @@ async function membershipIfAny(
   return record.state === 'never' ? undefined : record.memberships[node];
 }
 
-/** Compare and swap, retried on conflicts: nodes are cleaned side by side. */
+/** Compare and swap, retried on conflicts: nodes are cleaned concurrently. */
 async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeMandate): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { record, version } = await store.records.getEtcdRecord(mandate.cluster);

@@ -11,7 +11,7 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { Places } from './places.ts';
 
-/** Most looks while waiting, one per second: together twice the time for which members have to be stable (I-04). */
+/** Maximum number of looks while waiting, one per second. Together they take twice the time for which members have to be stable (I-04). */
 const mostLooks = 20;
 const longestMilliseconds = 30_000;
 
@@ -63,8 +63,8 @@ interface Waiting {
 }
 
 /**
- * Observes etcd until a rule allows the change, refuses it for good, or 20 s have passed. The plan found the change allowed a moment ago;
- * but a member may have been slow since, or this worker has just started, and does not know for how long the members have been stable
+ * Observes etcd until a rule allows the change, refuses it for good, or 20 s have passed. The plan found the change allowed a moment ago.
+ * But a member may have been slow since, or this worker may have just started and not know for how long the members have been stable
  * (I-04, I-07, I-09).
  */
 export async function onceTimeAllows({ observe, may, pause }: Waiting): Promise<ObservedEtcd> {

@@ -9,7 +9,7 @@ import { awaitAllSynced } from './etcd-sync.ts';
 import { founding } from './membership/first-membership.ts';
 
 export interface BootstrapPorts extends EtcdPorts {
-  /** Records how Secrets will be encrypted, unless that is recorded. */
+  /** Records how Secrets will be encrypted, unless that is recorded already. */
   recordEncryption(declaration: Declaration): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export async function createDataDirectory({ places, store, fence }: EtcdPorts, m
   await files.makeDirectories([{ path: etcdDataDirectory(declaration, membership.directory), mode: '0700' }]);
 }
 
-/** All first members are in sync, and have ordinary memberships from now on. */
+/** Waits until all initial members are in sync, then records their memberships as settled. */
 export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Promise<void> {
   const members = await awaitAllSynced(ports, mandate);
   const { record, version } = await ports.store.records.getEtcdRecord(mandate.cluster);

@@ -7,13 +7,14 @@ import { access, type EtcdPorts } from './etcd-access.ts';
 
 interface RunningMember {
   node: string;
-  /** Image from which its container was made. */
+  /** Image from which its container was created. */
   image: string | undefined;
 }
 
 /**
- * S-04: etcd does not start on data that a newer minor has changed. `apply` has checked this, but the declaration may come from an old
- * backup, or somebody may have cancelled the downgrade in etcd since. So a member is asked right before it is stopped for a downgrade.
+ * S-04: etcd does not start on data that a newer minor version has changed. `apply` has checked this, but the declaration may come from an
+ * old backup, or somebody may have cancelled the downgrade in etcd since. So a member's data version is read right before the member is
+ * stopped for a downgrade.
  * @throws CkeError QuorumAtRisk
  */
 export async function demandReadableData(

@@ -46,8 +46,8 @@ async function handOver({ fence, etcd }: EtcdPorts, mandate: NodeMandate, { reac
 }
 
 /**
- * I-03, W-05, W-06 on fresh facts: a voter is started only on an intact data directory, and a running voter is not stopped if its
- * directory was emptied. A voter is stopped only if the quorum survives both that stop and one more failure.
+ * Checks I-03, W-05 and W-06 against the current state: a voter is started only on an intact data directory, and a running voter is not
+ * stopped if its directory was emptied. A voter is stopped only if the quorum survives both that stop and one more failure.
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
   const place = await ports.places.ofMember(mandate);
@@ -67,7 +67,7 @@ export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { c
   await replaceContainer({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
-/** W-05, W-06. Works without a quorum, since starting members can bring it back. */
+/** Starts a stopped member (W-05, W-06). Works without a quorum, since starting members can restore the quorum. */
 export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { containerId: string }): Promise<void> {
   const place = await ports.places.anywhere(mandate);
   const membership = await standingMembership(ports, mandate);

@@ -11,7 +11,7 @@ import type { EtcdPorts } from './etcd-access.ts';
 import { staleBootstrap } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-/** Stops the node's API server and old etcd member: writes that they still accepted would be lost. */
+/** Stops the node's API server and old etcd member: any write that they accepted from now on would be lost. */
 export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await places.at(mandate);
   await restoreOf(store, mandate);

@@ -10,8 +10,8 @@ import { crashLoopError, startupOf } from './startup.ts';
 const patienceMilliseconds = 45_000;
 
 /**
- * The members of a first start, once all of them are in sync.
- * @throws CkeError NotHealthy when time is over: a retry goes on waiting; CrashLoop, at once, when a member keeps crashing
+ * Waits until all initial members are in sync, and returns them.
+ * @throws CkeError NotHealthy on timeout (a retry goes on waiting); CrashLoop, at once, when a member keeps crashing
  */
 export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promise<EtcdMember[]> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
@@ -31,8 +31,8 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
 }
 
 /**
- * Waits a while until a restarted member is in sync; if it catches up slowly, the operation's next looks go on waiting.
- * @throws CkeError CrashLoop, at once, when it keeps crashing
+ * Waits up to 45 s until a restarted member is in sync; if it catches up slowly, the operation's next looks go on waiting.
+ * @throws CkeError CrashLoop, at once, when the member keeps crashing
  */
 export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);

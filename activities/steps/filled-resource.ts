@@ -11,7 +11,7 @@ import { trusting, wantsAuthority } from '../../cluster/resources/user/trusting.
 import type { StoredResource } from '../store/resources.ts';
 import type { Vault } from '../vault/vault.ts';
 
-/** An object with the parts that its definition lacks. It holds secrets, and is only passed from Vault to the API server. */
+/** An object, completed with the parts that its definition lacks. It holds secrets, and is only passed from Vault to the API server. */
 export interface Filled extends Pick<AppliedResource, 'trusts' | 'certificate'> {
   object: KubernetesObject;
 }
@@ -31,7 +31,7 @@ export async function filledIn(source: Source, { object, secretVersion = 0 }: St
   const { vault, declaration } = source;
   const { namespace = 'default', name } = object.metadata;
   const stored = await vault.resourceSecret({ cluster: declaration.name, namespace, name });
-  // Applying the Secret without its data would delete them in the cluster.
+  // Applying the Secret without its data would delete the data in the cluster.
   if ((stored?.version ?? 0) < secretVersion) throw contentLost({ namespace, name, secretVersion });
   const full = { ...object, ...(stored && { data: stored.data }) };
   const service = serviceToCertify(object);

@@ -14,8 +14,8 @@ export function previousImage(standing: Standing | undefined, image: string): st
 
 /**
  * The image that is not needed any more after a replacement: the present and the previous image are kept, and the third newest is removed.
- * That image is ours, since a label of our container names it. Undefined while any of our containers on the node uses it, or names it as
- * previous.
+ * That image is ours, since a label of our container names it. Undefined while any of our containers on the node uses it, or has it as the
+ * previous image in a label.
  */
 export function needlessImage(standing: Standing | undefined, listed: readonly ListedContainer[]): string | undefined {
   const oldest = standing && readLabels(standing.labels).previousImage;

@@ -36,7 +36,7 @@ export interface NodePlace {
   wanted: (component: Component) => Promise<ComponentSpec>;
 }
 
-/** What can be done on a node that should run nothing of ours any more. */
+/** Limited access to a node that should no longer run anything of ours. */
 export type BarePlace = Pick<NodePlace, 'declaration' | 'node' | 'docker' | 'files'>;
 
 export interface Places {

@@ -7,7 +7,7 @@ import type { Postponement } from '../../cluster/observation.ts';
  */
 const [firstDelay, longestDelay, spread] = [300, 1200, 300];
 
-/** When a reboot or a repair whose drain was given up is tried again. */
+/** Computes when to retry a reboot or repair whose drain was given up. */
 export function postponement(before: Postponement | undefined, because: string): Postponement {
   const times = (before?.times ?? 0) + 1;
   const seconds = Math.min(firstDelay * 2 ** (times - 1), longestDelay) + randomInt(spread);
@@ -15,8 +15,8 @@ export function postponement(before: Postponement | undefined, because: string):
 }
 
 /**
- * Whether the reboot or repair is postponed already: an earlier attempt of this activity did that, and its worker crashed before it could
- * report.
+ * Whether the reboot or repair is postponed already: an earlier attempt of this activity postponed it, and its worker crashed before it
+ * could report.
  */
 export const isPostponed = ({ postponed }: { postponed?: Postponement }): boolean =>
   postponed !== undefined && Date.parse(postponed.until) > Date.now();

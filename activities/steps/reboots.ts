@@ -26,14 +26,14 @@ interface RebootPorts {
 /** Seconds for a machine to shut down: systemd gives services 90 s to end. */
 const shutdownSeconds = 120;
 
-/** Seconds for a machine to go down before it is told to reboot again. A power controller may be slow. */
+/** Seconds to wait for a machine to go down before the reboot is requested again. A power controller may be slow. */
 function goingDownSeconds({ declaration }: NodePlace): number {
   return declaration.reboot?.reboot_command.length ? bootLimit(declaration) : shutdownSeconds;
 }
 
 /**
- * Seconds for one attempt of a command when `command_timeout_seconds` is 0. Other work on the cluster waits meanwhile. A reboot_command may
- * wait until the machine is back; the boot check is repeated anyway.
+ * Time limit in seconds for one attempt of a command when `command_timeout_seconds` is 0. Other work on the cluster waits meanwhile. A
+ * reboot_command may wait until the machine is back; the boot check is repeated anyway.
  */
 const limitSeconds = { reboot: 1800, check: 60 };
 
@@ -42,7 +42,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   const update = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
-  /** Whether an earlier attempt, whose worker crashed, has told the machine to reboot, and the machine is going down or has rebooted. */
+  /** Whether the machine is going down or has rebooted at the request of an earlier attempt, whose worker crashed. */
   const hasObeyed = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (let left = goingDownSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
@@ -73,7 +73,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
         const because =
           error instanceof CkeError ? describeOnOneLine(error.complaint) : 'the command that reboots it failed';
         await update(mandate, postponed({ ...record, begun }, { because, needs: 'person' }));
-        // The next attempt is made when the record says so, and not by Temporal's retries.
+        // The recorded postponement schedules the next attempt, so Temporal must not retry.
         throw error instanceof CkeError ? new CkeError({ ...error.complaint, remedy: 'never' }) : error;
       }
     },
@@ -147,7 +147,8 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
 }
 
 /**
- * Remembers the boot id that the machine had when it was told to reboot: if the boot id differs later, the machine is not rebooted again.
+ * Remembers the boot id that the machine had when the reboot was requested: if the boot id differs later, the machine is not rebooted
+ * again.
  */
 function postponed(
   { by, at, begun, postponed: before }: RebootRecord,
@@ -161,7 +162,9 @@ function postponed(
 const hasLeft = async ({ machine }: NodePlace, bootId: string): Promise<boolean> =>
   (await machine.bootId().catch(notThere)) !== bootId;
 
-/** Reboots a machine by the declared command, with the node's address as its last argument, or through the machine's own system. */
+/**
+ * Reboots a machine by the declared command, with the node's address as its last argument, or else with `systemctl reboot` on the machine.
+ */
 async function tellToReboot(place: NodePlace, bootId: string): Promise<void> {
   const {
     declaration: { reboot },

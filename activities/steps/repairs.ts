@@ -16,7 +16,7 @@ interface RepairPorts {
   store: Pick<Store, 'repairs'>;
 }
 
-/** Repairs of machines by commands of the declaration, which run on the worker's machine. */
+/** Activities that repair machines with the declared commands. The commands run on the worker's machine. */
 export function repairActivities({ declarations, fence, store }: RepairPorts): RepairActivities {
   /** The record and the declared operation; undefined when the repair is over, was deleted, or is not declared any more. */
   const wanted = async ({ cluster, revision, node }: NodeMandate) => {
@@ -101,7 +101,7 @@ function unchecked(record: RepairRecord, because: string): RepairRecord {
   return record.command ? { ...record, postponed } : withoutTurn(record, postponed);
 }
 
-/** The record after a health check could be run: drops a postponement that waited for a person. */
+/** Drops a postponement that waited for a person, now that the health check can be run. */
 function checked(record: RepairRecord): RepairRecord {
   const { postponed, ...rest } = record;
   return postponed?.needs ? rest : record;

@@ -12,7 +12,7 @@ export interface Tried {
   revision: string;
 }
 
-/** The record before the first attempt: enough to delete the object, or to leave it. */
+/** The record before the first attempt: it holds enough to delete the object later, or to know that the object must be kept. */
 export function claimOf(object: KubernetesObject): AppliedResource {
   return { apiVersion: object.apiVersion, ...(isKept(object) && { kept: true }) };
 }
@@ -40,7 +40,7 @@ export function recordAfterAttempt(
   };
 }
 
-/** The record with one more refusal. Without `revision`, a deletion was refused. */
+/** The record with one more refusal. `revision` is absent if the refused request was a deletion. */
 export function refusedRecord(record: AppliedResource, because: string, revision?: string): AppliedResource {
   const before = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
   const refused: ResourceRefusal = {

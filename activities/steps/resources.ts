@@ -27,7 +27,7 @@ interface ResourcePorts {
   vault: Pick<Vault, 'resourceSecret' | 'authorityBundle' | 'issue'>;
 }
 
-/** Requests to the API server at the same time. */
+/** Maximum number of concurrent requests to the API server. */
 const lanes = 16;
 
 /**
@@ -141,7 +141,7 @@ function nothingDefined(key: ResourceKey): never {
   throw new CkeError({ code: 'NotHealthy', message: `${describeResource(key)} is not defined`, remedy: 'retry' });
 }
 
-/** Groups of objects of the same rank, which are applied at the same time, in the order of their ranks. */
+/** Groups objects by rank, lowest rank first. The objects of one group are applied concurrently. */
 function ranksOf(keys: ResourceKey[]): ResourceKey[][] {
   const groups = Map.groupBy(keys, rankOf);
   return [...groups].toSorted(([a], [b]) => a - b).map(([, group]) => group);

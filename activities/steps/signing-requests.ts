@@ -20,12 +20,12 @@ interface SigningPorts {
   vault: Pick<Vault, 'sign'>;
 }
 
-/** Requests that are signed at the same time. */
+/** Maximum number of requests that are signed at the same time. */
 const lanes = 8;
 
 /**
- * Completes approved CertificateSigningRequests with a certificate, or with the condition Failed and the broken rule. Completed ones are
- * left as they are.
+ * Completes approved CertificateSigningRequests with a certificate, or with the condition Failed and the rule that the request violates.
+ * Completed ones are left as they are.
  */
 export function signingActivities({
   declarations,

@@ -3,7 +3,7 @@ import { crashLoopRestarts } from '../../cluster/decide/placement.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { InspectedContainer, NodeDocker } from '../node/docker.ts';
 
-/** State of a component that does not serve yet. */
+/** State of a component that is not healthy yet. */
 export type Startup = 'starting' | 'keeps crashing' | 'not running';
 
 export function startupOf(container: InspectedContainer | undefined): Startup {

@@ -7,7 +7,7 @@ interface StopAndRemove {
   fence: Fence;
   mandate: Mandate;
   containerId: string;
-  /** Seconds before it is killed. */
+  /** Seconds before the container is killed. */
   seconds: number;
 }
 

@@ -10,13 +10,13 @@ import { newUser, personOf } from './people.ts';
 /** Rights of people in the management etcd. Its users log in by the common name of their certificate. */
 export interface Access {
   /**
-   * Makes the manager's own users: `manager` may do everything, the worker what it needs for clusters. Gives all roles of people the rights of
-   * this release. May be repeated.
+   * Creates the manager's own users: `manager` has all rights, and the worker has the rights that it needs for clusters. Updates people's
+   * roles to the rights that this release defines. Idempotent.
    */
   setUp(manager: string): Promise<void>;
   /**
-   * While authentication is `off`, every certificate of the manager's CA has all rights. `no roles`: nobody called `setUp` for this etcd,
-   * so its owner manages its authentication.
+   * While authentication is `off`, every certificate of the manager's CA has all rights. `no roles` means that nobody called `setUp` for
+   * this etcd, so authentication is up to the etcd's owner.
    */
   state(): Promise<Authentication>;
   switchOn(): Promise<void>;
@@ -27,13 +27,16 @@ export interface Access {
    */
   admit(person: string, role: PersonRole, clusters: readonly string[]): Promise<string>;
   /**
-   * The role of the person whose certificate has this common name; undefined where nobody has such a login, or it was ended. The manager itself is
-   * an administrator.
+   * The role of the person whose certificate has this common name; undefined if no such login exists, or it was revoked. The manager
+   * itself is an administrator.
    */
   roleOf(user: string): Promise<PersonRole | undefined>;
-  /** The keys that the person with this common name may read and write; none where nobody has such a login, or it was ended. */
+  /** The keys that the person with this common name may read and write; none if no such login exists, or it was revoked. */
   rightsOf(user: string): Promise<IPermission[]>;
-  /** Ends all certificates of a person, for good. `unknown` when there is no such person; `open` while authentication is off. */
+  /**
+   * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person, and `open` while
+   * authentication is off.
+   */
   end(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }
 
@@ -57,7 +60,7 @@ const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: root }];
 const isOwn = (roles: readonly string[]): boolean => roles.includes('root') || roles.includes(etcdRole('worker'));
 
 /**
- * The management etcd holds no secrets, so everybody reads all of it: `status`, `plan` and `history` do. Only the worker writes the
+ * The management etcd holds no secrets, so everybody may read all of it, as `status`, `plan` and `history` do. Only the worker writes the
  * records that approvals depend on, such as declarations and answers: the worker takes names from certificates, whereas a person could
  * write any name.
  */
@@ -85,7 +88,7 @@ const loginKeysGrant = (cluster: string): Grant => ({ may: 'Readwrite', prefix: 
 
 export function storeAccess(connection: StoreConnection): Access {
   const auth: EtcdGateway['auth'] = (call) => connection.write((client) => call(client.auth));
-  /** Asks the next member when one does not answer. */
+  /** Tries the next member when one does not answer. */
   const read: EtcdGateway['auth'] = (call) => connection.read((client) => call(client.auth));
   const users = async () => (await read((client) => client.userList())).users;
   const usersOf = async (person: string) => (await users()).filter((user) => personOf(user) === person);
@@ -152,7 +155,7 @@ export function storeAccess(connection: StoreConnection): Access {
   };
 }
 
-/** Whether `setUp` was called for this etcd. An etcd with authentication of its own may refuse to say. */
+/** Whether `setUp` was called for this etcd. An etcd with authentication of its own may refuse to list its roles. */
 async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   try {
     return (await auth((client) => client.roleList())).roles.includes(etcdRole('viewer'));

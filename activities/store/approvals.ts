@@ -57,7 +57,7 @@ export interface ApprovalRecords {
 export interface AskedBy {
   by: string;
   expireAfterHours: number;
-  /** Epoch of the operation that asks; absent for a campaign. */
+  /** Epoch of the operation that requests approval; absent if a campaign requests it. */
   epoch?: number;
 }
 
@@ -177,7 +177,7 @@ export function isOpen({ expiresAt, spentAt }: ApprovalRecord, now: Date): boole
   return spentAt === undefined && Date.parse(expiresAt) > now.getTime();
 }
 
-/** The record of a question: the valid one, or else a new one. Pure. */
+/** The existing record of a question if it is still valid, or else a new record. Pure. */
 export function approvalRecordOf(
   question: PendingApproval,
   found: ApprovalRecord | undefined,

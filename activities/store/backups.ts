@@ -28,7 +28,7 @@ const backupsSchema: z.ZodType<BackupRecord> = z.object({
     .exactOptional(),
 });
 
-/** Retried on conflicts: several backups may end at the same time. */
+/** Maximum number of attempts. A change is retried on conflicts, since several backups may end at the same time. */
 const tries = 5;
 
 export function storeBackups(connection: StoreConnection): BackupRecords {

@@ -11,7 +11,7 @@ export interface StoreOptions {
   /** Client URLs of the management etcd, e.g. `https://10.0.0.2:2379`. */
   endpoints: string[];
   credentials: EtcdCredentials;
-  /** Person whose certificate it is; absent for the manager's own. */
+  /** The person who owns the client certificate; absent for the manager's own certificate. */
   person?: Person | undefined;
   /** Paths of the credentials, for the command that an error recommends. */
   files?: Omit<ManagementEtcdSettings, 'endpoints'> | undefined;
@@ -36,7 +36,7 @@ export interface StoreConnection {
   commit(transaction: (client: Etcd3) => ComparatorBuilder): Promise<boolean>;
   /** A separate client for a long stream, connected to the endpoint that answered last. The caller closes it. */
   openStreamClient(): { client: Etcd3; endpoint: string };
-  /** Reports that a stream on an endpoint has failed, so that the next one is tried. */
+  /** Reports that a stream on an endpoint has failed, so that the next endpoint is tried. */
   giveUp(endpoint: string): void;
   close(): void;
 }

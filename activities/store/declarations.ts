@@ -11,7 +11,7 @@ import { readValue } from './value.ts';
 import type { Stored } from './value.ts';
 
 export interface StoredDeclaration {
-  /** Number of the revision, from 1 on for each cluster. */
+  /** Number of the revision, starting at 1 for each cluster. */
   revision: number;
   /** The YAML as the user wrote it. */
   text: string;
@@ -19,9 +19,9 @@ export interface StoredDeclaration {
   kubernetesVersion?: string;
   /** Tag of the etcd image that belonged to that version, e.g. `v3.7.4`. Release 0.1.0 stored none. */
   etcd?: string;
-  /** Generation of defaults with which the text was accepted. Applies if the text names none. Absent: the first generation. */
+  /** Generation of defaults with which the text was accepted. Applies if the text names none. If absent, the first generation applies. */
   defaults?: number;
-  /** Who applied it, e.g. `alice@bastion`, or rotated a CA. */
+  /** Who created this revision, by applying a text or by rotating a CA, e.g. `alice@bastion`. */
   by: string;
   /** Who applied the text, if this revision was stored by the rotation of a CA. */
   appliedBy?: string;
@@ -37,9 +37,9 @@ export interface PutDeclaration {
   by: string;
   /** Who set the template that the text was generated from. */
   templateBy?: string;
-  /** Exact version of Kubernetes with which the text was judged. */
+  /** Exact version of Kubernetes with which the text was validated. */
   kubernetesVersion: string;
-  /** Generation of its defaults. */
+  /** Generation of defaults with which the text was validated. */
   defaults: number;
   /** Revision from which the change was made, 0 for the first one. Without it the last writer wins. */
   expectedRevision?: number;
@@ -135,7 +135,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
   };
 }
 
-/** etcd keeps its version until that of Kubernetes changes. */
+/** etcd keeps its version until the Kubernetes version changes. */
 function etcdOf(kubernetesVersion: string, standing: StoredDeclaration | undefined): string {
   const inForce = standing?.kubernetesVersion === kubernetesVersion ? standing.etcd : undefined;
   return inForce ?? rulesOf(kubernetesVersion).etcd;
@@ -145,7 +145,7 @@ interface Commit {
   next: StoredDeclaration;
   /** Version of the key that names the latest revision, as it was read. */
   version: string;
-  /** Version of the order to destroy the cluster, `0` if there is none. A new cluster deletes a finished order. */
+  /** Version of the order to destroy the cluster, `0` if there is none. Creating a new cluster deletes a finished order. */
   destruction: string;
 }
 
@@ -219,7 +219,7 @@ async function listClusters(connection: StoreConnection): Promise<string[]> {
   }
 }
 
-/** The first key behind all keys with a prefix that ends in a slash. */
+/** The first key that sorts after all keys with this prefix. The prefix must end in a slash. */
 const after = (prefix: string): string => `${prefix.slice(0, -1)}0`;
 
 function conflict(cluster: string, found: number, expected: number): CkeError {

@@ -11,14 +11,15 @@ export interface Destructions {
   /** The order; undefined if the cluster was not destroyed, or was created again. */
   get(cluster: string): Promise<Destruction | undefined>;
   /**
-   * Records the order with a new epoch, in one transaction. An unfinished destruction is continued, and nodes that an earlier one has left
-   * are tried again.
+   * Records the order with a new epoch, in one transaction. An unfinished destruction is continued, and nodes that an earlier destruction
+   * could not clean are tried again.
    * @throws CkeError DeclarationMissing, StoreConflict
    */
   begin(cluster: string, order: { by: string; data: DataFate }): Promise<Destruction>;
   /**
-   * Ends the destruction: deletes the declaration, the pause, open questions, and the records of all nodes except those that were left.
-   * @throws CkeError Fenced when the stored request is a different one
+   * Ends the destruction: deletes the declaration, the pause, open questions, and the records of all nodes except those that could not be
+   * cleaned.
+   * @throws CkeError Fenced when the stored order has another epoch
    */
   conclude(cluster: string, end: { left: LeftNode[]; epoch: number }): Promise<Destruction>;
 }
@@ -36,7 +37,7 @@ const pointerSchema = z.object({ revision: z.int().positive() });
 const questionSchema = z.object({ answer: z.unknown().optional() });
 
 const attempts = 5;
-/** etcd takes 128 operations in a transaction. */
+/** etcd allows at most 128 operations in a transaction. */
 const mostQuestions = 100;
 
 export function readDestruction(
@@ -110,7 +111,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
   };
 }
 
-/** Answers are kept for the history. Each is valid for its own revision only. */
+/** Keys of the unanswered questions. Answered questions are kept for the history: each answer is valid for its own revision only. */
 async function openQuestions(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());
   const open = kvs.filter(
@@ -119,7 +120,7 @@ async function openQuestions(connection: StoreConnection, cluster: string): Prom
   return open.slice(0, mostQuestions).map(({ key }) => key.toString());
 }
 
-/** While a cluster is being destroyed no operation and no declaration is accepted; afterwards only a new declaration. */
+/** While a cluster is being destroyed no operation and no declaration is accepted; afterwards only a new declaration is accepted. */
 export function beingDestroyed(cluster: string, { by, at, finishedAt }: Destruction): CkeError {
   return new CkeError({
     code: 'ClusterDestroyed',

@@ -10,9 +10,9 @@ import { readValue, type Stored } from './value.ts';
 export interface EncryptionRecords {
   get(cluster: string): Promise<Stored<EncryptionRecord> | undefined>;
   /**
-   * Replaces the record that was read with `version`, `0` if there was none. Returns the new one. Not fenced by an epoch: concurrent
+   * Replaces the record if it still has `version` (`0` if there was no record). Returns the new record. Not fenced by an epoch: concurrent
    * changes are detected by the version.
-   * @throws CkeError StoreConflict when it changed since
+   * @throws CkeError StoreConflict when the record has changed since it was read
    */
   put(cluster: string, record: EncryptionRecord, guard: { version: string }): Promise<Stored<EncryptionRecord>>;
 }

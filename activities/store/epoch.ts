@@ -6,14 +6,14 @@ import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
 import { readValue } from './value.ts';
 
-/** The fencing epoch of a cluster. Only the operation with the highest one may act on its nodes (E-02, E-03). */
+/** The fencing epoch of a cluster. Only the operation with the highest epoch may act on the cluster's nodes (E-02, E-03). */
 export interface Epochs {
   /**
-   * Takes the next number. From then on everyone with an older one is refused.
-   * @throws CkeError StoreConflict, StoreUnavailable; ClusterDestroyed for a cluster that is being destroyed, or was
+   * Acquires the next epoch. From then on every operation with an older epoch is refused.
+   * @throws CkeError StoreConflict, StoreUnavailable; ClusterDestroyed for a cluster that is being destroyed or has been destroyed
    */
   acquire(cluster: string): Promise<number>;
-  /** 0 if there never was one. */
+  /** The current epoch, or 0 if none was ever acquired. */
   current(cluster: string): Promise<number>;
   /** @throws CkeError Fenced when a newer operation has taken over */
   assertCurrent(cluster: string, epoch: number): Promise<void>;

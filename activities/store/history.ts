@@ -87,8 +87,8 @@ export function storeHistory(connection: StoreConnection): History {
 }
 
 /**
- * Older workers, which may run beside this worker or after a rollback, can only read `until: 'approval'`, so other values of `until` are
- * dropped.
+ * Drops every value of `until` except `approval`, the only value that older workers can read. They may run beside this worker, or after a
+ * rollback.
  */
 function storedForm(entry: HistoryEntry): HistoryEntry {
   const waits = entry.report.waits.map(({ until, ...wait }) => (until === 'approval' ? { ...wait, until } : wait));

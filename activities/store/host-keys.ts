@@ -6,13 +6,13 @@ import { readValue } from './value.ts';
 /** SSH host keys pinned on first contact or accepted by a person, by node address. */
 export interface HostKeys {
   get(cluster: string, address: string): Promise<string | undefined>;
-  /** Pins a key, unless one is pinned. Returns the pinned key, which has to be compared with the one that was seen. */
+  /** Pins a key, unless one is pinned. Returns the pinned key, which the caller must compare with the server's key. */
   pin(cluster: string, address: string, key: string): Promise<string>;
   /** Replaces the pinned key, at a person's request. Returns the former key. */
   accept(cluster: string, address: string, accepted: { key: string; by: string }): Promise<string | undefined>;
 }
 
-/** `by`: the person who accepted it; absent if it was pinned on first contact. */
+/** `by` is the person who accepted the key; absent if the key was pinned on first contact. */
 const pinnedSchema = z.object({ key: z.string().min(1), at: z.iso.datetime(), by: z.string().exactOptional() });
 
 export function storeHostKeys(connection: StoreConnection, now: () => Date): HostKeys {

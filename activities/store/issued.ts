@@ -5,14 +5,14 @@ import { parseValue } from './value.ts';
 
 /** A client certificate that was issued to a person. Nobody else has its key. */
 export interface IssuedRecord {
-  /** When, RFC 3339. */
+  /** When the certificate was issued, RFC 3339. */
   at: string;
-  /** Who asked, e.g. `alice@bastion`. */
+  /** Who requested the certificate, e.g. `alice@bastion`. */
   by: string;
   /** The user and the groups in the certificate. */
   user: string;
   groups: string[];
-  /** What it logs in to; absent: the API servers. */
+  /** The service that the certificate logs in to. If absent, the certificate is for the API servers. */
   opens?: 'etcd';
   serial: string;
   /** RFC 3339. */

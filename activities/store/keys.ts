@@ -3,7 +3,7 @@ import { CkeError } from '../../cluster/errors.ts';
 /** Prefix of all keys in the management etcd. */
 export const root = 'cke/';
 
-/** The keys of one cluster. Those below `intent/` are written for people, and watched by the worker. */
+/** The keys of one cluster. Those below `intent/` record what people request, and the worker watches them. */
 export function clusterKeys(cluster: string) {
   const prefix = `${root}${segment(cluster)}/`;
   return {

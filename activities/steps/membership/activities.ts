@@ -28,8 +28,8 @@ export interface MembershipPorts extends EtcdPorts {
 }
 
 /**
- * Changes of etcd's members. Each activity reads, checks its rules on fresh facts, acts once, and verifies; a retry adopts what it finds
- * (E-05).
+ * Activities that change etcd's members. Each reads the current state, checks its rules, acts once, and verifies the result; a retry
+ * adopts what it finds (E-05).
  */
 export function membershipActivities(ports: MembershipPorts): MembershipActivities {
   return {

@@ -19,7 +19,7 @@ export async function changeRecord({ store, fence }: EtcdPorts, mandate: NodeMan
   await store.records.putEtcdRecord(mandate.cluster, changed, { version, epoch: mandate.epoch });
 }
 
-/** What is on record of a node's membership, as of now. */
+/** A node's membership as it is recorded now. */
 export async function recordedMembership(
   { store }: EtcdPorts,
   { cluster, node }: NodeMandate,
@@ -35,7 +35,7 @@ export async function membershipOf(ports: EtcdPorts, mandate: NodeMandate): Prom
   return membership;
 }
 
-/** The record is written first, so that a retry uses the same directory, and no other membership ever does. */
+/** The record is written first, so that a retry uses the same directory, and no other membership ever uses that directory. */
 export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   return changeRecord(ports, mandate, (membership) => {
     if (membership?.state === 'first-start') return membership;
@@ -51,7 +51,7 @@ export async function removedMembership(ports: EtcdPorts, mandate: NodeMandate):
   throw atRisk(mandate.node, 'W-08', 'its member is not on record as removed');
 }
 
-/** The error for a refusal that protects a member's data: a person has to look. */
+/** The error for a refusal that protects a member's data: a person has to investigate. */
 export function atRisk(node: string, rule: string, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',

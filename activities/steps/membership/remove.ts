@@ -21,7 +21,7 @@ type Removal = Parameters<EtcdActivities['removeMember']>[0];
 
 /**
  * Each reason for a removal has rules of its own. The member of a declared control plane is only removed if it is a learner that never
- * started, or has lost its data.
+ * started, or if it has lost its data.
  */
 export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<void> {
   const { memberId, manner, node } = mandate;

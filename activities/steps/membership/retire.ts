@@ -42,7 +42,9 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
   await stopAndRemove({ docker, fence: ports.fence, mandate, containerId: container.id, seconds: 30 });
 }
 
-/** The directory's name identifies the membership, whose id is recorded, so the directory need not be read. */
+/**
+ * Moves a removed member's directory to the trash. The member id need not be read from the data: it is recorded with the directory's name.
+ */
 export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.anywhere(mandate);
   const membership = await removedMembership(ports, mandate);
