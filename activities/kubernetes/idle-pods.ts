@@ -43,7 +43,10 @@ async function idleAt(
   return { ...telling, because: (await lastWarning(server, telling.name)) ?? telling.because };
 }
 
-/** Ready nodes without a ready DNS cache; undefined when there are none. During an update a node has two of these pods. */
+/**
+ * The DNS cache pods that are unscheduled, or on a Ready node without a ready cache. Undefined when every Ready node has a ready cache.
+ * During an update a node has two of these pods.
+ */
 export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
   const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
   const without = new Set(readyNodes.filter((node) => !served.has(node)));
