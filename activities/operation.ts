@@ -158,7 +158,7 @@ function restSeconds(declaration: Declaration, observation: Observation): number
 }
 
 /**
- * How many steps may run at the same time: the declared batch size for node components, but at least 10, for the control plane's
+ * How many units of a step run at once: the declared batch size for node components, but at least 10, for the control plane's
  * components.
  */
 function lanesFor({ update_strategy }: Declaration): number {
