@@ -1,14 +1,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * Milliseconds without a heartbeat after which an attempt counts as frozen: Temporal may have started the next attempt before it continues
- * (E-04).
+ * Milliseconds without a heartbeat after which an attempt counts as frozen. By the time it resumes, Temporal may have started the next
+ * attempt (E-04).
  */
 const longestSilenceMs = 7_000;
 
 /** Whether one attempt of an activity may still act, judged by a monotonic clock. */
 export interface Turn {
-  /** Sends a heartbeat. Returns whether the attempt may still act. Once it may not, it never may again. */
+  /** Sends a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
   beat(): 'kept' | 'lost';
 }
 
@@ -26,7 +26,7 @@ export function createTurn(now: () => number = () => performance.now()): Turn {
   };
 }
 
-/** Runs an attempt. Everything that it calls can ask whether it may still act. */
+/** Runs an attempt. Code inside the attempt can call `hasLostTurn` to check whether it may still act. */
 export function takingTurn<T>(turn: Turn, attempt: () => Promise<T>): Promise<T> {
   return turns.run(turn, attempt);
 }

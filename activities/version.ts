@@ -5,12 +5,12 @@ export const { version }: { version: string } = JSON.parse(
   readFileSync(new URL('../package.json', import.meta.url), 'utf8'),
 );
 
-/** Identity of a worker in Temporal. It contains the version, for clients. */
+/** Identity of a worker in Temporal. It contains the version, so that clients can read it. */
 export function workerIdentity({ host, pid }: { host: string; pid: number }): string {
   return `cke-${version}@${host}#${pid}`;
 }
 
-/** Version in the identity of a worker; undefined for a worker without one. */
+/** Version in the identity of a worker; undefined if the identity contains no version. */
 export function versionOfWorker(identity: string): string | undefined {
   return /^cke-([^@]+)@/u.exec(identity)?.[1];
 }

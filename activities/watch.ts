@@ -19,13 +19,15 @@ export interface WatchPorts {
   quiet: QuietNodes;
   /** Raises an alarm when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
-  /** Makes this worker run the looks at a cluster, from the cluster's own task queue, until the signal aborts. Never throws. */
+  /** Makes this worker poll the cluster's own task queue and run its looks, until the signal aborts. Never throws. */
   takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
   /** Signals the cluster's entity. */
   wake: (cluster: string, because: string) => Promise<void>;
 }
 
-/** Watches records and containers, and wakes the entity when one changes, so that it acts before its next interval. */
+/**
+ * Watches records and containers, and wakes the cluster's entity workflow on a change, so that the workflow acts before its next interval.
+ */
 export function watchActivities({
   store,
   declarations,
@@ -48,7 +50,8 @@ export function watchActivities({
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
           if (isLarge(declaration)) looks ??= takeLooks(cluster, signal);
         } catch {
-          // Nothing is declared yet, or the management etcd is down. The watch of the management etcd calls this again when that changes.
+          // Nothing is declared yet, or the management etcd is down. The watch of the management etcd calls `refresh` again in either
+          // case.
         }
       };
       await refresh();

@@ -2,7 +2,7 @@ import { get } from 'node:https';
 import type { ClientCredentials } from '../activities/credentials.ts';
 import { boundAdministrators } from '../cluster/declaration/defaults.ts';
 
-/** Milliseconds to wait for the API server, which this machine may not reach. */
+/** Milliseconds to wait for the API server, which may be unreachable from this machine. */
 const patienceMs = 2_000;
 
 const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${boundAdministrators}`;

@@ -15,8 +15,8 @@ const fewestDigits = 8;
 type AnswerOptions = ClusterOptions & OutputOptions & { reason?: string };
 
 /**
- * Gives a person's answer to the cluster's entity, and prints the question that was answered. `fingerprint` is one that `status` lists, or
- * its first digits.
+ * Sends a person's approval or rejection to the cluster's entity workflow, and prints the question that was answered. `fingerprint` is a
+ * fingerprint that `status` lists, or its first digits.
  */
 export const giveAnswer =
   (answer: 'approve' | 'reject') =>
@@ -72,7 +72,7 @@ function answerText({ cluster, answer, by, question }: Answered): string {
     : `${cluster}: ${by} rejected ${what}.\nIt is not done under this revision. Next: cke-client status --cluster ${cluster}`;
 }
 
-/** A question for `status`: what, why, who asked, until when, and the commands that answer it. */
+/** Formats a pending approval for `status`: its subject, reason, requester and expiry, and the commands to approve or reject it. */
 export function pendingText(one: PendingApproval, cluster?: string): string {
   const { fingerprint, risk, because, nodes, requestedBy, expiresAt } = one;
   const where = cluster === undefined ? '' : ` --cluster ${cluster}`;

@@ -11,9 +11,9 @@ interface CampaignOrder<Input> {
   /** Explains this kind of campaign in the Web UI. */
   details?: Markdown;
   /**
-   * What to do if a campaign with this id is already running: `found` (the default) reuses it, `replaced` terminates it. Replace a
-   * campaign that records one request and then follows it: a running one would not record the new request, even if its own request is done
-   * and it has not noticed that yet.
+   * What to do if a campaign with this id is already running: `found` (the default) reuses it, `replaced` terminates it. Use `replaced`
+   * for a campaign that records one request and then follows it. A reused campaign would not record the new request, and may still be
+   * running although its own request is done.
    */
   earlier?: 'found' | 'replaced';
 }
@@ -37,7 +37,7 @@ export function startCampaign<Input, Result>(
   });
 }
 
-/** `over`: the campaign has ended, or was never started. */
+/** `over` means that the campaign has ended, or was never started. */
 export type CampaignState = 'running' | 'over' | 'cancelled';
 
 /** @throws the error with which the campaign failed */
@@ -52,7 +52,7 @@ export async function stateOfCampaign(client: Client, workflowId: string): Promi
   return 'over';
 }
 
-/** `cancelled by alice`, for a campaign that a person has cancelled. */
+/** Returns a text such as `cancelled by alice` for a campaign that a person has cancelled. */
 export async function sayWhoCancelled(client: Client, workflowId: string): Promise<string> {
   const { events } = await client.workflow.getHandle(workflowId).fetchHistory();
   const requests = (events ?? []).map((event) => event.workflowExecutionCancelRequestedEventAttributes?.identity);

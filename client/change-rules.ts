@@ -4,7 +4,7 @@ import { askView } from './look.ts';
 import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 
-/** Why a change is refused; empty: it may be accepted. A worker observes the cluster if a rule needs that. */
+/** The reasons to refuse a change; empty if the change is acceptable. A worker observes the cluster if a rule needs that. */
 export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
   const cluster = change.wished.name;
   const ports = {

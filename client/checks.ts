@@ -4,7 +4,7 @@ import { complaintOf } from './failure.ts';
 import type { Paint } from './paint.ts';
 
 export type CheckResult =
-  /** A warning means that it works today, but something has to be done in time. */
+  /** A warning means that the check passes today, but something has to be done in time. */
   | { check: string; state: 'ok'; detail: string; warning?: SupportWarning }
   | { check: string; state: 'bad'; complaint: Complaint }
   /** Skipped, because a prerequisite of this check failed. */

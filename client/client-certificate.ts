@@ -20,7 +20,7 @@ interface Wish {
   authority: string;
   /** The person's user of the management etcd. */
   commonName: string;
-  /** The person's role: the organisational unit. */
+  /** The person's role, which becomes the certificate's organisational unit (OU). */
   role?: PersonRole;
   /** Lifetime of the certificate, in days. */
   days: number;
@@ -28,7 +28,7 @@ interface Wish {
 
 const run = promisify(execFile);
 
-/** Makes a key, and has the manager's CA sign it for a client. @throws CkeError InvalidRequest when openssl fails */
+/** Generates a key and a client certificate signed by the manager's CA. @throws CkeError InvalidRequest when openssl fails */
 export async function makeClientCertificate({ authority, commonName, role, days }: Wish): Promise<ClientCertificate> {
   const [caFile, caKey] = [join(authority, 'ca.crt'), join(authority, 'ca.key')];
   const work = await mkdtemp(join(tmpdir(), 'cke-client-certificate-'));

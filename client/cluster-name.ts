@@ -16,7 +16,7 @@ export async function chosenCluster(session: Session, options: ClusterOptions): 
   return cluster;
 }
 
-/** The cluster of a command that also works while the cluster is being destroyed, or is gone. */
+/** Like `chosenCluster`, but also accepts a cluster that is being destroyed or was destroyed. */
 export async function knownCluster(
   session: Session,
   options: ClusterOptions,
@@ -31,7 +31,7 @@ export async function knownCluster(
 }
 
 /**
- * The cluster that a declaration names. `--cluster` may name the same one.
+ * The cluster that a declaration names. If `--cluster` is given, it must name the same cluster.
  * @throws CkeError InvalidRequest when `--cluster` names another cluster
  */
 export function agreeOnName({ name }: Declaration, options: ClusterOptions): string {

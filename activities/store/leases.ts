@@ -5,7 +5,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** Pauses of single nodes: reconcile begins nothing there until the lease is returned. */
+/** A lease pauses a single node: reconcile starts nothing on that node until the lease is released. */
 export interface Leases {
   get(cluster: string, node: string): Promise<NodeLease | undefined>;
   /**

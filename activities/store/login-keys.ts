@@ -5,9 +5,9 @@ import { parseValue } from './value.ts';
 
 /** One step of a rotation of the SSH key that logs in to the nodes. */
 export interface LoginKeyRecord {
-  /** When, RFC 3339. */
+  /** Time of the step, RFC 3339. */
   at: string;
-  /** Who asked, e.g. `alice@bastion`. */
+  /** Who requested the rotation, e.g. `alice@bastion`. */
   by: string;
   /** `used`: logins use the new key from now on; `alone`: the old key was removed from all servers. */
   change: 'used' | 'alone';

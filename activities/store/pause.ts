@@ -12,7 +12,7 @@ export interface Pause {
 /** A person's order to change nothing on a cluster, or to begin no reboots there (E-07). */
 export interface Pauses {
   get(cluster: string): Promise<Pause | undefined>;
-  /** Records a pause, unless there is one. Returns the recorded one. */
+  /** Records a pause, unless one exists. Returns the pause that is in force. */
   set(cluster: string, pause: { by: string; because: string }): Promise<Pause>;
   clear(cluster: string): Promise<void>;
 }

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 
 /**
- * A new user name in the management etcd for a person who has no user yet, such as `bob.3f9c2a71`: the common name of the person's
- * certificates. After the person's logins were ended, the next user gets another name, so that the old certificates are still refused.
+ * Generates a user name in the management etcd, such as `bob.3f9c2a71`, for a person who has no user yet. It is also the common name of
+ * the person's certificates. After the person's logins were revoked, the person's next user gets a different name, so that the old
+ * certificates are still refused.
  */
 export function newUser(person: string): string {
   return `${person}.${randomBytes(4).toString('hex')}`;

@@ -10,8 +10,8 @@ export const postponementSchema = z.object({
 });
 
 /**
- * A request that a person has repeated: its next attempt may begin now. The rest of the record about earlier attempts stays, such as when
- * the machine was told to reboot. Returns the record itself when it was not postponed.
+ * Ends the postponement of a request that a person has repeated, so that the next attempt may begin now. Facts about earlier attempts are
+ * kept, such as the time of the reboot command. Returns the same record if the request is not postponed.
  */
 export function withoutDelay<R extends { postponed?: Postponement }>(record: R, now: Date): R {
   const { postponed } = record;

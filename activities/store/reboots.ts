@@ -10,7 +10,7 @@ import { readValue } from './value.ts';
 /** The reboot queue. Steps only update existing entries, so that a cancelled reboot stays cancelled. */
 export interface Reboots {
   get(cluster: string, node: string): Promise<RebootRecord | undefined>;
-  /** Adds an entry. If there is one, its postponement ends. Returns the recorded one. */
+  /** Adds an entry. If the node already has an entry, only ends its postponement. Returns the stored entry. */
   ask(cluster: string, node: string, by: string): Promise<RebootRecord>;
   /** Removes an entry, and returns it; undefined if there was none. */
   cancel(cluster: string, node: string): Promise<RebootRecord | undefined>;
@@ -23,7 +23,7 @@ export interface Reboots {
   ): Promise<'written' | 'taken back'>;
   /** Removes the entry of a finished reboot. @throws CkeError Fenced when the epoch is not the current one */
   conclude(cluster: string, node: string, guard: { epoch: number }): Promise<void>;
-  /** Records a pause, unless there is one. Returns the recorded one. */
+  /** Records a pause, unless one exists. Returns the pause that is in force. */
   pause(cluster: string, pause: { by: string; because: string }): Promise<Pause>;
   resume(cluster: string): Promise<void>;
 }

@@ -22,7 +22,7 @@ import { storedRebootSchema } from './reboots.ts';
 import { storedRepairSchema } from './repairs.ts';
 import { parseValue, readValue } from './value.ts';
 
-/** A record, and the version that the next write has to name. */
+/** A record and its version, which the next write must pass for compare-and-swap. */
 export interface VersionedEtcdRecord {
   record: EtcdRecord;
   version: string;
@@ -37,24 +37,29 @@ export interface NodeRecords {
 
 /** Facts that can't be observed on any server. Every write carries the fencing epoch (E-03). */
 export interface Records {
-  /** All records of a cluster, in one call. Megabytes for a large cluster: steps that run on many nodes call `ofNode`. */
+  /**
+   * All records of a cluster, in one call. That is megabytes for a large cluster, so steps that run on many nodes call `ofNode` instead.
+   */
   all(cluster: string): Promise<ClusterRecords>;
   ofNode(cluster: string, node: string): Promise<NodeRecords>;
   getEtcdRecord(cluster: string): Promise<VersionedEtcdRecord>;
   /**
-   * Replaces the record that was read with `version`. If the present record is equal, it counts as written.
+   * Replaces the record that was read with `version`. Also succeeds if the stored record already equals `record`.
    * @returns the new version
    */
   putEtcdRecord(cluster: string, record: EtcdRecord, guard: { version: string; epoch: number }): Promise<string>;
-  /** Which attributes of a Node object are ours. @throws CkeError Fenced when the epoch is not the current one */
+  /** Records which attributes of a Node object are ours. @throws CkeError Fenced when the epoch is not the current one */
   putOwnedAttributes(cluster: string, node: string, owned: OwnedAttributes, guard: { epoch: number }): Promise<void>;
-  /** The CNI configuration that was installed on a node. @throws CkeError Fenced when the epoch is not the current one */
+  /** Records the CNI configuration that was installed on a node. @throws CkeError Fenced when the epoch is not the current one */
   putCniConfiguration(cluster: string, node: string, text: string, guard: { epoch: number }): Promise<void>;
-  /** How a node is reached, also after it has left the declaration. @throws CkeError Fenced when the epoch is not the current one */
+  /**
+   * Records how to reach a node, so that it stays reachable after its removal from the declaration.
+   * @throws CkeError Fenced when the epoch is not the current one
+   */
   enrolNode(cluster: string, node: string, enrolled: EnrolledNode, guard: { epoch: number }): Promise<void>;
-  /** The progress of a node's drain. @throws CkeError Fenced when the epoch is not the current one */
+  /** Records the progress of a node's drain. @throws CkeError Fenced when the epoch is not the current one */
   putDrain(cluster: string, node: string, drain: DrainRecord, guard: { epoch: number }): Promise<void>;
-  /** Certificates that a running container has reloaded. @throws CkeError Fenced when the epoch is not the current one */
+  /** Records the certificates that a running container has reloaded. @throws CkeError Fenced when the epoch is not the current one */
   putTakenUp(
     cluster: string,
     place: { node: string; component: Component },

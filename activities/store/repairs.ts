@@ -11,11 +11,14 @@ import { readValue, readValues } from './value.ts';
 /** The repair queue, with one entry per machine address. Entries of finished repairs stay until a person deletes them. */
 export interface Repairs {
   get(cluster: string, address: string): Promise<RepairRecord | undefined>;
-  /** Adds an entry. An unfinished entry stays instead; if it is for the same repair, its postponement ends. Returns the recorded entry. */
+  /**
+   * Adds an entry. If the machine has an unfinished entry, keeps that entry, and ends its postponement if it is for the same repair.
+   * Returns the recorded entry.
+   */
   ask(cluster: string, wish: RepairWish): Promise<RepairRecord>;
   /**
-   * Adds entries for an inventory. Skips machines that have an entry, also where their repair is over. Adds none when the cluster would
-   * have more than `most` entries then (`constraints.maximum_repair_queue_entries`).
+   * Adds entries for an inventory. Skips machines that have an entry, even if their repair is over. Adds nothing if the queue would then
+   * have more than `most` entries (`constraints.maximum_repair_queue_entries`).
    * @returns addresses of the machines that were added, and by how many entries the limit would have been exceeded
    */
   askForInventory(
@@ -38,7 +41,7 @@ export interface Repairs {
     change: (record: RepairRecord) => RepairRecord | undefined,
     guard: { epoch: number },
   ): Promise<RepairRecord | undefined>;
-  /** Records a pause, unless there is one. Returns the recorded one. */
+  /** Records a pause, unless one exists. Returns the pause that is in force. */
   pause(cluster: string, pause: { by: string; because: string }): Promise<Pause>;
   resume(cluster: string): Promise<void>;
 }
@@ -68,7 +71,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
     readValue(connection, clusterKeys(cluster).repair(address), storedRepairSchema);
   const get = async (cluster: string, address: string) => (await read(cluster, address))?.value;
 
-  /** Compare and swap, retried on conflicts. Without an epoch for writes of people and inventories. */
+  /** Compare and swap, retried on conflicts. Writes by people and inventories pass no epoch. */
   const swap = async (
     { cluster, address, epoch }: { cluster: string; address: string; epoch?: number },
     next: (standing: RepairRecord | undefined) => RepairRecord | 'delete' | undefined,

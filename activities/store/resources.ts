@@ -25,7 +25,7 @@ export interface StoredResource {
 export interface ResourceChange {
   put: ReadonlyMap<ResourceKey, StoredResource>;
   remove: readonly ResourceKey[];
-  /** Who deletes the definitions. People may have to approve before the objects are deleted. */
+  /** Who deletes the definitions. Deleting the objects themselves may need an approval. */
   by?: string;
 }
 

@@ -6,7 +6,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** People's orders to renew certificates. An order stays recorded after it was carried out, when it has no further effect. */
+/** People's orders to renew certificates. An order stays recorded after it was carried out, but has no further effect. */
 export interface Rotations {
   /** All recorded orders. */
   list(cluster: string): Promise<ReissueOrder[]>;

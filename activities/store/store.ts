@@ -39,8 +39,8 @@ import { watchIntent } from './watch.ts';
 import type { WatchIntent } from './watch.ts';
 
 /**
- * The management etcd: what people want and what we know, per cluster below `cke/<cluster>/`. Every call ends within its deadline, or
- * throws CkeError StoreUnavailable, which names the endpoints.
+ * The management etcd: it holds each cluster's desired state and our records, below `cke/<cluster>/`. Every call ends within its deadline,
+ * or throws CkeError StoreUnavailable, which names the endpoints.
  */
 export interface Store {
   access: Access;

@@ -20,5 +20,5 @@ const settled = z.object({
   insteadOf: z.string().exactOptional(),
 });
 
-/** The trusted CAs beside the text of a revision, validated. */
+/** Schema of the trusted CAs, which are stored next to the text of a declaration's revision. */
 export const trustSchema: z.ZodType<ClusterTrust> = z.partialRecord(z.enum(rotatables), z.union([settled, rotation]));

@@ -19,7 +19,7 @@ export async function readValue<T>(
   return found && { value: parseValue(key, found.value.toString(), schema), version: found.mod_revision };
 }
 
-/** Reads all keys below a prefix in one call. Returns values by the rest of their keys. */
+/** Reads all keys below a prefix in one call. Returns the values by key, without the prefix. */
 export async function readValues<T>(
   connection: StoreConnection,
   prefix: string,
@@ -35,7 +35,7 @@ export async function readValues<T>(
   );
 }
 
-/** JSON of a stored value, checked. */
+/** Parses the JSON of a stored value, and validates it against the schema. */
 export function parseValue<T>(key: string, text: string, schema: z.ZodType<T>): T {
   const parsed = schema.safeParse(jsonOf(text));
   if (parsed.success) return parsed.data;

@@ -6,7 +6,7 @@ import { clusterKeys } from './keys.ts';
 export interface IntentChange {
   /** `unknown` after an interruption, when anything may have changed. */
   what: 'declaration' | 'pause' | 'resources' | 'unknown';
-  /** For people, e.g. `the declaration changed`. */
+  /** The reason as shown to people, e.g. `the declaration changed`. */
   because: string;
 }
 
@@ -51,7 +51,7 @@ interface FollowOnce {
   signal: AbortSignal;
 }
 
-/** One stream on one endpoint, until it breaks or `signal` is aborted. */
+/** Follows one watch stream on one endpoint, until the stream breaks or `signal` is aborted. */
 async function followOnce(
   connection: StoreConnection,
   { prefix, onKey, onConnected, signal }: FollowOnce,
@@ -69,7 +69,7 @@ async function followOnce(
   watcher.on('delete', ({ key }) => onKey(key.toString()));
   const why = await ended;
   if (why === 'broken') connection.giveUp(endpoint);
-  // Detached first, because the library would try to reconnect a closed client for ever.
+  // The watcher is cancelled first, because the library would try to reconnect a closed client for ever.
   await Promise.race([watcher.cancel().catch(() => undefined), sleep(1_000)]);
   client.close();
 }

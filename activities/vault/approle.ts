@@ -52,11 +52,11 @@ function appRole(policy: string) {
 }
 
 export interface BoundLogin {
-  /** Networks (CIDRs) from which the manager may log in to Vault. An empty list keeps the present ones. */
+  /** Networks (CIDRs) from which the manager may log in to Vault. If the list is empty, the networks are not changed. */
   boundCidrs: readonly string[];
 }
 
-/** Vault strips /32 and /128 from the bound CIDRs of tokens, but requires the mask in those of secret-ids. */
+/** Vault strips /32 and /128 from the bound CIDRs of tokens, but requires the mask in the bound CIDRs of secret-ids. */
 export function boundTokens({ boundCidrs }: BoundLogin) {
   return boundCidrs.length === 0
     ? {}

@@ -34,8 +34,8 @@ export async function listIssuers({ client, token, cluster, authority }: Authori
 }
 
 /**
- * PEM of an authority's CA certificates: of `issuers`, or of all, the default issuer first. Throws CkeError NotInitialised when one is
- * missing.
+ * PEM of the CA certificates named in `issuers`. Without `issuers`, returns all of the authority's, the default issuer first. Throws
+ * CkeError NotInitialised when a certificate is missing.
  */
 export async function readAuthorityBundle(call: AuthorityCall, issuers?: readonly string[]): Promise<string> {
   const { cluster, authority } = call;
@@ -54,7 +54,7 @@ export async function readIssuer(call: AuthorityCall, name: string): Promise<str
   return `${answer.data.certificate.trim()}\n`;
 }
 
-/** The error for something that only `cke-client init` creates. */
+/** The error for a missing item that only `cke-client init` creates. */
 export function notInitialised(cluster: string, got: string): CkeError {
   return new CkeError({
     code: 'NotInitialised',

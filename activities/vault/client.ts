@@ -13,12 +13,12 @@ import { createTransport } from './transport.ts';
 export interface VaultClientOptions {
   /** `https://host:port` of each Vault server. The next one is used when a server can't be reached or is sealed. */
   addresses: readonly string[];
-  /** PEM file of the CA that signed Vault's certificate; the system's CAs when absent. */
+  /** PEM file of the CA that signed Vault's certificate. If absent, the system's CAs are used. */
   caFile?: string | undefined;
   /** PEM files of a client certificate, signed by the CA of `caFile`, and of its key. */
   certFile?: string | undefined;
   keyFile?: string | undefined;
-  /** Milliseconds for one request; 10,000 unless given. */
+  /** Timeout of one request in milliseconds; 10,000 by default. */
   deadline?: number;
 }
 
@@ -31,7 +31,7 @@ interface Call<T> {
   token?: string;
   /** Schema of the answer. */
   shape: z.ZodType<T>;
-  /** Makes the error for answers with status 400, 403 or 404, instead of the general one. */
+  /** The error to throw for status 400, 403 or 404, instead of the general error. */
   whenRefused?: Complaint;
 }
 
@@ -77,7 +77,8 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
   }
 
   /**
-   * Tries the servers in turn, as long as that can't execute the request twice. `election`: a standby is waiting for a new active server.
+   * Tries the servers in turn, unless that could execute the request twice. `election` is true if a standby is waiting for a new active
+   * server.
    */
   async function askEach(
     method: Method,

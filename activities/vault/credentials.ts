@@ -19,7 +19,7 @@ interface CredentialsOf {
 
 /**
  * Reads `<directory>/<cluster>/role-id` and `secret-id`.
- * @throws CkeError NotInitialised when they are missing, SettingsInvalid when others than the owner may read the secret-id
+ * @throws CkeError NotInitialised when they are missing, SettingsInvalid when anybody but the owner may read the secret-id
  */
 export async function readAppRoleCredentials({ directory, cluster }: CredentialsOf): Promise<AppRoleCredentials> {
   const own = clusterDirectory({ directory, cluster });

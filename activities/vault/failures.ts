@@ -36,13 +36,13 @@ export function mayAskAnother(failure: Failure, method: string): 'yes' | 'no' {
   return isWithoutActive(failure) || failure.status === 503 ? 'yes' : 'no';
 }
 
-/** A standby found no active server. The request was not carried out. */
+/** Whether a standby found no active server. If so, the request was not carried out. */
 export function isWithoutActive(failure: Failure): boolean {
   if (failure.failed === 'connection') return false;
   return isElsewhere(failure) || failure.words.some((word) => word.includes('active cluster node not found'));
 }
 
-/** A standby that redirects instead of forwarding, or a forged redirect. The request was not carried out. */
+/** Whether the answer is a redirect: from a standby that does not forward, or forged. If so, the request was not carried out. */
 function isElsewhere({ status }: { status: number }): boolean {
   return (status >= 300 && status < 400) || status === 472 || status === 473;
 }
@@ -56,7 +56,10 @@ export interface Where {
   caFile?: string | undefined;
 }
 
-/** The error for people. It contains no token, no request, and none of Vault's messages except those about PKI roles, which are public. */
+/**
+ * The error that is shown to people. It contains no token, no request, and none of Vault's messages except those about PKI roles, which
+ * are public.
+ */
 export function vaultError(failure: Failure, where: Where): CkeError {
   return new CkeError(failure.failed === 'connection' ? unreachable(failure.reason, where) : refused(failure, where));
 }

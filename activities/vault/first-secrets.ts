@@ -18,7 +18,7 @@ function placeOf({ client, token, cluster }: SecretCall, name: SecretName) {
   return { client, token, path: secretPath(cluster, name) };
 }
 
-/** Writes what `next` returns for the present value of a secret, by check-and-set. Returns `kept` when nothing had to be written. */
+/** Replaces a secret with `next(present value)`, by check-and-set. Returns `kept` when nothing had to be written. */
 export async function updateSecret<T extends Secret>(call: SecretCall, { name, ...update }: Update<T>) {
   return (await updateValue({ ...placeOf(call, name), ...update })).done;
 }
@@ -56,7 +56,7 @@ function newEncryptionSecret(): z.infer<typeof encryptionSecret> {
   return { provider: 'secretbox', keys: [{ name: 'key-1', secret: randomBytes(32).toString('base64') }] };
 }
 
-/** Adds SSH keys, by address or `default`, to the stored ones. */
+/** Adds SSH keys to the stored keys. `keys` is indexed by node address or `default`. */
 export async function storeSshKeys(call: SecretCall, keys: Record<string, string>): Promise<string[]> {
   if (Object.keys(keys).length === 0) return [];
   const next = async (present: Record<string, string> = {}) => ({ ...present, ...keys });

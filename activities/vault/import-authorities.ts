@@ -15,7 +15,7 @@ const nothing = z.unknown();
 /** Seconds to wait for Vault to move a mount. */
 const patienceSeconds = 60;
 
-/** Name of an imported CA, and of its key: the same as that of the first CA in any other cluster. */
+/** Name of an imported CA and of its key. The first CA of every other cluster has the same name. */
 const issuerName = 'root-1';
 
 const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;
@@ -57,8 +57,8 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
 }
 
 /**
- * Deletes CKE's PKI roles, by which anybody who may issue gets a certificate for any name, and names the CA and its key as ours. A CA that
- * already has a name was adopted earlier, and is skipped.
+ * Deletes CKE's PKI roles, which let anybody who may issue certificates get one for any name. Then gives the CA and its key our name,
+ * `root-1`. A CA that already has a name was adopted earlier, and is skipped.
  */
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);

@@ -13,7 +13,7 @@ import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts'
 /** CKE's key-value store (version 1), with `ssh` and `k8s`. */
 const ckeSecrets = 'cke/secrets';
 
-/** CKE's own access to Vault. It reaches everything below `cke/`, and so every cluster of ours. */
+/** Name of CKE's own AppRole and policy. They give access to everything below `cke/`, which includes all our clusters. */
 const ckeIdentity = 'cke';
 
 const texts = z.object({ data: z.record(z.string(), z.string()) });
@@ -59,7 +59,7 @@ async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.i
   });
 }
 
-/** CKE stores the key for all nodes without one of their own under an empty address; here it is `default`. */
+/** CKE stores the SSH key for nodes without their own key under an empty address. We store that key under `default`. */
 async function sshKeysOfCke({ client, token }: OperatorCall): Promise<Record<string, string>> {
   const stored = await client.read({ path: `${ckeSecrets}/ssh`, token, shape: texts });
   const entries = Object.entries(stored?.data ?? {});

@@ -22,13 +22,13 @@ export interface InitialiseOptions extends VaultClientOptions {
   namespace?: string;
   /** The operator's token, which is not stored. */
   token: string;
-  /** SSH private key for the nodes, PEM or OpenSSH, without a passphrase; absent: the stored one is kept. */
+  /** SSH private key for the nodes, PEM or OpenSSH, without a passphrase. If absent, the stored key is kept. */
   sshPrivateKey?: string;
   /** Private keys for single nodes, by address. */
   sshPrivateKeysByAddress?: Readonly<Record<string, string>>;
-  /** Networks of the control planes (CIDRs), for the provider `kms`; absent: Vault's setup for `kms` is not changed. */
+  /** Networks of the control planes (CIDRs), for the provider `kms`. If absent, Vault's setup for `kms` is not changed. */
   kmsFrom?: readonly string[];
-  /** Networks (CIDRs) from which the manager may log in to Vault; absent: unchanged. */
+  /** Networks (CIDRs) from which the manager may log in to Vault. If absent, the networks are not changed. */
   boundCidrs?: readonly string[];
   /**
    * Returns the declared lifetime of the cluster's certificates in hours, 0 without a declaration. Called after the other options were
@@ -123,7 +123,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
   }
 }
 
-/** Whether Vault has an SSH key for the cluster, read with an operator's token. Without one no node can be reached. */
+/** Whether Vault has an SSH key for the cluster, read with an operator's token. Without the key, no node can be reached. */
 export async function sshKeyState(
   options: VaultClientOptions & { cluster: string; token: string },
 ): Promise<'stored' | 'missing'> {

@@ -44,7 +44,7 @@ interface Asked {
 }
 
 /**
- * Issues a certificate, and checks that it says exactly what was requested. Costs one request to Vault, unless the role is missing or
+ * Issues a certificate, and checks that it contains exactly what was requested. Costs one request to Vault, unless the role is missing or
  * wrong: then the worker writes the role first, if the policy allows that.
  * @throws CkeError VaultFailed when Vault does not issue it, and VaultSealed, VaultUnreachable, VaultDenied
  */
@@ -107,7 +107,7 @@ function isRefusal(error: unknown): error is CkeError {
   return error.complaint.code === 'VaultDenied' || error.complaint.code === 'VaultFailed';
 }
 
-/** A role that an older declaration has written may name another issuer than the one that should sign (C-01). */
+/** Checks that the requested issuer has signed: a role written for an older declaration may name a different issuer (C-01). */
 async function otherIssuer({ client, issuers, cluster, token, request }: Asked, { certificate }: IssuedPair) {
   const { issuer, authority } = request;
   if (issuer === undefined) return [];

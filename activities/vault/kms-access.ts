@@ -14,8 +14,8 @@ const stored = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
  * Prepares Vault for the provider `kms`, with an operator's token: the transit key, a CA for the plugin, and a login by certificates of
- * that CA. Since the worker can issue such a certificate itself, the login is restricted to the networks `from`; the worker may only change
- * which CAs it trusts. Returns what was done. Idempotent.
+ * that CA. Since the worker can issue such a certificate itself, the login is restricted to the networks in `from`. The worker may only
+ * change which CAs the login trusts. Returns what was done. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,

@@ -12,14 +12,14 @@ const storedRole = z.object({ data: z.object({ certificate: z.string() }) });
 interface LoginTrust {
   /** Names in Vault of missing CAs. */
   lacking: string[];
-  /** Number of additional CAs. */
+  /** Number of CAs that are trusted but not wanted. */
   surplus: number;
   /** PEM of the wanted CAs. */
   wanted: string[];
 }
 
 /**
- * Why the login of vault-kms does not trust exactly these issuers (by default all), as a sentence; undefined when it does.
+ * Describes how the CAs that the login of vault-kms trusts differ from `issuers` (by default all issuers). Undefined if they match.
  * @throws CkeError NotInitialised when `cke-client init` was never run with `--kms-from`
  */
 export async function loginDrift(call: SecretCall, issuers?: readonly string[]): Promise<string | undefined> {
@@ -57,5 +57,5 @@ async function compareTrust(call: SecretCall, issuers?: readonly string[]): Prom
 const certificatesOf = (bundle: string): string[] =>
   (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu) ?? []).map(bare);
 
-/** PEM without line breaks, since Vault and people put them in different places. */
+/** PEM without line breaks, since Vault and people break lines in different places. */
 const bare = (pem: string): string => pem.replaceAll(/\s/gu, '');

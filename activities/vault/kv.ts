@@ -36,13 +36,13 @@ async function readLatest<T>({
 export interface ValueChange<T> {
   /** Computes the new value from the present one. */
   next: (present: T | undefined) => Promise<T>;
-  /** Set where nothing depends on the old value: a deleted value is then written again instead of having to be restored. */
+  /** Set this if nothing depends on the old value. A deleted value is then written again, and need not be restored. */
   whenDeleted?: 'write again';
 }
 
 /**
- * Writes what `next` returns for the present value, by check-and-set on its version. Returns `kept` when nothing had to be written.
- * Retries when a new mount refuses writes for a moment, and when another writer changed the value first.
+ * Replaces the value with `next(present value)`, by check-and-set on its version. Returns `kept` when nothing had to be written. Retries
+ * when a new mount refuses writes for a moment, and when another writer changed the value first.
  * @throws CkeError NotInitialised for a value that was deleted and can't be replaced
  */
 export async function updateValue<T extends Record<string, unknown>>(

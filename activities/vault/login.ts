@@ -10,7 +10,7 @@ const renewal = z.object({ auth: z.object({ lease_duration: z.number().positive(
 
 /**
  * Milliseconds for which refused credentials are not tried again. Five refused logins, each within 15 minutes of the one before, lock the
- * AppRole for 15 minutes, for valid credentials as well.
+ * AppRole for 15 minutes. Vault then refuses even valid credentials.
  */
 const backOffMs = 16 * 60_000;
 
@@ -29,10 +29,10 @@ interface Session {
   expiresAt: number;
 }
 
-/** Used instead of a cluster's name with a client certificate: Vault then picks the first cluster that matches. */
+/** In a login by client certificate, pass this instead of a cluster's name: Vault then picks the first cluster that matches. */
 export const anyCluster = '';
 
-/** Whom a login file was made for. */
+/** The person for whom a login file was created. */
 export interface Person {
   name: string;
   /** The person's role; absent when the login has the worker's rights. */
@@ -43,7 +43,9 @@ export interface VaultLoginOptions {
   client: VaultClient;
   /** Absent for the worker. */
   person?: Person | undefined;
-  /** Called for each login, so that replaced files are used without a restart. `certificate`: log in with the client certificate. */
+  /**
+   * Called for each login, so that replaced files are used without a restart. Returns `certificate` to log in with the client certificate.
+   */
   credentials: (cluster: string) => Promise<AppRoleCredentials | 'certificate'>;
   now?: () => number;
 }
@@ -52,8 +54,8 @@ export interface VaultLoginOptions {
 export type WithToken = <T>(cluster: string, call: (token: string) => Promise<T>) => Promise<T>;
 
 /**
- * AppRole logins, cached in memory and shared by concurrent callers. A token is renewed by the first call after half of its lifetime,
- * replaced after its end, and replaced once when Vault denies a call, since it may have been revoked.
+ * AppRole logins, cached in memory and shared by concurrent callers. A token is renewed by the first call after half of its lifetime, and
+ * replaced after it has expired. When Vault denies a call, the token is replaced once, since it may have been revoked.
  */
 export function createLogin({ client, credentials, person, now = Date.now }: VaultLoginOptions): WithToken {
   const sessions = new Map<string, Promise<Session>>();

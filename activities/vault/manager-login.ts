@@ -13,7 +13,8 @@ interface CertificateLogin extends BoundLogin {
 }
 
 /**
- * Lets the workers of a manager on several machines log in for a cluster with their client certificates. Returns what was done. Idempotent.
+ * For a manager that runs on several machines: lets its workers log in for a cluster with their client certificates. Returns what was
+ * done. Idempotent.
  */
 export async function ensureManagerLogin(
   call: OperatorCall,

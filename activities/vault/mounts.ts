@@ -17,8 +17,8 @@ export interface OperatorCall {
 const rootHours = 87_600;
 
 /**
- * Longest lifetime of certificates in hours, unless the declaration needs more. The limit also binds anybody with a copy of the worker's
- * login.
+ * Longest lifetime of certificates in hours, unless the declaration needs more. The limit also applies to anybody with a copy of the
+ * worker's login.
  */
 const leastLongestHours = 8_784;
 
@@ -90,8 +90,8 @@ export async function ensureAuthority(
 const tuned = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
- * Keeps an operator's own limit if it is high enough. Older releases used the root's lifetime as the limit; that limits nothing, and is
- * replaced.
+ * Keeps an operator's own limit if it is high enough. Older releases used the root's lifetime as the limit. Such a limit has no effect, so
+ * it is replaced.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,
@@ -113,13 +113,13 @@ async function generateRoot(
   await client.write({ path: `${mount}/root/generate/internal`, token, body, shape: nothing });
 }
 
-/** Parameters of our roots: EC P-256, ten years. Each has a subject of its own, by which verifiers find it. */
+/** Parameters of our roots: EC P-256, ten years. Each root has a unique subject, because verifiers find a root by its subject. */
 export function rootParameters(commonName: string) {
   return {
     common_name: commonName,
     key_type: 'ec',
     key_bits: 256,
-    // The mount's limit would also apply to `ttl`, but not to this field.
+    // `ttl` would be capped by the mount's limit; `not_after` is not.
     not_after: new Date(Date.now() + rootHours * 3_600_000).toISOString().replace(/\.\d+/, ''),
     not_before_duration: `${backdatingSeconds}s`,
     exclude_cn_from_sans: true,

@@ -37,7 +37,7 @@ export function secretPath(cluster: string, name: SecretName): string {
   return `${secretsMount(cluster)}/data/${name}`;
 }
 
-/** The KV version 2 mount of the keys for payloads. It is outside of `cke/`, where any name may be a cluster's. */
+/** The KV version 2 mount of the keys for payloads. It is outside of `cke/`, because any name below `cke/` could be a cluster's name. */
 export const payloadsMount = 'cke-payloads';
 
 /** A Temporal namespace as part of a path. Namespaces that differ only in case share their keys. */
@@ -50,17 +50,19 @@ export function payloadKeysPath(namespace: string): string {
   return `${payloadsMount}/data/${namespaceSlug(namespace)}`;
 }
 
-/** The API path of a key for Secrets, or of all (`+` in a policy). Throws CkeError InvalidRequest for an invalid cluster name. */
+/**
+ * The API path of a key for Secrets. In a policy, pass `+` to match all keys. Throws CkeError InvalidRequest for an invalid cluster name.
+ */
 export function encryptionKeyPath(cluster: string, key: string): string {
   return `${secretsMount(cluster)}/data/encryption-keys/${key}`;
 }
 
-/** The API path of the credentials of a backup bucket, or of all (`+` in a policy). */
+/** The API path of the credentials of a backup bucket. In a policy, pass `+` to match all entries. */
 export function bucketSecretPath(cluster: string, entry: string): string {
   return `${secretsMount(cluster)}/data/backups/${entry}`;
 }
 
-/** The API path of the data of a user's Secret, or of all (`+` in a policy). */
+/** The API path of the data of a user's Secret. In a policy, pass `+` to match all Secrets. */
 export function resourceSecretPath(cluster: string, { namespace, name }: { namespace: string; name: string }): string {
   return `${secretsMount(cluster)}/data/resources/${namespace}/${name}`;
 }
@@ -87,7 +89,7 @@ export function kmsLoginRolePath(cluster: string): string {
   return `auth/${kmsLoginMount(cluster)}/certs/${kmsRoleName}`;
 }
 
-/** Name of the plugin's policy. Names of clusters have no dot, so it can't be the policy of a cluster's worker. */
+/** Name of the plugin's policy. Cluster names have no dot, so this name can't collide with the policy of a cluster's worker. */
 export function kmsPolicyName(cluster: string): string {
   return `${identityName(cluster)}.vault-kms`;
 }

@@ -27,7 +27,7 @@ export function ensurePayloadKeys(call: NamespaceCall): Promise<Ensured> {
   return change(call, (present) => present ?? withKey(fresh, {}));
 }
 
-/** Creates a new key, which encrypts from now on. Old keys are kept for what they have encrypted. Needs an operator's token. */
+/** Creates a new key, which encrypts from now on. Old keys are kept to decrypt older payloads. Needs an operator's token. */
 export function rotatePayloadKey(call: NamespaceCall): Promise<Ensured> {
   const fresh = newKey();
   return change(call, (present) => withKey(fresh, present?.keys ?? {}));
@@ -48,7 +48,7 @@ interface NewKey {
   secret: string;
 }
 
-/** Random ids, so that keys of a lost Vault are never confused with those of its successor. */
+/** Ids are random, so that keys of a lost Vault are never confused with keys of the Vault that replaces it. */
 function newKey(): NewKey {
   return { id: randomBytes(6).toString('hex'), secret: randomBytes(32).toString('base64') };
 }

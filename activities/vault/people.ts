@@ -19,7 +19,7 @@ import { type PersonRole, personRoles } from './person-roles.ts';
 import { endLogins, type EndedLogins } from './revoke-access.ts';
 import { ownEtcdUsers } from './roles.ts';
 
-/** The person's AppRole. Cluster names have no dot, so this can't be the AppRole of another cluster's worker. */
+/** The person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
 const appRoleOf = (cluster: string, person: string): string => `${identityName(cluster)}.${person}`;
 
 /** Rights for `status`, `plan`, `history` and `doctor`: public certificates, and the payload keys. */

@@ -21,7 +21,9 @@ import { administratorGroups, kubeconfigSeconds } from './roles.ts';
  */
 type Fields = Readonly<Record<string, readonly string[]>>;
 
-/** A rule of a policy. Fields of the request: `required` must be present, `allowed` are the only ones permitted, `refused` are denied. */
+/**
+ * A rule of a policy. A request must have the `required` fields, may have only the `allowed` ones, and must not have the `refused` ones.
+ */
 export interface Rule {
   path: string;
   capabilities: readonly string[];
@@ -46,7 +48,7 @@ export function clusterPolicy(cluster: string, namespace: string): string {
 export function administratorRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => authorityRules(authorityMount(cluster, authority))),
-    // Signs CertificateSigningRequests, only with the roles meant for them.
+    // Allows signing CertificateSigningRequests, only with the roles meant for them.
     {
       path: `${authorityMount(cluster, 'kubernetes')}/sign/${signingRolePrefix}*`,
       capabilities: ['create', 'update'],
@@ -89,7 +91,7 @@ function authorityRules(mount: string): Rule[] {
   return [...issuingRules(mount, '*'), ...rotationRules(mount)];
 }
 
-/** Issues certificates by PKI roles of this name, with the default issuer or a named one; not for the common names in `except`. */
+/** Allows issuing certificates with PKI roles of this name, by the default issuer or a named one. Denies the common names in `except`. */
 export function issuingRules(mount: string, role: string, except: readonly string[] = []): Rule[] {
   return [`issue/${role}`, `issuer/+/issue/${role}`].map((path) => ({
     path: `${mount}/${path}`,
@@ -98,7 +100,7 @@ export function issuingRules(mount: string, role: string, except: readonly strin
   }));
 }
 
-/** Writes PKI roles for kubeconfigs, whose groups are not known beforehand. Their certificates expire after 48 hours. */
+/** Allows writing PKI roles for kubeconfigs, whose groups are not known beforehand. Their certificates expire after 48 hours. */
 export function kubeconfigRoleRule(cluster: string): Rule {
   return {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${kubeconfigRolePrefix}*`,
@@ -109,7 +111,10 @@ export function kubeconfigRoleRule(cluster: string): Rule {
   };
 }
 
-/** Writes PKI roles for CertificateSigningRequests. Their certificates live as long as was approved, so none may be for administrators. */
+/**
+ * Allows writing PKI roles for CertificateSigningRequests. Their certificates get whatever lifetime was approved, so administrator groups
+ * are denied.
+ */
 function signingRoleRule(cluster: string): Rule {
   return {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${signingRolePrefix}*`,
@@ -147,7 +152,7 @@ function ownRules(cluster: string): Rule[] {
   ];
 }
 
-/** Data of the Secrets of `resource set`. */
+/** Allows access to the data of Secrets that users define with `resource set`. */
 export function userSecretRules(cluster: string): Rule[] {
   const path = resourceSecretPath(cluster, { namespace: '+', name: '+' });
   return [
@@ -163,8 +168,8 @@ export const tokenRules: readonly Rule[] = [
 ];
 
 /**
- * For vault-kms: issue certificates by its one PKI role, and set which CAs its login trusts, but not its networks, names and policies. Of
- * the transit key: read, rotate, and drop versions.
+ * Allows issuing certificates for vault-kms with its one PKI role, and setting which CAs its login trusts. The login's networks, names and
+ * policies can't be changed. Also allows reading and rotating the transit key, and dropping its versions.
  */
 function kmsRules(cluster: string): Rule[] {
   const mount = authorityMount(cluster, pluginAuthority);

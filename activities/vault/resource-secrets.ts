@@ -22,7 +22,7 @@ export async function readResourceSecret(
   return found && { data: found.value.data, version: found.version };
 }
 
-/** Stores the data of a Secret, unless they are the present ones. Returns their version. */
+/** Stores the data of a Secret, unless the same data are already stored. Returns the stored version. */
 export async function writeResourceSecret(
   call: SecretCall,
   place: SecretPlace,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Complaint, CkeError } from '../../cluster/errors.ts';
 import type { OperatorCall } from './mounts.ts';
 
-/** How many logins of an AppRole were ended. */
+/** How many secret-ids and tokens of an AppRole were revoked. */
 export interface EndedLogins {
   secretIds: number;
   tokens: number;

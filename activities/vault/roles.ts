@@ -24,7 +24,7 @@ export const backdatingSeconds = 300;
 /** Groups with all rights in Kubernetes: `system:masters`, and the group of our ClusterRoleBinding. */
 export const administratorGroups: readonly string[] = ['system:masters', boundAdministrators];
 
-/** Whether a group has the name of one with all rights, or contains it: Vault's policies can't tell these apart. */
+/** Whether a group's name equals or contains the name of an administrator group. Vault's policies can't distinguish the two cases. */
 export function namesAdministrators(group: string): boolean {
   return administratorGroups.some((name) => group.includes(name));
 }
@@ -35,11 +35,11 @@ export const kubeconfigSeconds = adminDefaults.maximumTtlHours * 3600;
 /** What a role lets Vault put into a certificate. */
 interface Allowed {
   authority: Authority;
-  /** The only allowed name; absent: any name and any address, since nodes come and go. */
+  /** The only allowed name. If absent, any name and any address is allowed, since nodes come and go. */
   commonName?: string;
   organizations?: readonly string[];
   usages: readonly ('client' | 'server')[];
-  /** Longest lifetime; absent: the mount's limit (mounts.ts). */
+  /** Longest lifetime in hours. If absent, the mount's limit applies (mounts.ts). */
   longestHours?: number;
 }
 
@@ -101,7 +101,7 @@ export function roleName({ kind, organizations }: Pick<CertificateRequest, 'kind
   return kind === 'admin' ? nameForGroups(organizations) : nameOfKind(kind);
 }
 
-/** Logins that an older release made for people may only issue by `etcd-user-…` and `admin-…`. */
+/** The role for etcd users needs a suffix: people's logins from an older release may use only the roles `etcd-user-…` and `admin-…`. */
 function nameOfKind(kind: string): string {
   return kind === 'etcd-user' ? 'etcd-user-any' : kind;
 }

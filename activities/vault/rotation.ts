@@ -32,7 +32,7 @@ export async function currentIssuer({ of, ...call }: RotationCall): Promise<stri
   return signing;
 }
 
-/** Creates a second issuer, whose key never leaves Vault (C-07). An existing one of this name is adopted. */
+/** Creates a second issuer, whose key never leaves Vault (C-07). If an issuer of this name exists, it is used instead. */
 export async function prepareIssuer({ of, ...call }: RotationCall, name: string): Promise<void> {
   if (of === tokenSigner) return addTokenKey(call, name);
   if ((await listIssuers({ ...call, authority: of })).includes(name)) return;
@@ -83,7 +83,7 @@ async function addTokenKey(call: SecretCall, name: string): Promise<void> {
   });
 }
 
-/** The first key pair has no name in the secret, so its successor replaces it there. */
+/** The first key pair is stored unnamed at the top level of the secret. To drop that pair, it is overwritten with its successor. */
 async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): Promise<void> {
   await updateSecret(call, {
     name: 'service-account',

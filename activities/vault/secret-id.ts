@@ -6,7 +6,7 @@ import { identityName } from './paths.ts';
 
 const day = 86_400;
 
-/** A secret-id is valid for 30 days. Vault accepts none that outlives its longest lease, 32 days by default. */
+/** A secret-id is valid for 30 days. Vault allows no secret-id to outlive Vault's longest lease, 32 days by default. */
 export const secretIdSeconds = 30 * day;
 
 export interface RenewSecretId {
@@ -18,8 +18,8 @@ export interface RenewSecretId {
   /** Stores the new credentials for the next login. */
   save: (credentials: AppRoleCredentials) => Promise<void>;
   /**
-   * `due`: renew only if the present secret-id expires soon; it stays valid until then, since another machine may use it. `now`: renew at
-   * once, and destroy the old secret-id.
+   * `due` renews only if the present secret-id expires soon. The old secret-id stays valid until it expires, since another machine may use
+   * it. `now` renews at once, and destroys the old secret-id.
    */
   when: 'due' | 'now';
 }
@@ -54,8 +54,8 @@ async function isDue({ client, token, credentials }: RenewSecretId, path: string
 }
 
 /**
- * Whether less than a third of the secret-id's lifetime is left, or less than two days, since this is checked once a day. A secret-id
- * without an end, made by an older release, is due, too: Vault reports its end as the year 1. Pure.
+ * Whether less than a third of the secret-id's lifetime is left, or less than two days (the check runs only once a day). Also true for an
+ * older release's secret-id that never expires: Vault reports its expiry as the year 1. Pure.
  */
 export function endsSoon(
   { creation_time: made, expiration_time: end }: z.infer<typeof lookedUp>['data'],
@@ -65,7 +65,10 @@ export function endsSoon(
   return Date.parse(end) - now < Math.max(life / 3, 2 * day * 1000);
 }
 
-/** For a manager that logs in with a client certificate. @throws CkeError InvalidRequest, except for `due` */
+/**
+ * Takes the place of `renewSecretId` on a manager that logs in with a client certificate.
+ * @throws CkeError InvalidRequest, except for `due`
+ */
 export function withoutSecretId(when: RenewSecretId['when']): 'kept' {
   if (when === 'due') return 'kept';
   throw new CkeError({

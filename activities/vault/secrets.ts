@@ -56,7 +56,8 @@ export async function demandSecret<T>(call: SecretCall, wanted: { name: SecretNa
 }
 
 /**
- * The SSH key for a node, from the secret `ssh`. Throws CkeError NotInitialised when there is neither one for the address nor a default.
+ * The SSH key for a node, from the secret `ssh`. Throws CkeError NotInitialised when there is neither a key for the address nor a default
+ * key.
  */
 export function sshKeyFor(cluster: string, keys: Record<string, string>, address: string): string {
   const key = keys[address] ?? keys['default'];
@@ -64,7 +65,7 @@ export function sshKeyFor(cluster: string, keys: Record<string, string>, address
   return key;
 }
 
-/** Empty if nothing was stored: then webhooks are not signed. */
+/** Returns an empty object if nothing was stored. Webhooks are then not signed. */
 export async function readNotificationSecrets(call: SecretCall): Promise<Record<string, string>> {
   return (await readSecret(call, { name: 'notifications', shape: notificationSecret }))?.value ?? {};
 }

@@ -17,7 +17,7 @@ export interface SignRequest {
   csr: string;
   publicKey: KeyObject;
   seconds: number;
-  /** Name of the issuer that has to sign; absent: the default issuer. */
+  /** Name of the issuer that has to sign. If absent, the default issuer signs. */
   issuer?: string;
 }
 

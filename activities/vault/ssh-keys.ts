@@ -14,7 +14,7 @@ type Keys = Record<string, string>;
 
 export type SshKeyStage = 'settled' | 'authorising' | 'withdrawing';
 
-/** Stage of the rotation, by the entries that exist. All of these functions need an operator's token. */
+/** Stage of the rotation, derived from which entries exist. This function and the rotation steps below need an operator's token. */
 export async function sshKeyStage(call: SecretCall): Promise<SshKeyStage> {
   return stageOf(await demandSecret(call, { name: 'ssh', shape: sshSecret }));
 }
@@ -37,7 +37,7 @@ export async function newSshKeyFingerprint(call: SecretCall): Promise<string> {
   return fingerprintOf(Buffer.from(blob, 'base64'));
 }
 
-/** Makes the next key the one that is used. */
+/** Switches logins to the `next` key. The old key becomes `previous`. */
 export async function useNextSshKey(call: SecretCall): Promise<void> {
   await update(call, ({ [next]: coming, ...keys }) => {
     if (coming === undefined) return keys;
@@ -100,7 +100,7 @@ export async function readSshKeys(call: SecretCall): Promise<SshKeys> {
   };
 }
 
-/** The public half of a private key, as a line of authorized_keys. @throws CkeError InvalidRequest for what is no private key */
+/** The public half of a private key, as a line of authorized_keys. @throws CkeError InvalidRequest if the text is not a private key */
 export function publicLineOf(privateKey: string, comment: string): string {
   const parsed = ssh2.utils.parseKey(privateKey);
   const key = Array.isArray(parsed) ? parsed[0] : parsed;

@@ -6,7 +6,7 @@ import type { SecretCall } from './secrets.ts';
 /** Versions of the transit key. */
 export interface TransitKey {
   latest: number;
-  /** The oldest version that still unwraps. */
+  /** The oldest version that can still decrypt data keys. */
   oldest: number;
 }
 
@@ -33,7 +33,7 @@ export async function readTransitKey({ client, token, cluster }: SecretCall): Pr
   return { latest, oldest };
 }
 
-/** Init adopts an existing key of this name, whoever created it. */
+/** The key can have a wrong type, because init adopts any existing key of this name, whoever created it. */
 function wrongType(cluster: string, type: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',

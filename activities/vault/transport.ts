@@ -17,7 +17,7 @@ export interface TransportAnswer {
   request: { path: string };
 }
 
-/** How far a request came. In the phase `connecting` nothing was sent; afterwards the server may have carried it out. */
+/** How far a request got. In the phase `connecting` nothing was sent; afterwards the server may have carried it out. */
 export type RequestPhase = 'connecting' | 'waiting';
 
 /** The error for a request without an answer. It contains neither the request nor the underlying error, since both contain the token. */
@@ -35,11 +35,11 @@ export class TransportFailure extends Error {
 }
 
 export interface TransportOptions {
-  /** PEM texts: the only trusted CA (absent: the system's CAs), and a client certificate with its key. */
+  /** PEM texts: the only trusted CA (by default the system's CAs), and a client certificate with its key. */
   tls: { ca?: string; cert?: string; key?: string };
-  /** Milliseconds for one whole request. */
+  /** Timeout of one whole request, in milliseconds. */
   deadline: number;
-  /** Milliseconds for TCP and TLS of a new connection. */
+  /** Timeout of the TCP and TLS handshakes of a new connection, in milliseconds. */
   connectDeadline: number;
 }
 
@@ -48,8 +48,8 @@ const tooLong = () => new TransportFailure('waiting', 'answer too long');
 const staleConnection = new Set(['ECONNRESET', 'EPIPE']);
 
 /**
- * An HTTPS client for node-vault, which by itself sends the token along with redirects, and waits without a limit. This one returns
- * redirects as answers, uses no proxy and no environment variables, always verifies certificates, and ends each request by its deadline.
+ * An HTTPS client for node-vault, whose own client follows redirects with the token, and has no timeout. This client returns redirects as
+ * answers, uses no proxy and no environment variables, always verifies certificates, and ends each request by its deadline.
  */
 export function createTransport({ tls: files, deadline, connectDeadline }: TransportOptions) {
   const tls = { rejectUnauthorized: true, minVersion: 'TLSv1.2', ...files } as const;

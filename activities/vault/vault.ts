@@ -35,7 +35,7 @@ import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey
 export interface VaultOptions extends VaultClientOptions {
   /** Whose login it is; absent for the worker. */
   person?: Person | undefined;
-  /** Reads the AppRole credentials of a cluster, for each login. Not called with a client certificate, which is the login then. */
+  /** Reads the AppRole credentials of a cluster, for each login. Not called if the login is by client certificate. */
   credentials: (cluster: string) => Promise<AppRoleCredentials>;
   /** Stores replaced credentials. */
   saveCredentials?: (cluster: string, credentials: AppRoleCredentials) => Promise<void>;
@@ -49,7 +49,7 @@ export interface Vault {
   issue(asked: IssueRequest): Promise<IssuedPair>;
   /** Signs a CertificateSigningRequest with the Kubernetes CA. Returns the certificate, PEM. */
   sign(asked: SignRequest): Promise<string>;
-  /** PEM of an authority's CA certificates: of `issuers`, or of all, the default issuer first. */
+  /** PEM of the CA certificates named in `issuers`. Without `issuers`, returns all of the authority's, the default issuer first. */
   authorityBundle(asked: { cluster: string; authority: Authority; issuers?: readonly string[] }): Promise<string>;
   /** Key pairs for service-account tokens (PEM) by name; by default the first one. */
   serviceAccountKeys(asked: {
@@ -58,7 +58,7 @@ export interface Vault {
   }): Promise<{ publicKey: string; privateKey: string }[]>;
   /** Name of the default issuer, or of the present key pair for tokens. */
   currentIssuer(asked: { cluster: string; of: Rotatable }): Promise<string>;
-  /** Creates an issuer of this name, or adopts it. Nothing trusts it yet. */
+  /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
   prepareIssuer(asked: { cluster: string; of: Rotatable; name: string }): Promise<void>;
   /** Deletes an issuer and its key, if they exist. */
   retireIssuer(asked: { cluster: string; of: Rotatable; name: string; successor: string }): Promise<void>;
@@ -73,7 +73,7 @@ export interface Vault {
   ensureEncryptionKey(asked: { cluster: string; key: string }): Promise<void>;
   /** Versions of the transit key, never the key itself. */
   transitKey(asked: { cluster: string }): Promise<TransitKey>;
-  /** Why the login of vault-kms does not trust exactly these issuers, by default all; undefined when it does. */
+  /** Describes how the CAs that the login of vault-kms trusts differ from `issuers` (by default all issuers). Undefined if they match. */
   kmsLoginDrift(asked: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
   /** Makes the login of vault-kms trust exactly these issuers. */
   ensureKmsLoginTrust(asked: { cluster: string; issuers: readonly string[] }): Promise<void>;
@@ -83,7 +83,7 @@ export interface Vault {
   dropTransitVersionsBefore(asked: { cluster: string; version: number }): Promise<void>;
   /** The private key for the SSH login at an address. */
   sshPrivateKey(asked: { cluster: string; address: string }): Promise<string>;
-  /** The common SSH key, those of a rotation, and addresses with keys of their own. */
+  /** The shared SSH key, the keys of a running rotation, and the addresses of servers that have their own key. */
   sshKeys(asked: { cluster: string }): Promise<SshKeys>;
   /** `signing_key`, and addresses of webhooks by entry; empty when nothing was stored. */
   notificationSecrets(asked: { cluster: string }): Promise<Record<string, string>>;

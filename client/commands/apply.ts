@@ -33,7 +33,7 @@ type ApplyOptions = ClusterOptions &
   YesOptions &
   LostOptions & { plan?: string };
 
-/** `cke-client apply FILE`: accepts a declaration and carries it out. Exit code 0 converged, 1 refused, 3 blocked. */
+/** `cke-client apply FILE`: accepts a declaration and carries it out. Exit code 0 if converged, 1 if refused, 3 if blocked. */
 export async function apply(file: string | undefined, options: ApplyOptions): Promise<ExitCode> {
   const wish = await readWish(givenFile(file, options), options);
   return inSession(options, (session) => applyWish(session, wish, options));
@@ -109,7 +109,7 @@ interface Judged {
   answer: 'yes' | 'ask';
 }
 
-/** Checks the rules for a change. Asks before nodes are removed, which can't be undone, and when there are new control planes. */
+/** Checks the rules for a change. Asks for confirmation if nodes are removed, which can't be undone, or if control planes are added. */
 async function judge(session: Session, { file, text, before, declaration, lost, answer }: Judged): Promise<void> {
   const is = before === undefined ? undefined : declaredBy(declaration.name, before);
   const problems = await changeProblems(session, { accepted: is, wished: declaration, lost });

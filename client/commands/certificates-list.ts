@@ -16,8 +16,8 @@ import type { Session } from '../session.ts';
 type ListOptions = ClusterOptions & OutputOptions & ScopeOptions;
 
 /**
- * `cke-client certificates list`: every certificate on the nodes, read now. Exit code 3 when one is overdue (half of the time left for its
- * renewal has passed), or a node can't be observed.
+ * `cke-client certificates list`: reads and lists every certificate on the nodes. Exit code 3 when a certificate is overdue (half of its
+ * renewal window has passed), or a node can't be observed.
  */
 export async function listCertificates(session: Session, options: ListOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);

@@ -20,7 +20,7 @@ type RotateOptions = ClusterOptions & OutputOptions & ScopeOptions & WaitOptions
 
 const pollMilliseconds = 300;
 
-/** `cke-client certificates rotate`: renews certificates early. Exit code as `reconcile --wait`. */
+/** `cke-client certificates rotate`: renews certificates early. Exit codes are those of `reconcile --wait`. */
 export async function rotateCertificates(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();

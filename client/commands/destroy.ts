@@ -29,8 +29,8 @@ type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOpti
 const pollMilliseconds = 500;
 
 /**
- * `cke-client destroy`: destroys a whole cluster. Exit code 0 all nodes clean, 3 some were left, 4 and 130 the destruction continues
- * without this command.
+ * `cke-client destroy`: destroys a whole cluster. Exit code 0 if all nodes were cleaned, 3 if some were not. With 4 (no answer from
+ * Temporal) and 130 (Ctrl-C), the destruction continues without this command.
  */
 export async function destroy(session: Session, options: DestroyOptions): Promise<ExitCode> {
   const { cluster, destruction } = await knownCluster(session, options);
@@ -67,7 +67,7 @@ function demandSomethingLeft(cluster: string, destruction: Destruction | undefin
 
 type Handle = CampaignHandle<DestroyCluster, DestructionProgress>;
 
-/** Prints progress until the cluster is destroyed. Ctrl-C only detaches; a silent Temporal is given two minutes to answer again. */
+/** Prints progress until the cluster is destroyed. Ctrl-C only detaches. If Temporal stops answering, retries for two minutes. */
 async function follow(cluster: string, handle: Handle, { output, wait }: DestroyOptions): Promise<ExitCode> {
   const detached = interruption();
   const silence = createSilence();

@@ -24,8 +24,8 @@ import { stdout } from '../terminal.ts';
 type DoctorOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client doctor`: checks settings, Temporal, worker, management etcd, Vault, its transit key for the provider kms, and nodes. Each is
- * ok, or bad with a fix. Exit code 0 or 3.
+ * `cke-client doctor`: checks settings, Temporal, worker, management etcd, Vault, its transit key for the provider kms, and nodes. Reports
+ * each check as ok, or as bad with a fix. Exit code 0 or 3.
  */
 export async function examine(options: DoctorOptions): Promise<ExitCode> {
   const results: CheckResult[] = [];
@@ -116,7 +116,7 @@ async function checkVault(session: Session, cluster: string): Promise<string> {
   return `unsealed; the worker can log in for ${cluster} and read`;
 }
 
-/** Empty before a declaration is accepted. */
+/** Returns no checks until a declaration is accepted. */
 async function checkKms(session: Session, cluster: string): Promise<CheckResult[]> {
   const { declarations, encryption } = session.store();
   if ((await declarations.get(cluster, 'latest')) === undefined) return [];
@@ -148,7 +148,7 @@ export function supportCheck(nodes: NodeView[], now: number): CheckResult {
   return { check, state: 'ok', detail: `${running}${end}`, ...(warning && { warning }) };
 }
 
-/** Empty when all container runtimes are supported, since the checks of nodes report the rest. */
+/** Warns of container runtimes that will lose support; empty if there are none. The checks of each node report all other problems. */
 export function runtimeChecks(old: OldRuntime[]): CheckResult[] {
   if (old.length === 0) return [];
   const nodes = old.flatMap((one) => one.nodes);

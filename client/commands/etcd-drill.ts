@@ -10,7 +10,9 @@ import type { Session } from '../session.ts';
 import { demandWorker } from '../temporal.ts';
 import { watchRun } from '../watch-run.ts';
 
-/** `cke-client etcd drill`: runs a restore drill now, as the schedule does. Exit code 0 passed, 1 failed, 3 skipped. */
+/**
+ * `cke-client etcd drill`: runs a restore drill now, as the schedule does. Exit code 0 if it passed, 1 if it failed, 3 if it was skipped.
+ */
 export async function drillRestore(session: Session, options: ClusterOptions & OutputOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();

@@ -15,7 +15,7 @@ type RecoverOptions = ClusterOptions &
   DryRunOptions &
   LostOptions & { from: string };
 
-/** `cke-client etcd recover --from NODE`: restores etcd from the data of one member. Exit code 0 converged, 1 refused, 3 otherwise. */
+/** `cke-client etcd recover --from NODE`: restores etcd from the data of one member. Exit code 0 if converged, 1 if refused, else 3. */
 export async function recoverEtcd(session: Session, options: RecoverOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const { from } = options;

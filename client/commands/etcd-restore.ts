@@ -17,8 +17,8 @@ type RestoreOptions = ClusterOptions &
   LostOptions & { acceptLoss?: true };
 
 /**
- * `cke-client etcd restore PLACE`: restores etcd from a snapshot, after the loss of its quorum. Exit code 0 converged, 1 refused, 3
- * otherwise.
+ * `cke-client etcd restore PLACE`: restores etcd from a snapshot, after the loss of its quorum. Exit code 0 if converged, 1 if refused,
+ * else 3.
  */
 export async function restoreEtcd(session: Session, place: string, options: RestoreOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);

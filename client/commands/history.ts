@@ -29,7 +29,7 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
   print({ data: told, format: options.output, asText });
 }
 
-/** An operation, with the answers that people gave since the previous one ended. */
+/** An operation, with the answers that people gave since the previous operation ended. */
 export interface ToldEntry extends HistoryEntry {
   answers?: ApprovalRecord[];
   /** Certificates that were issued to people in the same period. */
@@ -41,7 +41,7 @@ export interface ToldEntry extends HistoryEntry {
 /** Maximum number of issued certificates in the output. */
 const mostAccess = 1_000;
 
-/** Adds each answer to the next operation that ended; answers given after the last operation go to that operation. Pure. */
+/** Adds each answer to the next operation that ended; answers given after the last operation are added to the last operation. Pure. */
 export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): ToldEntry[] {
   const answered = questions.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
   return withMeanwhile(entries, 'answers', answered);

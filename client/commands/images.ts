@@ -24,7 +24,7 @@ type ImagesOptions = ClusterOptions & OutputOptions & FileOptions & WaitOptions 
 
 const pollMilliseconds = 500;
 
-/** `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exit code 1 when a node lacks one. */
+/** `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exit code 1 if a node still lacks an image. */
 export async function pullOrPrintImages(file: string | undefined, options: ImagesOptions): Promise<ExitCode> {
   const named = givenFile(file, options);
   const given = named === undefined ? undefined : await readGiven(named);
@@ -101,7 +101,7 @@ function digestOf({ images }: PullImages): string {
   return createHash('sha256').update(canonicalJson(images)).digest('hex').slice(0, 8);
 }
 
-/** The images come from the file, the nodes from the accepted declaration, which says how to reach them. */
+/** The images come from the file. The nodes come from the accepted declaration, because it defines how to reach them. */
 async function wanted(
   session: Session,
   given: GivenDeclaration | undefined,

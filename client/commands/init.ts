@@ -81,8 +81,8 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
 }
 
 /**
- * Always refused: `importFromCke` would move the CAs out of CKE's reach, but no plan would be possible afterwards, since the members that
- * CKE has started have no records here (W-04). CKE keeps everything until those members can be taken over.
+ * `--import-cke` is always refused. `importFromCke` would move the CAs out of CKE's reach, but no plan would be possible afterwards: we
+ * have no records of the etcd members that CKE has started (W-04). CKE keeps everything until those members can be taken over.
  */
 function cannotTakeOver(cluster: string): CkeError {
   return new CkeError({

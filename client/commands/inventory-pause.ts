@@ -7,7 +7,7 @@ import type { Session } from '../session.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
-/** `cke-client inventory pause`: the inventory is not asked until somebody resumes it. */
+/** `cke-client inventory pause`: stops querying the inventory until `inventory resume`. */
 export async function pauseInventory(session: Session, options: Options & { reason: string }): Promise<void> {
   const { cluster } = await inventoryCluster(session, options);
   const because = `${operatorName(session)}: ${options.reason}`;

@@ -18,8 +18,8 @@ import { requestTicket } from './reconcile.ts';
 type Options = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client inventory run`: follows the inventory now, as the schedule does; it can also create the cluster. Exit code 0, or 3 when a
- * person has to act.
+ * `cke-client inventory run`: updates the declaration from the inventory now, as the schedule does. This can also create the cluster. Exit
+ * code 0, or 3 when a person has to act.
  */
 export async function runInventory(session: Session, options: Options & { approve?: string }): Promise<ExitCode> {
   const { cluster } = await inventoryCluster(session, options);

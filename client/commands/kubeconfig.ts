@@ -29,7 +29,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
     vault.authorityBundle({ cluster, authority: 'kubernetes', ...(issuers && { issuers }) }),
     vault.issue({ cluster, request }),
   ]);
-  // Recorded before it is printed.
+  // The certificate is recorded before it is printed.
   const { serial, notAfter } = pair.issued;
   const given = { at: new Date().toISOString(), by: operatorName(session), user, groups };
   await session.store().issued.append(cluster, { ...given, serial, notAfter });
@@ -67,7 +67,7 @@ function defaultServer(declaration: Declaration): string {
   return `https://${endpoint(address, ports.apiServer)}`;
 }
 
-/** Warns when no API server's certificate has the host of this address, since kubectl would refuse the connection. */
+/** Returns a warning if no API server's certificate names the host of `server`, since kubectl would refuse the connection. */
 export function unnamedServer(declaration: Declaration, server: string): string | undefined {
   const host = URL.canParse(server) ? new URL(server).hostname.replace(/^\[|\]$/g, '') : '';
   if (host === '') return undefined;

@@ -37,7 +37,7 @@ export async function printLoginFile(person: string, options: LoginFileOptions):
   stderr.write(unlimited);
 }
 
-/** A warning for the case that the management etcd does not enforce the person's role, with the fix if there is one; else empty. */
+/** Returns a warning if the management etcd does not enforce the person's role, with a fix if there is one. Otherwise returns ''. */
 async function unlimitedText(person: string, options: LoginFileOptions): Promise<string> {
   const settings = clientSettings(options);
   // With a manager on three machines, people connect through gateways, which enforce roles even if etcd does not.
@@ -99,7 +99,7 @@ async function withStore<T>(settings: Settings, use: (store: Store) => Promise<T
   }
 }
 
-/** Logins by the person's own AppRoles, one for each cluster. Needs an operator's token. */
+/** Creates the person's own AppRole login for each cluster. Needs an operator's token. */
 async function personLogins(
   settings: Settings,
   options: VaultTokenOptions,
@@ -137,7 +137,7 @@ function noUsableName(person: string): CkeError {
   });
 }
 
-/** `manager-example-com` of `alice@manager.example.com:22`. */
+/** Turns `alice@manager.example.com:22` into `manager-example-com`. */
 export function contextName(address: string): string {
   const host = address.replace(/^.*@/u, '').replace(/:\d+$/u, '');
   return host

@@ -73,7 +73,10 @@ async function shownBy({ controlPlanes, workers }: NewCluster): Promise<Map<stri
   );
 }
 
-/** The host keys that go into the file: all after a yes, else none. A server with a trusted host key can get a control plane's keys. */
+/**
+ * The host keys that go into the file: all if the user confirms, else none. Confirmation is needed because a server with a trusted host
+ * key can receive a control plane's private keys.
+ */
 async function trustedOf(
   keys: ReadonlyMap<string, string>,
   file: string,

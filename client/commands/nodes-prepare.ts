@@ -23,8 +23,8 @@ type PrepareOptions = ConnectionOptions &
   YesOptions & { sshKey?: string; upgradeRuntime?: true };
 
 /**
- * `cke-client nodes prepare FILE [NODE…]`: shows what servers lack for Kubernetes, asks, and runs the commands that fix it. Exit code 0
- * when nothing is missing, else 3.
+ * `cke-client nodes prepare FILE [NODE…]`: shows what servers lack for Kubernetes, asks for confirmation, and runs the commands that fix
+ * the servers. Exit code 0 when nothing is missing, else 3.
  */
 export async function prepareServers(
   first: string | undefined,
@@ -74,7 +74,8 @@ async function prepare(session: Session, { given, names, options }: Wish): Promi
     options.upgradeRuntime && first.some(needsDrain)
       ? await upgradeRuntimes(first, { ...ports, ...(await drainPorts(session, declaration.name)) })
       : first;
-  // Only nodes that were reached: if a machine was replaced, declaring the stored host key would lock the new machine out.
+  // Host keys are offered only for nodes that were reached: if a machine was replaced, declaring the stored host key would lock the new
+  // machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
   const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
   const seen = await seenHostKeys(session, declaration.name, undeclared);
@@ -119,7 +120,7 @@ function missingHostKeys(nodes: MetNode[], file: string): string[] {
   ];
 }
 
-/** The next command. A key from a file suggests that `init` was not run yet. Pure. */
+/** The summary and the command to run next. If `--ssh-key` was given, `init` has probably not run yet, so it is suggested, too. Pure. */
 export function preparedText(
   nodes: MetNode[],
   {

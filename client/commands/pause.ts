@@ -29,7 +29,7 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
   print({ data: { cluster, ...standing }, format: options.output, asText });
 }
 
-/** Pauses one node by a lease. While a control plane is paused, no other is changed either. */
+/** Pauses one node by a lease. While a control plane is paused, no other control plane is changed either. */
 async function lease(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node, reason: because } = options;

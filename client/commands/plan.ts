@@ -30,7 +30,10 @@ import { stderr } from '../terminal.ts';
 
 type PlanOptions = ClusterOptions & OutputOptions & FileOptions & LostOptions & { out?: string };
 
-/** `cke-client plan [FILE]`: shows what would be done. Exit code 0 nothing to do, 2 changes, 3 only blockers or waits. */
+/**
+ * `cke-client plan [FILE]`: shows what would be done. Exit code 0 if there is nothing to do, 2 if there are changes, 3 if there are only
+ * blockers.
+ */
 export async function previewPlan(file: string | undefined, options: PlanOptions): Promise<ExitCode> {
   const named = givenFile(file, options);
   const given = named === undefined ? undefined : await readGiven(named);
@@ -68,7 +71,7 @@ async function showPlan(
 
 interface Saving {
   cluster: string;
-  /** Absent for the accepted declaration. */
+  /** The text of the declaration; absent if the plan is for the accepted declaration. */
   text?: string;
   plan: PlanPreview;
   file: string;
@@ -150,7 +153,7 @@ export function planText(
     .join('\n');
 }
 
-/** The forecast of the next rounds, and why it ends. */
+/** The forecast of the next rounds, and why the forecast stops there. */
 function forecastText({ rounds, ends }: Forecast): string[] {
   const lines = rounds.flatMap(({ phase, steps }, index) =>
     steps.map(({ title, disruption, risk }, at) => {

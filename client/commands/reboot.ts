@@ -48,7 +48,7 @@ export const startReboot = (client: Client, order: RebootOrder) =>
     earlier: 'replaced',
   });
 
-/** The named nodes, or all, without those that the role or the labels exclude. */
+/** The named nodes, or all nodes with `--all`, filtered by role and labels. */
 function chosenNodes(declaration: Declaration, names: string[], options: RebootOptions): string[] {
   const { all, role, selector = {} } = options;
   if ((all === true) === names.length > 0)

@@ -30,7 +30,7 @@ export async function waitForReboots(session: Session, names: string[], options:
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
 
-/** `cke-client reboot cancel`: the nodes take pods again. A machine that was already told to reboot does so. */
+/** `cke-client reboot cancel`: the nodes accept pods again. A machine that has already received the reboot command still reboots. */
 export async function cancelReboots(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();

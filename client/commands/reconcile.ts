@@ -13,7 +13,7 @@ import { stdout, stderr } from '../terminal.ts';
 
 type ReconcileOptions = ClusterOptions & OutputOptions & WaitOptions;
 
-/** `cke-client reconcile`: reconciles now, without waiting for the interval. Exit code 0 converged, 3 otherwise. */
+/** `cke-client reconcile`: reconciles now, without waiting for the interval. Exit code 0 if converged, else 3. */
 export async function reconcile(session: Session, options: ReconcileOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const requestedBy = operatorName(session);

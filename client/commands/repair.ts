@@ -48,7 +48,7 @@ export const startRepair = (client: Client, order: RepairOrder) =>
     earlier: 'replaced',
   });
 
-/** Only an address may be undeclared, so that a mistyped name is refused. */
+/** Accepts any IP address, but only declared node names, so that a mistyped name is refused. */
 function machineOf(declaration: Declaration, name: string): string {
   return isIP(name) === 0 ? declaredNode(declaration, name).name : machineName(declaration, name);
 }

@@ -31,7 +31,7 @@ export async function waitForRepairs(session: Session, names: string[], options:
   await untilRepaired(session, { cluster, machines, before: [] });
 }
 
-/** `cke-client repair cancel`: no further command runs, and the node takes pods again. */
+/** `cke-client repair cancel`: no further command runs, and the node accepts pods again. */
 export async function cancelRepairs(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -41,7 +41,8 @@ export async function cancelRepairs(session: Session, names: string[], options: 
   for (const name of names) {
     const address = machineAddress(declaration, name);
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
-    // The record is cancelled before the workflow, which would otherwise cancel the repair itself and leave no entry to report.
+    // The record is cancelled first. Otherwise the cancelled workflow would cancel the repair itself, and this command would have no entry
+    // to report.
     const ended = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(unlessGone);
     if (ended !== undefined) cancelled.push(name);
@@ -90,7 +91,7 @@ function repairsText(repairs: RepairView[], now: number): string {
 interface Awaited {
   cluster: string;
   machines: string[];
-  /** Entries from before the request: results of earlier repairs are ignored. */
+  /** The queue's entries before the request, used to ignore the results of earlier repairs. */
   before: RepairView[];
 }
 

@@ -29,7 +29,7 @@ type ReplaceOptions = ClusterOptions &
 
 const pollMilliseconds = 500;
 
-/** `cke-client replace OLD --with ADDRESS`: replaces a node by another machine. Exit code as `reconcile --wait`. */
+/** `cke-client replace OLD --with ADDRESS`: replaces a node by another machine. Exit codes are those of `reconcile --wait`. */
 export async function replace(session: Session, old: string, options: ReplaceOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();

@@ -11,7 +11,7 @@ import { stderr } from '../terminal.ts';
 
 type DiffOptions = ClusterOptions & OutputOptions & SourceOptions & { prune?: true };
 
-/** `cke-client resource diff`: what `set` would change in the definitions. Exit code 0 nothing, 2 changes. */
+/** `cke-client resource diff`: shows what `set` would change in the definitions. Exit code 0 if nothing would change, else 2. */
 export async function diffResources(session: Session, sources: string[], options: DiffOptions): Promise<ExitCode> {
   const { objects: wishes, notes } = await readSources(givenSources(sources, options));
   for (const note of notes) stderr.write(`note: ${note}\n`);

@@ -18,8 +18,8 @@ import { stderr } from '../terminal.ts';
 type SetOptions = ClusterOptions & OutputOptions & SourceOptions & WaitOptions & { prune?: true };
 
 /**
- * `cke-client resource set`: stores definitions, which reconcile applies at once and maintains. Exit code 0 stored, 3 with --wait: not all
- * applied.
+ * `cke-client resource set`: stores definitions, which reconcile applies at once and maintains. Exit code 0 once they are stored. With
+ * --wait, exit code 3 if not all were applied.
  */
 export async function setResources(session: Session, sources: string[], options: SetOptions): Promise<ExitCode> {
   const { objects: wishes, notes } = await readSources(givenSources(sources, options));

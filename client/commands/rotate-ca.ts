@@ -32,7 +32,7 @@ type RotateOptions = ClusterOptions &
 
 const pollMilliseconds = 1000;
 
-/** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exit code 0 done. */
+/** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exit code 0 when done. */
 export async function rotateCa(session: Session, of: Rotatable, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -81,7 +81,7 @@ interface Following {
   options: RotateOptions;
 }
 
-/** Prints one line for each change until the rotation is done. Ctrl-C only detaches; waits for servers that are down. */
+/** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while servers are down. */
 async function follow(handle: Handle, { cluster, of, options }: Following): Promise<ExitCode> {
   const detached = interruption();
   let last = '';
@@ -116,15 +116,16 @@ async function lookOnce(handle: Handle): Promise<{ state: 'running' | 'ended'; p
   }
 }
 
-/** Also true for a rotation that can't begin yet: it reports why, and begins by itself. */
+/** Also true for a rotation that can't begin yet: such a rotation reports why, and begins by itself later. */
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
-/** Names `status`, because the same command would begin another rotation once this one is over. */
+/** Suggests `status`, because repeating `rotate-ca` after this rotation has ended would begin another rotation. */
 const begunText = (cluster: string, of: Rotatable) =>
   `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 
 /**
- * The result, and a reminder of what the rotation can't update: people's kubeconfigs, and webhook certificates that they made themselves.
+ * The result, and a reminder of what the rotation can't update: people's kubeconfigs, and webhook certificates that people issued
+ * themselves.
  */
 function endText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
   const { from, to, direction } = progress;

@@ -22,7 +22,7 @@ const pollMilliseconds = 1000;
 interface SecretsSituation {
   cluster: string;
   encryption?: EncryptionRecord;
-  /** What the change waits for; absent when none runs, or when no worker answers. */
+  /** What the key change waits for; absent when no change is running, or when no worker answers. */
   because?: string;
 }
 

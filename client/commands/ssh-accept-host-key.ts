@@ -11,8 +11,8 @@ import { tellEntity } from './pause.ts';
 type AcceptOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client ssh accept-host-key NODE KEY`: accepts the new host key of a reinstalled machine, which is left alone until then. The key has
- * to come from the machine's console, not from the network.
+ * `cke-client ssh accept-host-key NODE KEY`: accepts the new host key of a reinstalled machine. Until then, nothing is changed on that
+ * machine. The key has to come from the machine's console, not from the network.
  */
 export async function acceptHostKey(
   session: Session,

@@ -26,7 +26,7 @@ type StatusOptions = ClusterOptions & OutputOptions & { watch?: true };
 
 const WATCH_MS = 2000;
 
-/** The output of `status`, from three sources. Each may be missing without hiding the others. */
+/** The output of `status`, from three sources. If one source is missing, the others are still shown. */
 export interface ClusterSituation {
   cluster: string;
   at: string;
@@ -53,7 +53,7 @@ export interface ClusterSituation {
   webUi?: string;
 }
 
-/** `cke-client status`: the state of the cluster and of each node. Exit code 0 when all is converged and serves, else 3. */
+/** `cke-client status`: the state of the cluster and of each node. Exit code 0 when all is converged and healthy, else 3. */
 export async function showStatus(session: Session, options: StatusOptions): Promise<ExitCode> {
   const { cluster } = await knownCluster(session, options);
   if (options.watch) return watchStatus(session, { cluster, format: options.output });
@@ -111,7 +111,7 @@ async function situationOf(session: Session, cluster: string): Promise<ClusterSi
   };
 }
 
-/** The recorded stage, and what the campaign waits for, if it answers. */
+/** The recorded stage, and what the campaign waits for if the campaign answers the query. */
 async function askRotation(session: Session, cluster: string, one: ReturnType<typeof openRotations>[number]) {
   const asked = async () => askRotationProgress(await session.temporal(), { cluster, of: one.of });
   const progress = await asked().catch(() => undefined);

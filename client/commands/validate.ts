@@ -11,7 +11,7 @@ import { demandFile, type FileOptions } from '../given-file.ts';
 import type { OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 
-/** `cke-client validate FILE`: all problems of a declaration, without a server. Exit code 0 or 1. */
+/** `cke-client validate FILE`: lists all problems of a declaration. Needs no server. Exit code 0 or 1. */
 export async function validate(
   argument: string | undefined,
   { output, ...options }: OutputOptions & FileOptions,

@@ -16,8 +16,8 @@ import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?: string };
 
 /**
- * `cke-client vault revoke-access`: after somebody has copied the worker's login. Revokes all secret-ids and tokens of the worker's
- * AppRole.
+ * `cke-client vault revoke-access`: revokes all secret-ids and tokens of the worker's AppRole. Use it after somebody has copied the
+ * worker's login.
  */
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
@@ -36,7 +36,7 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
 
 /**
  * Ends one person's logins. Does not ask for confirmation, because only one person is affected, and a new login takes one command. The
- * user of the management etcd is shared by all clusters.
+ * person's user in the management etcd is shared by all clusters, so it is deleted only if no cluster is named.
  */
 async function endPerson(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);

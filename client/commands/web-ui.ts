@@ -4,7 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { Session } from '../session.ts';
 import { stderr, stdout } from '../terminal.ts';
 
-/** How long the link can be opened. */
+/** Minutes for which the link is valid. */
 const linkMinutes = 5;
 
 /** `cke-client web-ui`: prints a link that lets a browser show Temporal's encrypted payloads in clear text. */

@@ -26,7 +26,9 @@ export interface NodeStory {
   failed: { step: string; message: string }[];
 }
 
-/** `cke-client why NODE`: what runs on a node, how that differs from the declaration, and the last log lines of what crashes. */
+/**
+ * `cke-client why NODE`: shows what runs on a node, how that differs from the declaration, and the last log lines of crashing components.
+ */
 export async function explainNode(session: Session, name: string, options: WhyOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
@@ -62,8 +64,8 @@ export function storyOf(name: string, view: ClusterView, report: Report | undefi
 }
 
 /**
- * A blocker for many nodes only names the first ones. It probably concerns this node, too, if its component (or, without one, the node) is
- * unhealthy here.
+ * A blocker for many nodes names only the first few. It probably concerns this node, too, if the blocker's component is unhealthy on this
+ * node. For a blocker without a component, the node's own health decides.
  */
 function isLikely({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {
   if (others === undefined) return false;
@@ -86,7 +88,7 @@ function isCalm({ node, blockers, failed }: NodeStory): boolean {
   return node.reachable === 'yes' && node.components.every(isWell) && blockers.length === 0 && failed.length === 0;
 }
 
-/** The text output. The worst comes last, so that it is just above the prompt. */
+/** The text output. The worst news comes last, so that it is just above the prompt. */
 export function storyText(story: NodeStory, paint: Paint = plain): string {
   const { node, etcd, blockers, failed, leaving } = story;
   return [

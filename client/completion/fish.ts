@@ -43,7 +43,7 @@ function commandCase({ words, flags, argument, path }: CommandWords): string {
 
 const argumentOf = (argument: 'file' | 'other'): string => (argument === 'file' ? completeFiles : 'true');
 
-/** Each word with its description behind a tab. */
+/** A command that prints each word, then a tab and the word's description. */
 const described = (words: Word[]): string =>
   `printf '%s\\n' ${words.map(({ word, description }) => quoted(`${word}\t${description}`)).join(' ')}`;
 

@@ -7,7 +7,7 @@ import { zshScript } from './zsh.ts';
 
 const scripts: Record<Shell, (tree: CompletionTree) => string> = { bash: bashScript, zsh: zshScript, fish: fishScript };
 
-/** A script by which a shell completes the arguments of cke-client. It contains all words, so it starts no program. */
+/** The shell completion script for cke-client. The script contains all commands, flags and choices, so completing starts no program. */
 export function completionScript(program: Command, shell: Shell): string {
   return scripts[shell]({ commands: commandWords(program), values: flagValues(program) });
 }
