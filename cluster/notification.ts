@@ -7,8 +7,8 @@ import type { OperationReport } from './plan.ts';
 export interface Story {
   event: NotificationEvent;
   /**
-   * Identify what the story is about, and contain no numbers that change over time. A story whose keys were all sent before is not sent
-   * again.
+   * The keys identify what the story is about. They contain no numbers that change over time. A story whose keys were all sent before is
+   * not sent again.
    */
   keys: string[];
   /** The first line. */
@@ -30,7 +30,7 @@ export type Told = Partial<Record<NotificationEvent, string[]>>;
 
 const mostLines = 20;
 
-/** All stories of a report, sent before or not. Pure. */
+/** All stories of a report, including those that were already sent. Pure. */
 export function storiesOf(cluster: string, report: OperationReport): Story[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
   const loops = blockers.filter(({ code }) => code === 'CrashLoop');

@@ -51,13 +51,13 @@ export interface ObservedNode {
   state: 'observed';
   /** Our containers, by component; a missing key means that there is none. */
   containers: Partial<Record<Component, ContainerObservation>>;
-  /** Unmet requirements that preflight found; `unknown` until preflight was run on a node without our containers. */
+  /** Unmet requirements that preflight found; `unknown` for a node without our file container, until preflight has run there. */
   preflight: 'unknown' | 'passed' | string[];
-  /** State of the node's etcd data directory. Only read where etcd is not in sync. */
+  /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
   etcdDirectory: 'unknown' | 'absent' | 'empty' | 'intact';
   /** Damaged files, as of the last check: a sentence for each component; absent when there are none. */
   damage?: Partial<Record<Component, string>>;
-  /** Cgroup version, `1` or `2`; only read where an upgrade may depend on it. */
+  /** Cgroup version, `1` or `2`; only read if an upgrade may depend on it. */
   cgroupVersion?: string;
 }
 
@@ -66,13 +66,13 @@ export interface ContainerObservation {
   state: 'created' | 'running' | 'restarting' | 'exited' | 'paused' | 'dead' | 'removing';
   /** Seconds since it was started, when running. */
   upSeconds: number;
-  /** Canonical JSON of the ComponentSpec from which it was made (label); undefined when the container is not ours. */
+  /** The container's ComponentSpec as canonical JSON, read from a label; undefined when the container is not ours. */
   spec?: string;
-  /** Fencing epoch of the operation that made it (label). */
+  /** Fencing epoch of the operation that created the container, read from a label. */
   epoch: number;
   certificates: IssuedCertificate[];
   health: Health;
-  /** Restarts by Docker since it was created; only read while it is not running steadily. */
+  /** How often Docker has restarted the container; only read while the container is not running steadily. */
   restarts?: number;
   exitCode?: number;
   /** Last log lines; only read while it is not running steadily. */
@@ -99,17 +99,17 @@ export interface EtcdMember {
   name: string;
   peerUrls: string[];
   role: 'voter' | 'learner';
-  /** Node with the address of its peer URL. */
+  /** The node whose address is in the member's peer URL. */
   node?: string;
   sync: 'synced' | 'unsynced' | 'unknown';
   because?: string;
   leader: 'leader' | 'follower' | 'unknown';
   version?: string;
-  /** The oldest version of etcd that can read its data; only read where an upgrade or downgrade is judged. */
+  /** The oldest version of etcd that can read the member's data; only read to check an upgrade or downgrade. */
   dataVersion?: string;
   /** Applied raft index of the member. */
   appliedIndex?: string;
-  /** Seconds for which it has been in sync, or out of sync, without an observed break and with the same voters. */
+  /** Seconds for which the member has been in sync, or out of sync, without an observed interruption or a change of voters. */
   sinceSeconds?: number;
   alarms: string[];
 }
@@ -121,17 +121,17 @@ export type KubernetesObservation =
       nodes: KubernetesNode[];
       /** Addresses behind the Service default/kubernetes. */
       apiEndpoints: Endpoints;
-      /** Addresses behind the Service kube-system/cke-etcd; absent where they were not looked at. */
+      /** Addresses behind the Service kube-system/cke-etcd; absent if they were not observed. */
       etcdEndpoints?: Endpoints;
       /** Built-in objects that are missing or differ, by `kind/namespace/name`, with the reason. */
       outdatedObjects: { key: string; because: string }[];
       /** Objects of users; absent when there are none. */
       resources?: ResourceFindings;
-      /** CertificateSigningRequests that await their certificate; absent: there are none. */
+      /** CertificateSigningRequests that await their certificate; absent when there are none. */
       approvedRequests?: ApprovedRequest[];
-      /** How much of cluster DNS serves; absent when it was not observed. */
+      /** How many DNS pods are ready; absent when DNS was not observed. */
       dns?: DnsHealth;
-      /** Pods that have to be evicted, by the names of nodes that leave or are being drained. */
+      /** Pods that have to be evicted, by node name. Covers nodes that are leaving or being drained. */
       podsToEvict?: Record<string, string[]>;
     };
 
@@ -152,7 +152,7 @@ export interface KubernetesNode {
   kubeletVersion: string;
   /** Container runtime for pods, such as `containerd://1.7.24`; absent before the kubelet's first report. */
   runtime?: string;
-  /** The system's own name, such as `Debian GNU/Linux 13 (trixie)`. */
+  /** Name of the operating system, such as `Debian GNU/Linux 13 (trixie)`. */
   system?: string;
 }
 
@@ -163,7 +163,7 @@ export interface ClusterRecords {
   ownedAttributes: Record<string, OwnedAttributes>;
   /** Text of the CNI configuration that was installed, by node name. */
   cniConfigurations: Record<string, string>;
-  /** Prepared nodes, and how they are reached, also those that are not declared any more. Absent: not recorded. */
+  /** How to reach each prepared node, including nodes that are not declared any more. Absent if this was not recorded. */
   nodes?: Record<string, EnrolledNode>;
   /** Drains that have begun, by node name. */
   drains?: Record<string, DrainRecord>;
@@ -171,15 +171,15 @@ export interface ClusterRecords {
   leases?: Record<string, NodeLease>;
   /** Requested reboots, by node. */
   reboots?: Record<string, RebootRecord>;
-  /** A person's order that no reboot begins. */
+  /** Set while a person has paused reboots: no new reboot begins. */
   rebootPause?: { by: string; because: string; at: string };
   /** Repairs by machine address. Finished ones stay until somebody deletes them. */
   repairs?: Record<string, RepairRecord>;
-  /** A person's order that no repair begins. */
+  /** Set while a person has paused repairs: no new repair begins. */
   repairPause?: { by: string; because: string; at: string };
   /** How Secrets are encrypted; absent for a cluster that was created before this was recorded. */
   encryption?: EncryptionRecord;
-  /** Orders of people to renew certificates; absent when there are none. */
+  /** People's requests to renew certificates; absent when there are none. */
   rotations?: ReissueOrder[];
   /** Certificates that a running container has reloaded, by component and node. */
   takenUp?: Partial<Record<Component, Record<string, TakenUp>>>;
@@ -215,11 +215,11 @@ export interface RebootRecord {
   /** Who asked for it, e.g. `alice@bastion`, and when (RFC 3339). The oldest request comes first. */
   by: string;
   at: string;
-  /** Set once the machine was told to reboot: when, its boot id before the reboot, and when it was last checked. */
+  /** Set once the reboot command was sent. Has the time of the command, the boot id before it, and the time of the last check. */
   begun?: { at: string; bootId: string; askedAt?: string };
   /**
-   * `told` keeps the time and boot id from `begun` when the machine got the reboot command and seemed not to reboot. If the machine has
-   * another boot id later, it is not rebooted again.
+   * If the machine got the reboot command but did not seem to reboot, `told` keeps the time and boot id from `begun`. If the boot id
+   * changes later, the machine is not rebooted again.
    */
   postponed?: Postponement & { told?: { at: string; bootId: string } };
 }
@@ -228,7 +228,7 @@ export interface RebootRecord {
 export interface RepairWish {
   /** Address of the machine, whether it is a node of the cluster or not. */
   address: string;
-  /** These two select the steps in `repair.repair_procedures`. */
+  /** `machineType` and `operation` select the steps in `repair.repair_procedures`. */
   machineType: string;
   operation: string;
   /** Serial number of the machine, for people. */
@@ -241,13 +241,13 @@ export interface RepairWish {
 export interface RepairRecord extends RepairWish {
   /** When it was requested, RFC 3339. The oldest request comes first. */
   at: string;
-  /** Index of the next step, or of the one whose command has begun. */
+  /** Index of the next step, or of the step whose command has begun. */
   step: number;
   /** The command of this step. `endedAt` is missing while it runs, and also when the worker crashed meanwhile. */
   command?: { at: string; endedAt?: string };
   /** Set when the worker crashed during the command of this step, and the machine was unhealthy afterwards. */
   repeated?: 'step';
-  /** When the health check last said that the machine is not healthy. */
+  /** When the health check last reported that the machine is not healthy. */
   unhealthyAt?: string;
   postponed?: Postponement;
   over?: { result: 'succeeded' | 'failed' | 'cancelled'; at: string; because: string };
@@ -263,11 +263,11 @@ export interface DrainRecord {
   before?: 'schedulable' | 'cordoned';
   /** When it began, RFC 3339. */
   since: string;
-  /** When pods were last asked to leave, RFC 3339. */
+  /** When eviction of the pods was last attempted, RFC 3339. */
   at: string;
   /** Pods that could not be evicted then, with the API server's reasons. */
   refused: { pod: string; because: string }[];
-  /** How often pods were asked to leave; absent in records of older releases. */
+  /** Number of eviction attempts; absent in records of older releases. */
   asked?: number;
 }
 
@@ -284,23 +284,23 @@ export type EtcdRecord =
 
 /** A person's order to restore etcd from a snapshot. */
 export interface EtcdRestore {
-  /** `machine:/path` of the snapshot: on the worker's machine. */
+  /** `machine:/path` of the snapshot, which is on the worker's machine. */
   place: string;
   /** SHA-256 of the file, hexadecimal, so that all nodes get the same data. */
   digest: string;
   by: string;
   /** RFC 3339. */
   at: string;
-  /** The old data directories by node, which are kept (W-09). */
+  /** The old data directory of each node. These directories are kept (W-09). */
   before: Record<string, string>;
 }
 
-/** One membership of a node. Each has a new data directory, named after it. */
+/** One etcd membership of a node. Each membership gets a new data directory, named after the membership. */
 export interface Membership {
   /** Directory below /var/lib/<volume_name>, e.g. `m-3f9c2a`. */
   directory: string;
   memberId?: string;
-  /** `removed`: not a member any more; its container and its data directory may still be on the node. */
+  /** `removed` means that the node is not a member any more. The container and the data directory may still be on the node. */
   state: 'first-start' | 'settled' | 'removed';
 }
 

@@ -11,9 +11,9 @@ export interface Blocker {
   code: ErrorCode;
   node?: string;
   component?: Component;
-  /** The sentence an operator reads: numbers included. */
+  /** The sentence an operator reads, with the relevant numbers. */
   because: string;
-  /** What would help: the literal command where there is one. */
+  /** How to fix it, as a literal command if there is one. */
   fix?: string;
   /** Number of further nodes with the same blocker; absent when the blocker is about a single node. */
   others?: number;
@@ -24,8 +24,9 @@ export interface Wait {
   on: string;
   because: string;
   /**
-   * `approval`: the wait ends when a person has approved something else, so the next look is not soon. `started`: a component is starting,
-   * which takes minutes on a busy machine, and the operation waits for it.
+   * What ends the wait.
+   * - `approval`: a person approves another step. That may take long, so there is no early next look.
+   * - `started`: a component finishes starting. That takes minutes on a busy machine, and the operation waits for it.
    */
   until?: 'approval' | 'started';
 }

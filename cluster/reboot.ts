@@ -3,12 +3,12 @@ import { drainSentence } from './drain.ts';
 import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts';
 
 /**
- * The stage of a node's reboot. `absent`: its machine was told to reboot, and did not come back in time; other reboots no longer wait for
- * it.
+ * The stage of a node's reboot. `absent` means that the machine got the reboot command and did not come back in time. Other reboots no
+ * longer wait for such a node.
  */
 export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'absent';
 
-/** Seconds that a kubelet gets to become Ready after its machine was told to reboot, unless the declaration sets a limit. */
+/** Seconds that a kubelet gets to become Ready after the reboot command, unless the declaration sets a limit. */
 const bootSeconds = 900;
 
 export function bootLimit({ constraints }: Pick<Declaration, 'constraints'>): number {
@@ -37,13 +37,13 @@ export function rebootStage({ declaration, observation }: Known, node: string): 
   return drainOf(records, node) === undefined || records.rebootPause ? 'queued' : 'draining';
 }
 
-/** Whether the machine was told to reboot, and is not known to be back. */
+/** Whether the machine got the reboot command, and is not known to be back. */
 export function isAwayForReboot(known: Known, node: string): boolean {
   const stage = rebootStage(known, node);
   return stage === 'rebooting' || stage === 'absent';
 }
 
-/** Whether the node takes no pods, and is sent no clients, because of a reboot. */
+/** Whether a reboot keeps the node out of service: it gets no pods and no client traffic. */
 export const isOutForReboot = (known: Known, node: string): boolean =>
   rebootStage(known, node) === 'draining' || isAwayForReboot(known, node);
 
@@ -55,7 +55,7 @@ export function rebootQueue({ reboots = {} }: Pick<ClusterRecords, 'reboots'>): 
     .map(([name]) => name);
 }
 
-/** The reboot of a node for people. */
+/** The reboot of a node, as shown to people. */
 export interface RebootView {
   node: string;
   stage: RebootStage;

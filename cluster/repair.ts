@@ -5,7 +5,9 @@ import { drainSentence } from './drain.ts';
 import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
-/** The stage of a machine's repair. `repairing`: a command has run, and the machine is watched or gets the next step. */
+/**
+ * The stage of a machine's repair. `repairing` means that a command has run, and the machine is being watched or is due for the next step.
+ */
 export type RepairStage =
   'queued' | 'postponed' | 'draining' | 'repairing' | NonNullable<RepairRecord['over']>['result'];
 
@@ -19,7 +21,7 @@ export function machineName({ nodes }: Pick<Declaration, 'nodes'>, address: stri
   return nodes.find((node) => node.address === address)?.name ?? address;
 }
 
-/** Address of the machine that people call by the name of its node, or by its address. */
+/** The address of a machine that is given by node name or by address. */
 export function machineAddress(declaration: Declaration, machine: string): string {
   return nodeNamed(declaration, machine)?.address ?? machine;
 }
@@ -39,7 +41,7 @@ export function operationOf(
 export const stepOf = (declaration: Pick<Declaration, 'repair'>, record: RepairRecord): RepairStep | undefined =>
   operationOf(declaration, record)?.repair_steps[record.step];
 
-/** Whether a repair has its turn: its machine was seen unhealthy, and no drain was given up since then. */
+/** Whether it is this repair's turn: its machine was seen unhealthy, and no drain was given up since then. */
 export const hasTurn = ({ over, unhealthyAt }: RepairRecord): boolean =>
   over === undefined && unhealthyAt !== undefined;
 
@@ -65,19 +67,22 @@ export function isAwayForRepair(known: Known, node: string): boolean {
   return record?.command !== undefined && record.over === undefined;
 }
 
-/** Whether the node takes no pods, and is sent no clients, because of a repair. */
+/** Whether a repair keeps the node out of service: it gets no pods and no client traffic. */
 export function isOutForRepair(known: Known, node: string): boolean {
   const record = repairOf(known, node);
   return record !== undefined && isUnderWay(known.observation.records, record);
 }
 
-/** Whether a machine has its turn. While repairs are paused, a repair counts only if its command has run. */
+/**
+ * Whether a repair is under way, which means that it is this repair's turn. While repairs are paused, a repair counts only if its command
+ * has run.
+ */
 export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
   hasTurn(record) && (record.command !== undefined || repairPause === undefined);
 
 /**
- * When the watch after a step's command ends, RFC 3339. If the worker crashed during the command, the command may still run until its
- * timeout, so the timeout is added.
+ * End of the period for which the machine is watched after a step's command, RFC 3339. If the worker crashed during the command, the
+ * command may still run until its timeout, so the timeout is added.
  */
 function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, step: RepairStep): string {
   const seconds = step.watch_seconds + (endedAt === undefined ? step.command_timeout_seconds : 0);
@@ -85,8 +90,8 @@ function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, ste
 }
 
 /**
- * The repair record after the health check has said at `at` (RFC 3339) that the machine is not healthy: the machine is watched further,
- * gets the next step, or the repair has failed. A step whose command was interrupted by a crash of the worker is repeated once.
+ * Updates a repair record after a health check at `at` (RFC 3339) found the machine unhealthy. The repair keeps watching the machine,
+ * moves to the next step, or fails. A step whose command was interrupted by a crash of the worker is repeated once.
  */
 export function afterUnhealthy(record: RepairRecord, operation: RepairOperation, at: string): RepairRecord {
   const { command, repeated, ...rest } = { ...record, unhealthyAt: at };
@@ -101,7 +106,7 @@ export function afterUnhealthy(record: RepairRecord, operation: RepairOperation,
   return { ...rest, over: { result: 'failed', at, because } };
 }
 
-/** The repair of a machine for people. */
+/** The repair of a machine, as shown to people. */
 export interface RepairView {
   /** Name of the node, or the address of a machine outside of the cluster. */
   machine: string;
@@ -135,14 +140,14 @@ export function viewRepairs(known: Known): RepairView[] {
   });
 }
 
-/** All repairs: first the repairs that have their turn, then the others in the order of the requests. */
+/** All repairs: first the repairs whose turn it is, then the others in the order of the requests. */
 export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): RepairRecord[] {
   return Object.values(repairs).toSorted(
     (a, b) => Number(hasTurn(b)) - Number(hasTurn(a)) || Date.parse(a.at) - Date.parse(b.at),
   );
 }
 
-/** The postponement of a repair that needs a person; undefined when there is none, or its time is over. */
+/** The repair's postponement, if it needs a person to act and has not expired. */
 function troubleOf({ over, postponed }: RepairRecord, at: string): Postponement | undefined {
   return over === undefined && postponed?.needs && postponed.until > at ? postponed : undefined;
 }

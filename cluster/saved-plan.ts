@@ -3,13 +3,13 @@ import { CkeError } from './errors.ts';
 import type { OldRuntime } from './node-needs/old-runtimes.ts';
 import type { Plan } from './plan.ts';
 
-/** A plan with all that is needed to tell later whether it is still the same one. */
+/** A plan, with the data needed to check later whether the plan has changed. */
 export interface PlanPreview extends Plan {
   /** Revision of the declaration under which the plan would be carried out. */
   revision: number;
   forecast: Forecast;
   identity: PlanIdentity;
-  /** Container runtimes that lose support under this declaration; absent where there are none. */
+  /** Container runtimes that lose support under this declaration; absent when there are none. */
   oldRuntimes?: OldRuntime[];
 }
 
@@ -18,7 +18,7 @@ export interface PlanIdentity {
   text: string;
   /** The steps of the first round and those that wait for approval, with their fingerprints. */
   steps: { title: string; fingerprint: string }[];
-  /** Digests of what was seen: by node name, and `etcd`, `Kubernetes`, `records`. */
+  /** Digests of the parts of the observation. The keys are the node names, `etcd`, `Kubernetes` and `records`. */
   observed: Record<string, string>;
 }
 
@@ -43,7 +43,7 @@ export interface PlannedChange extends SavedPlan {
   by: string;
 }
 
-/** What has changed since a plan was saved, one line each; empty: it is still the same plan. Pure. */
+/** What has changed since a plan was saved, one line per change. Empty if the plan is still the same. Pure. */
 export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): string[] {
   const { steps, observed, text } = saved.identity;
   const current = now.identity;
@@ -68,7 +68,7 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
 /** Maximum number of differences that a refusal shows. */
 const mostShown = 20;
 
-/** Pure. @throws CkeError StalePlan, which says what differs, unless the saved plan is what would be done now */
+/** Pure. @throws CkeError StalePlan, with the differences, if the saved plan differs from the current plan */
 export function demandUnchanged(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): void {
   const changes = changedSince(saved, now);
   if (changes.length === 0) return;

@@ -10,7 +10,10 @@ const WARNING_DAYS = 60;
 export interface Support {
   /** `1.34.4` */
   version: string;
-  /** The last day of support, such as `2026-10-27`. This and `daysLeft` are absent for a minor that came out after this release. */
+  /**
+   * The last day of support, such as `2026-10-27`. This field and `daysLeft` are absent for a Kubernetes minor that is newer than this
+   * release of the manager.
+   */
   supportedUntil?: string;
   /** Days until then; negative when support has ended. */
   daysLeft?: number;
@@ -70,7 +73,7 @@ export function daysUntil(day: string, now: number): number {
   return Date.parse(day) / DAY_MS - Math.floor(now / DAY_MS);
 }
 
-/** The oldest version that an API server runs; undefined where none is seen. */
+/** The oldest version that an API server runs; undefined if no running API server is observed. */
 export function runningVersion({ nodes }: Pick<ClusterView, 'nodes'>): Version | undefined {
   const versions = nodes.flatMap(({ components, kubeletVersion = '' }) => {
     const server = components.find(({ component, state }) => component === 'kube-apiserver' && state === 'running');

@@ -31,16 +31,16 @@ export interface ClusterView {
   leaving?: NodeView[];
   etcd: EtcdView;
   kubernetes: 'observed' | { because: string };
-  /** How much of cluster DNS serves; absent where Kubernetes could not be observed. */
+  /** How many DNS pods are ready; absent when Kubernetes could not be observed. */
   dns?: DnsHealth;
-  /** How Secrets are encrypted; absent when it is not on record. */
+  /** How Secrets are encrypted; absent when that is not recorded. */
   encryption?: EncryptionRecord;
-  /** Container runtimes that lose support under the declared version of Kubernetes; absent where there are none. */
+  /** Container runtimes that lose support under the declared version of Kubernetes; absent when there are none. */
   oldRuntimes?: OldRuntime[];
-  /** Nodes that are to be rebooted, and machines that are to be repaired or whose repair failed; absent where there are none. */
+  /** Nodes that are to be rebooted, and machines that are to be repaired or whose repair failed; absent when there are none. */
   reboots?: RebootView[];
   repairs?: RepairView[];
-  /** Orders of people that no reboot or no repair begins; absent where there are none. */
+  /** Set while a person has paused reboots or repairs. */
   rebootPause?: NonNullable<ClusterRecords['rebootPause']>;
   repairPause?: NonNullable<ClusterRecords['repairPause']>;
 }
@@ -55,7 +55,7 @@ export interface NodeView {
   kubeletVersion?: string;
   /** Container runtime for pods, such as `containerd://1.7.24`. */
   runtime?: string;
-  /** The system's own name, such as `Debian GNU/Linux 13 (trixie)`. */
+  /** Name of the operating system, such as `Debian GNU/Linux 13 (trixie)`. */
   system?: string;
   /** Cgroup version, `1` or `2`; only present while a later minor of kubelet may not support it. */
   cgroupVersion?: string;
@@ -67,9 +67,9 @@ export interface ComponentView {
   state: ContainerObservation['state'] | 'absent' | 'unknown';
   upSeconds: number;
   health: string;
-  /** Tag of the image that it was made from. */
+  /** Tag of the image that the container was created from. */
   version?: string;
-  /** How it differs from what is declared; absent when it does not. */
+  /** How the container differs from the declaration; absent when it matches. */
   drift?: string;
   restarts?: number;
   lastLog?: string[];
@@ -83,7 +83,7 @@ interface EtcdMemberView {
   role: string;
   sync: string;
   leader: string;
-  /** The oldest version of etcd that can read its data; absent when the member did not report it. */
+  /** The oldest version of etcd that can read the member's data; absent when the member did not report it. */
   dataVersion?: string;
 }
 

@@ -3,8 +3,8 @@ import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**
  * Whether all nodes, their components, etcd, Kubernetes and DNS work; anything that can't be observed counts as not well. A healthy
- * component that differs from the declaration is still well: updating it is left to reconcile, which keeps an outdated kubelet while
- * `in_place_update` is off.
+ * component that differs from the declaration is still well. Updating it is left to reconcile, and reconcile keeps an outdated kubelet
+ * while `in_place_update` is off.
  */
 export function isClusterWell({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
   return nodes.every(isNodeWell) && isEtcdWell(etcd) && kubernetes === 'observed' && (!dns || isDnsWell(dns));

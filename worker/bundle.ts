@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 import { modulePath } from '../activities/module-path.ts';
 
-/** Path of the module, in the bundle and as a file. */
+/** Path of the failure converter's module. The bundle includes the module, and the worker also loads it as a file. */
 export const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
 export interface WorkflowBundle {
@@ -22,8 +22,8 @@ export interface WorkflowBundle {
 const packaged = join(import.meta.dirname, 'workflow-bundle.js');
 
 /**
- * The workflow code as one file: the prebuilt one that CKE_WORKFLOW_BUNDLE names (the Docker image has it), the package's, or bundled
- * now. A named file that is missing is an error: falling back would hide a broken image.
+ * The workflow code as one file. Uses the prebuilt bundle that CKE_WORKFLOW_BUNDLE names (as in the Docker image), or else the package's
+ * bundle, or else bundles the code now. It is an error if the named file is missing: falling back would hide a broken image.
  */
 export async function loadWorkflowBundle(): Promise<WorkflowBundle> {
   const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packaged) && packaged);
@@ -31,7 +31,7 @@ export async function loadWorkflowBundle(): Promise<WorkflowBundle> {
   return { code, digest: createHash('sha256').update(withoutSourceMap(code)).digest('hex').slice(0, 12) };
 }
 
-/** Bundled by a child process, since the bundler's memory (about 80 MB) would never be released. */
+/** Bundles in a child process, since the bundler's memory (about 80 MB) would otherwise never be released. */
 async function bundleApart(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'cke-bundle-'));
   try {

@@ -8,15 +8,15 @@ import type { Observation } from '../cluster/observation.ts';
 
 type Held = ReturnType<typeof allHeld>[number];
 
-/** What is shown of a cluster. The rest of an observation is large, and not kept. */
+/** The data that the gauges need about a cluster. The rest of an observation is large, and not kept. */
 interface Shown {
   renewBeforeHours: number;
   held: Held[];
 }
 
 /**
- * Gauges of the certificates on nodes, by this worker's latest observation of each cluster. Times are Unix seconds. They are computed when
- * somebody reads them, which is less often than a worker looks.
+ * Gauges of the certificates on nodes, based on this worker's latest observation of each cluster. Times are Unix seconds. The gauges are
+ * computed at each scrape, because scrapes are less frequent than looks.
  */
 export function certificateGauges(registry: Registry) {
   const latest = new Map<string, Shown>();

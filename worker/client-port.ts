@@ -13,7 +13,7 @@ export interface ClientPort {
   close: () => void;
 }
 
-/** Opens a port for clients with a certificate of the CA in `shown`. `address`: host:port; port 0 takes a free one. */
+/** Opens a port for clients whose certificate is signed by the CA in `shown`. `address` is host:port; port 0 picks a free port. */
 export async function openClientPort(
   server: Server,
   { address, shown }: { address: string; shown: Certificate },
@@ -30,6 +30,6 @@ export async function openClientPort(
 export const callerOf = (call: Pick<ServerUnaryCall<unknown, unknown>, 'getAuthContext'>): string =>
   String(call.getAuthContext().sslPeerCertificate?.subject.CN);
 
-/** The common name of a certificate, PEM. */
+/** The common name of a PEM certificate. */
 export const nameIn = (certificate: string): string =>
   String(new X509Certificate(certificate).toLegacyObject().subject.CN);

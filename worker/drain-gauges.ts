@@ -9,7 +9,8 @@ interface Look {
 }
 
 /**
- * Gauges of drains, by this worker's latest observation of each cluster. A stuck drain is old, has refused pods, or was given up before.
+ * Gauges of drains, based on this worker's latest observation of each cluster. A stuck drain is old, has pods whose eviction was refused,
+ * or was given up before.
  */
 export function drainGauges(registry: Registry) {
   const gauge = (name: string, help: string, ...more: string[]) =>

@@ -14,7 +14,7 @@ import type { StoreConnection } from '../activities/store/connection.ts';
 import { callerOf, type Certificate, type ClientPort, openClientPort } from './client-port.ts';
 
 export interface EtcdGatewayOptions {
-  /** Where people's clients connect, host:port; port 0 takes a free one. They need a certificate of the CA in `shown`. */
+  /** Where people's clients connect, host:port; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   shown: Certificate;
   /** Connection to the management etcd, with all rights. */
@@ -24,8 +24,8 @@ export interface EtcdGatewayOptions {
 }
 
 /**
- * Lets people's clients read and write the keys of the management etcd that their rights name, and nothing else. Meant for an etcd whose
- * own authentication is off, and which would therefore give every client all rights.
+ * Lets people's clients read and write only those keys of the management etcd for which they have permission. Meant for an etcd whose own
+ * authentication is off, and which would therefore give every client all rights.
  */
 export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGatewayOptions): Promise<ClientPort> {
   const passing =

@@ -8,16 +8,16 @@ const minute = 60_000;
 const day = 1_440 * minute;
 
 /**
- * When the last login file of release 0.1.0 has expired, in milliseconds since 1970; 0 where there are none. `begun`: when the manager's
- * CA was made; `renewed`: when the manager's own certificate was issued. A new manager gets both within a minute. The upgrade from release
- * 0.1.0 renews the certificate. Login files are valid for 30 days at most.
+ * The time by which all login files of release 0.1.0 have expired, in milliseconds since 1970; 0 if there are no such files. `begun` is
+ * when the manager's CA was created, and `renewed` is when the manager's own certificate was issued. A new manager gets both within a
+ * minute. The upgrade from release 0.1.0 renews the certificate. Login files are valid for 30 days at most.
  */
 export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Date }): number {
   return renewed.getTime() - begun.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
 }
 
 /**
- * Lets clients without TLS through to Temporal, with the manager's certificate: login files of release 0.1.0 lead to a port without TLS.
+ * Forwards connections without TLS to Temporal, using the manager's certificate. Login files of release 0.1.0 point to a port without TLS.
  * Listens on `port` at all addresses of this machine.
  */
 export function admitFormerLogins({ address, tls }: TemporalSettings, port: number): Server {

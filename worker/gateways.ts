@@ -12,8 +12,8 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // deploy/three/docker-compose.yml runs this on each machine. People's certificates come from a separate CA, which the servers do not
 // trust. So people can only connect to these gateways, which limit each person to the rights of a role. The users of the management etcd
-// record who has which role. etcd's own authentication stays off: whenever a token expired, Patroni would lose its lease, and with it the
-// leadership of PostgreSQL.
+// record who has which role. etcd's own authentication stays off: with it on, each time a token expired, Patroni would lose its lease and
+// thus the leadership of PostgreSQL.
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { listenAt } from '../activities/listen.ts';
 
-/** Milliseconds between two samples of the event loop's delay. Each wakes the worker, which most of the time has nothing else to do. */
+/** Milliseconds between two samples of the event loop's delay. Each sample wakes the worker, which is idle most of the time. */
 const eventLoopMonitoringPrecision = 20;
 
 /** Metrics for Prometheus: the process's own, and all registered ones. */
@@ -19,7 +19,7 @@ interface HealthOptions {
 }
 
 /**
- * Serves /healthz (the worker is up and polling) and /metrics (Prometheus) at `host:port`; without an address, nothing.
+ * Serves /healthz (the worker is up and polling) and /metrics (Prometheus) at `host:port`. Does nothing without an address.
  * @throws CkeError SettingsInvalid if it can't listen there
  */
 export async function serveHealth({ registry, address, isPolling }: HealthOptions): Promise<Server | undefined> {

@@ -2,9 +2,11 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 
 /**
- * Where a worker kills itself, in a test. `one`: at the nth call of an activity, before it does anything, or after its nth success, before
- * Temporal is told. A frozen worker continues there on SIGCONT. `each`: at every boundary of an activity that `file` does not name yet.
- * The boundary is added to the file, so that a series of workers is killed once at each boundary.
+ * Where a worker kills itself, in a test.
+ * - `one`: just before the nth call of an activity, or after its nth success but before Temporal gets the result. A frozen worker
+ *   continues from there on SIGCONT.
+ * - `each`: at every activity boundary (before or after a call) that `file` does not list yet. The boundary is added to the file, so that
+ *   a series of workers is killed once at each boundary.
  */
 export type KillAt =
   | { at: 'one'; activity: string; when: 'before' | 'after'; nth: number; signal: 'SIGKILL' | 'SIGSTOP' }
@@ -13,8 +15,8 @@ export type KillAt =
 type KillAtOne = Extract<KillAt, { at: 'one' }>;
 
 /**
- * `addLearner:after:1`, `addLearner:before:1:frozen`, or `each:/path/of/a/file`: the value of CKE_TEST_KILL_AT. Throws Error for anything
- * else.
+ * Parses the value of CKE_TEST_KILL_AT, such as `addLearner:after:1`, `addLearner:before:1:frozen` or `each:/path/of/a/file`. Throws Error
+ * for anything else.
  */
 export function readKillAt(text: string): KillAt {
   const [, file] = /^each:(\/.+)$/u.exec(text) ?? [];

@@ -10,15 +10,15 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// docker-compose.yml runs this. It makes the roles and users of the management etcd, switches its authentication on, and lets people's
-// clients use Temporal within their roles. On a manager that release 0.1.0 has started, people may have login files without a user of etcd
-// and without TLS for Temporal. Until these files have expired, etcd's authentication then stays off, and Temporal stays reachable without
+// docker-compose.yml runs this. It creates the roles and users of the management etcd, switches its authentication on, and lets people's
+// clients use Temporal within their roles. If the manager was first set up by release 0.1.0, people may have login files without an etcd
+// user and without TLS for Temporal. Until these files have expired, etcd's authentication stays off, and Temporal stays reachable without
 // TLS.
 
-/** Where people's clients find Temporal. */
+/** The port at which people's clients reach Temporal. */
 const gatewayPort = 7232;
 
-/** Where release 0.1.0 had Temporal. */
+/** Temporal's port in release 0.1.0. */
 const formerPort = 7233;
 
 async function main(): Promise<void> {

@@ -3,7 +3,7 @@ import type { Settings } from '../activities/settings.ts';
 
 const tenSeconds = 10_000;
 
-/** The files with the certificates with which a program of the manager authenticates to its servers. */
+/** The certificate files that a program of the manager uses to authenticate to its servers. */
 export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
   const files = [etcd.cert_file, temporal.tls?.cert_file, vault.cert_file];
   return [...new Set(files.filter((file) => file !== undefined))];

@@ -32,7 +32,8 @@ setFlagsFromString('--heap-growing-percent=30');
 /** Runs the worker: reads the settings, connects to the servers, and works until it gets a signal to stop. */
 async function main(): Promise<void> {
   const level = logLevel();
-  // Node.js throws and catches two errors inside each `createCipheriv`, so for each SSH packet. Their stacks take a tenth of a look's time.
+  // Node.js throws and catches two errors inside each `createCipheriv`, which runs for each SSH packet. Capturing their stack traces takes
+  // a tenth of a look's time.
   if (level !== 'DEBUG' && level !== 'TRACE') Error.stackTraceLimit = 0;
   Runtime.install({
     logger: createLogger(level),

@@ -13,7 +13,7 @@ import { callerOf, type Certificate, type ClientPort, nameIn, openClientPort } f
 import { inNameOf, mayAsk, methods } from './temporal-rights.ts';
 
 export interface GatewayOptions {
-  /** Where people's clients connect, host:port; port 0 takes a free one. They need a certificate of the CA in `shown`. */
+  /** Where people's clients connect, host:port; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   shown: Certificate;
   /** Temporal's address, and the manager's own client certificate for Temporal. */
@@ -25,8 +25,8 @@ export interface GatewayOptions {
 type Call = ServerUnaryCall<Buffer, Buffer>;
 
 /**
- * Passes on to Temporal what a person's role allows, with the name in the person's certificate. Temporal itself lets whoever has a certificate
- * do everything.
+ * Forwards to Temporal the requests that a person's role allows, and adds the name from the person's certificate. Temporal itself allows
+ * everything to anybody with a certificate.
  */
 export async function serveTemporalGateway({ address, shown, temporal, roleOf }: GatewayOptions): Promise<ClientPort> {
   const own = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
@@ -48,7 +48,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
             const asked = read(call.request);
             if (!mayAsk(role, asked))
               return answer(refused(`${person} has the role ${role}, which does not allow this`));
-            // The manager's own certificate names no person, so the name that the client took from CKE_OPERATOR stays.
+            // The manager's own certificate names no person, so the request keeps the name that the client took from CKE_OPERATOR.
             passOn({ upstream, call, request: user === manager ? call.request : inNameOf(person, asked) }, answer);
           })
           // The management etcd does not answer, or the request can't be read.

@@ -4,12 +4,12 @@ import { headersWithSender } from '../workflows/sender.ts';
 
 const api = proto.temporal.api.workflowservice.v1;
 
-/** The part of a request that brings an input to a workflow. Its headers say who sent it. */
+/** The part of a request that brings an input to a workflow. Its headers name the sender. */
 interface Carrier {
   header?: temporal.api.common.v1.IHeader | null;
 }
 
-/** What a request does in Temporal. `end`: cancels or terminates a workflow. */
+/** What a request does in Temporal. `end` cancels or terminates a workflow. */
 type Act =
   | { kind: 'start'; workflow: string; id: string; carrier: Carrier }
   | { kind: 'update'; update: string; carrier: Carrier }
@@ -17,7 +17,7 @@ type Act =
   | { kind: 'end'; id: string }
   | { kind: 'other' };
 
-/** A request as it is judged, and as it is passed on. */
+/** A decoded request: `acts` are checked against the role, and `encode` returns the bytes to forward. */
 interface Asked {
   acts: readonly Act[];
   encode: () => Buffer;
@@ -41,9 +41,9 @@ const lookId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;
 
 /**
- * Workflows by which operators change a cluster, or have the worker run a command of theirs (`planFromTemplate`). Only administrators may
- * start the other workflows, which destroy a cluster, replace its data, change who can log in to its nodes, or are steps of an operation,
- * which ask for no approval of their own.
+ * Workflows by which operators change a cluster, or make the worker run a command that they supply (`planFromTemplate`). Only
+ * administrators may start the other workflows. Those destroy a cluster, replace its data, change who can log in to its nodes, or run
+ * steps of an operation without asking for approval themselves.
  */
 const changes = [
   'applyInventory',
@@ -127,7 +127,7 @@ export function mayAsk(role: PersonRole, { acts }: Asked): boolean {
   return acts.every((act) => mayDo(role, act));
 }
 
-/** The request as Temporal gets it: each input that it brings says who sent it. */
+/** The request as Temporal gets it: each workflow input in it has a header that names the sender. */
 export function inNameOf(person: string, { acts, encode }: Asked): Buffer {
   for (const act of acts)
     if ('carrier' in act) act.carrier.header = { fields: headersWithSender(act.carrier.header?.fields ?? {}, person) };

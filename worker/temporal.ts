@@ -33,7 +33,7 @@ export async function connectTemporal({ address, tls }: TemporalSettings): Promi
 
 /**
  * An operation keeps no state that a new observation would not find. If new code can't continue an operation of older code, the operation
- * fails, and its entity starts another with a newer epoch. The entity itself must stay replayable.
+ * fails, and its entity starts a new operation with a newer epoch. The entity itself must stay replayable.
  */
 const replaceable = ['NondeterminismError'];
 const workflowFailureErrorTypes = {
@@ -76,7 +76,7 @@ export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<W
  */
 const queueRetryMilliseconds = 5_000;
 
-/** Runs the activities of one more task queue until the signal aborts, or the process is told to stop. Never throws. */
+/** Runs the activities of an additional task queue until `signal` aborts or the process shuts down. Never throws. */
 export async function serveQueue(parts: Omit<WorkerParts, 'bundle'>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {

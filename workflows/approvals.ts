@@ -4,7 +4,7 @@ import type { ClusterStatus, Judgement } from './contracts.ts';
 import { lookingActivities } from './proxies.ts';
 import { refusal } from './refusal.ts';
 
-/** State of the entity that an answer changes. */
+/** The part of the entity's state that an answer changes. */
 type Questioned = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: Woken };
 
 /** An event or an answer that has woken the entity, and that no observation covers yet. */

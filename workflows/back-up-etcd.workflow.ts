@@ -5,7 +5,7 @@ import { backupActivities } from './proxies.ts';
 import { tell } from './tell.ts';
 
 /**
- * Takes a snapshot of a cluster's etcd, verifies it and keeps it where the declaration says. Started by the Temporal Schedule
+ * Takes a snapshot of a cluster's etcd, verifies it and stores it at the declared location. Started by the Temporal Schedule
  * `cluster/<name>/backup`, which apply creates, and by `cke-client etcd backup`. A failed backup is recorded and reported.
  */
 export async function backUpEtcd({ cluster }: { cluster: string }): Promise<BackupOutcome> {

@@ -42,12 +42,12 @@ interface ClusterState extends ClusterStatus {
   /** Number of successive operations that did not converge. */
   setbacks: number;
   woken?: Woken;
-  /** The reason for the next operation. */
+  /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;
   /** Webhooks with the events they want, as of the latest operation. */
   webhooks?: ReconcileResult['webhooks'];
   told?: Told;
-  /** Into how many shares the next look at all nodes is cut, as of the latest operation. */
+  /** Number of shares for the next look at all nodes, as of the latest operation. */
   shares?: ReconcileResult['shares'];
 }
 
@@ -109,14 +109,14 @@ function newState(cluster: string): ClusterState {
   };
 }
 
-/** Somebody asked for a cluster that is being destroyed, or is gone: there is nothing to reconcile. */
+/** Whether the last operation found that the cluster is being destroyed or is gone. Then there is nothing to reconcile. */
 const isDestroyed = ({ lastReport }: ClusterState): boolean =>
   lastReport?.failed.some(({ code }) => code === 'ClusterDestroyed') ?? false;
 
 const isWanted = (state: ClusterState): boolean =>
   state.requestedTicket > state.completedTicket || state.woken !== undefined;
 
-/** Why the next operation runs: first a person's request, then an event, then the interval. */
+/** Why the next operation runs. A person's request takes precedence over an event, and an event over the interval. */
 function causeOf({ requestedTicket, completedTicket, woken }: ClusterState): Partial<ClusterState> {
   if (requestedTicket > completedTicket) return {};
   if (woken) return { because: woken.because, requestedBy: woken.by };

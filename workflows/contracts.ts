@@ -23,12 +23,12 @@ export const clusterWorkflowId = (cluster: string): string => `cluster/${cluster
 export const operationWorkflowId = (cluster: string): string => `cluster/${cluster}/operation`;
 export const replaceWorkflowId = (cluster: string, node: string): string => `cluster/${cluster}/replace/${node}`;
 export const rebootWorkflowId = (cluster: string, node: string): string => `cluster/${cluster}/reboot/${node}`;
-/** `machine`: name of a node, or address of a machine outside of the cluster. */
+/** `machine` is the name of a node, or the address of a machine outside of the cluster. */
 export const repairWorkflowId = (cluster: string, machine: string): string => `cluster/${cluster}/repair/${machine}`;
 export const vaultWorkflowId = (cluster: string): string => `cluster/${cluster}/vault`;
 export const backupWorkflowId = (cluster: string): string => `cluster/${cluster}/backup`;
 export const drillWorkflowId = (cluster: string): string => `cluster/${cluster}/restore-drill`;
-/** `place` says where the snapshot is. A different snapshot makes a different request. */
+/** `place` is the snapshot's location, so a restore from a different snapshot is a different request. */
 export const restoreWorkflowId = (cluster: string, place: string): string => `cluster/${cluster}/restore/${place}`;
 export const recoverWorkflowId = (cluster: string): string => `cluster/${cluster}/recover`;
 export const inventoryWorkflowId = (cluster: string): string => `cluster/${cluster}/inventory`;
@@ -68,7 +68,7 @@ export interface ReconcileRequest {
   planned?: PlannedChange;
 }
 
-/** Increasing number of the request. It is done when `ClusterStatus.completedTicket` has reached this number. */
+/** Sequence number of a request. The request is done when `ClusterStatus.completedTicket` has reached this number. */
 export interface Ticket {
   ticket: number;
 }
@@ -240,7 +240,7 @@ export const destructionProgress = defineQuery<DestructionProgress>('destruction
 /** Images to pull before an upgrade needs them. */
 export interface PullImages {
   cluster: string;
-  /** Revision of the accepted declaration, which says how the nodes are reached. */
+  /** Revision of the accepted declaration, which specifies how the nodes are reached. */
   revision: number;
   nodes: string[];
   images: Images;

@@ -15,18 +15,18 @@ import { showDetails } from './show-details.ts';
 import { joinMarkdown, inMarkdown } from '../cluster/foreign-text.ts';
 import { dismantle } from './dismantle.ts';
 
-/** Nodes that are cleaned at the same time. */
+/** Number of nodes that are cleaned at the same time. */
 const lanes = 20;
 
-/** Most nodes in one run, so that its history stays short; the next run continues. */
+/** Nodes are cleaned in groups of this size. After each group the workflow may continue as new, to keep its history short. */
 const nodesAtOnce = 50;
 
 export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionProgress, 'cleaned' | 'left'> };
 
 /**
  * Destroys a whole cluster: ends its reconciliation, then cleans the workers, then the control planes. A node that does not answer does
- * not delay the others: it is reported at the end, and stays on record. Started by `cke-client destroy`, id `cluster/<name>/destroy`; the
- * request is a record in the management etcd, so that another run goes on where this one was stopped.
+ * not delay the others: it is reported at the end, and its record is kept. Started by `cke-client destroy`, id `cluster/<name>/destroy`.
+ * The request is recorded in the management etcd, so that another run can continue where this run was stopped.
  */
 export async function destroyCluster({ carried, ...input }: DestroyClusterInput): Promise<DestructionProgress> {
   const { cluster, by, data } = input;

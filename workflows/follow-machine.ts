@@ -3,10 +3,10 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 import { wakeEntity } from './wake.ts';
 
-/** Checks in one run, so that its history stays short. */
+/** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 200;
 
-/** Seconds between two checks: many machines may be waiting for their turn. */
+/** Seconds between two checks. Waiting machines are checked less often, because there may be many of them. */
 const pauseSeconds = { working: 5, waiting: 60 };
 
 interface Progress {
@@ -16,9 +16,9 @@ interface Progress {
 
 interface Wish<P extends Progress> {
   cluster: string;
-  /** `reboot of worker-1`. */
+  /** Describes the request, such as `reboot of worker-1`. */
   what: string;
-  /** Records the request. Returns the reason with which the entity is woken. */
+  /** `run` records the request. `because` is the reason with which the entity is then woken. */
   ask: { run: () => Promise<void>; because: string };
   look: () => Promise<P & { isNext: boolean }>;
   isOver: (stage: P['stage']) => boolean;
@@ -27,7 +27,7 @@ interface Wish<P extends Progress> {
 }
 
 /**
- * Records a request for a machine, and watches until reconcile has done it. `state` follows the progress.
+ * Records a request for a machine, and watches until reconcile has done it. Updates `state` with the progress.
  * @returns `look on` when the history has become long: the workflow then continues as new
  */
 export async function followMachine<P extends Progress>(state: P, wish: Wish<P>): Promise<'over' | 'look on'> {

@@ -5,8 +5,8 @@ import { isFromManager } from './payload-converter.ts';
 import { argsOfSender } from './sender.ts';
 
 /**
- * Anybody who reaches Temporal's port could start workflows and send signals and updates. Only inputs that are encrypted with a key of this
- * manager are accepted, and they count for the person in the sender's certificate.
+ * Anybody who reaches Temporal's port could start workflows and send signals and updates. Only inputs that are encrypted with a key of
+ * this manager are accepted, and they are attributed to the person named in the sender's certificate.
  */
 export function interceptors(): WorkflowInterceptors {
   let refusable = 0;

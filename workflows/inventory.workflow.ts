@@ -33,8 +33,8 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
 }
 
 /**
- * Whether a person has started this run. Runs of the schedule have a time at the end of their id; the name in their input is only that of
- * the person who created the schedule.
+ * Whether a person has started this run. Runs of the schedule have a time at the end of their id. Their input names a person too, but only
+ * the one who created the schedule.
  */
 const isOfPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
 

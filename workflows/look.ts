@@ -4,18 +4,19 @@ import { wantsFullLook } from '../cluster/shares.ts';
 import { mapBounded } from './bounded.ts';
 import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.ts';
 
-/** Shares that are looked at side by side. */
+/** Number of shares that are observed in parallel. */
 const sharesAtOnce = 5;
 
-/** Milliseconds for which the watching worker is not waited for again, after it has not taken a look. */
+/** If the watching worker does not pick up a look, looks go to any worker for this many milliseconds. */
 const unwatchedMilliseconds = 60_000;
 
 /**
- * Makes the function by which one operation observes its cluster and plans a round. `shares` is that of the decision before, and absent
- * for a small cluster.
+ * Creates the function by which one operation observes its cluster and plans a round. `shares` comes from the previous decision, and is
+ * absent for a small cluster.
  *
- * The worker that runs the watch decides for a large cluster, since only it knows which nodes are quiet. All workers help it with a full
- * look: each takes shares of the nodes, and the deciding worker asks only those nodes again whose digest differs from what it knows.
+ * For a large cluster, the worker that runs the watch makes the decision, since only that worker knows which nodes are quiet. All workers
+ * help with a full look: each observes some shares of the nodes. The deciding worker then queries a node again only if the node's digest
+ * differs from the digest it already has.
  */
 export function createLook(): (round: Round, shares: number | undefined) => Promise<Decision> {
   let unwatchedUntil = 0;
@@ -32,7 +33,7 @@ export function createLook(): (round: Round, shares: number | undefined) => Prom
   };
 }
 
-/** A share that fails has no digests, so the deciding worker asks its nodes. */
+/** A share that fails has no digests, so the deciding worker queries that share's nodes itself. */
 async function lookAtShares({ cluster, requestedBy = 'nobody' }: Round, shares: number): Promise<string[]> {
   const all = Array.from({ length: shares }, (_, share) => ({ cluster, requestedBy, share, shares }));
   const results = await mapBounded(all, sharesAtOnce, (one) => shareActivities.lookAtShare(one));

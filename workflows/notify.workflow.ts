@@ -4,7 +4,7 @@ import type { Story, Subscription } from '../cluster/notification.ts';
 import { showDetails } from './show-details.ts';
 import { joinMarkdown, inMarkdown, visibleLine, type Markdown } from '../cluster/foreign-text.ts';
 
-/** Retries end after a day: a notification that is older is worth nothing. */
+/** Retries end after a day: an older notification is useless. */
 const { tellWebhook } = wf.proxyActivities<NotifyActivities>({
   startToCloseTimeout: '30 seconds',
   scheduleToCloseTimeout: '24 hours',

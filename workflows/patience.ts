@@ -11,7 +11,10 @@ const shortest = 25;
 const longPause = 5;
 const longest = 600;
 
-/** Seconds until the next check of an operation that has only waited for `waited` seconds; undefined when it should end. */
+/**
+ * Seconds until the next check of an operation that has done nothing but wait for `waited` seconds; undefined when the operation should
+ * end.
+ */
 export function pauseBeforeLook(waits: readonly Wait[], waited: number): number | undefined {
   // An approval may take a day: the operation does not hold the lock for so long.
   if (waits.every(({ until }) => until === 'approval')) return undefined;
@@ -21,6 +24,6 @@ export function pauseBeforeLook(waits: readonly Wait[], waited: number): number 
 
 /**
  * Seconds (5 to 30) until a campaign for all nodes checks its progress again. `milliseconds` is how long the last check took. Each check
- * asks every node, and must not take the worker's time from the rollout in a large cluster.
+ * queries every node, so in a large cluster frequent checks would slow down the rollout.
  */
 export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

@@ -5,7 +5,7 @@ export const unencryptedMark = 'cke-unencrypted';
 
 const unencrypted = new WeakSet<object>();
 
-/** The default converter, which also remembers unencrypted values. Loaded by its path, by the workflow bundle only. */
+/** The default converter, which also remembers which values arrived unencrypted. Only the workflow bundle loads it, by its path. */
 export const payloadConverter: PayloadConverter = {
   toPayload: (value, context, hint) => defaultPayloadConverter.toPayload(value, context, hint),
   fromPayload<T>(...[payload, context, hint]: Parameters<PayloadConverter['fromPayload']>): T {
@@ -16,8 +16,8 @@ export const payloadConverter: PayloadConverter = {
 };
 
 /**
- * Whether a value was encrypted by somebody with the key. All inputs of workflows are objects; a worker without a key marks no payload as
- * unencrypted.
+ * Whether a value was encrypted by somebody with the key. All inputs of workflows are objects, so other values are refused. A worker
+ * without a key marks no payload as unencrypted.
  */
 export function isFromManager(input: unknown): boolean {
   return typeof input === 'object' && input !== null && !unencrypted.has(input);

@@ -23,7 +23,7 @@ import type { StepActivities } from '../activities/contracts/steps.ts';
 import { watchQueue } from './contracts.ts';
 import { summaryOf, type ActivityPlace } from './summaries.ts';
 
-/** Time without a heartbeat after which a worker counts as crashed. Every activity sends one every two seconds. */
+/** Time without a heartbeat after which a worker counts as crashed. Every activity sends a heartbeat every two seconds. */
 const heartbeatTimeout = '10 seconds';
 
 /**
@@ -52,7 +52,7 @@ const looking = proxyActivities<LookingActivities>({
   retry,
 });
 
-/** For campaigns, which report what blocks them and try again themselves: short retries. */
+/** Few retries, because campaigns report what blocks them and then try again themselves. */
 const trying = proxyActivities<
   RotationActivities & EncryptionActivities & SshKeyActivities & EtcdUserActivities & InventoryActivities
 >({
@@ -75,7 +75,7 @@ const acting = proxyActivities<StepActivities & DismantlingActivities>({
   retry,
 });
 
-/** These run commands of the declaration, which sets its own timeouts for them. */
+/** These activities run commands from the declaration. The declaration sets the timeouts of those commands. */
 const runCommands = ['rebootMachine', 'checkBoot', 'checkRepair', 'repairMachine'] as const;
 
 const commanding = proxyActivities<Pick<StepActivities, (typeof runCommands)[number]>>({
@@ -84,7 +84,7 @@ const commanding = proxyActivities<Pick<StepActivities, (typeof runCommands)[num
   retry,
 });
 
-/** These may have to pull an image first. */
+/** These activities may have to pull an image first. */
 const mayPull = ['pullImages', 'replaceContainer', 'restartMember', 'restoreDirectory'] as const;
 
 /** Images may come over a slow line. */
@@ -115,11 +115,11 @@ function summarised<T extends object>(choose: (name: string) => object, options:
 
 export const lookingActivities = summarised<LookingActivities>(() => looking);
 
-/** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START when no worker does. */
+/** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START if no worker watches it. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
   summarised(() => looking, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
 
-/** No retries: the look that decides asks the nodes of a failed share. */
+/** No retries: if a share fails, the deciding worker queries that share's nodes itself. */
 export const shareActivities = summarised<Pick<OperationActivities, 'lookAtShare'>>(() => looking, {
   retry: { maximumAttempts: 1 },
 });

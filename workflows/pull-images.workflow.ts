@@ -7,17 +7,18 @@ import { imageActivities } from './proxies.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
-/** Nodes that pull at the same time, since they share registries and uplinks. */
+/** Number of nodes that pull at the same time. It is limited because nodes share registries and uplinks. */
 const lanes = 10;
 
-/** Nodes per run, so that its history stays short. */
+/** Number of nodes before the workflow continues as new, which keeps its history short. */
 const nodesPerRun = 200;
 
 export type PullImagesInput = PullImages & { carried?: ImagesProgress };
 
 /**
- * Pulls images on nodes before an upgrade, which then need not wait for registries. It changes nothing that runs, so it needs no lock and
- * no epoch. Started by `cke-client images pull`, id `cluster/<name>/images/<digest of their names>`; ends when each node was tried.
+ * Pulls images on nodes before an upgrade, so that the upgrade need not wait for registries. This workflow changes nothing that runs, so
+ * it needs no lock and no epoch. Started by `cke-client images pull`, id `cluster/<name>/images/<digest of their names>`; ends when each
+ * node was tried.
  */
 export async function pullImages({ carried, ...input }: PullImagesInput): Promise<ImagesProgress> {
   const { cluster, revision, nodes, images } = input;

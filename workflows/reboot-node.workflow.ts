@@ -7,7 +7,7 @@ export type RebootNodeInput = RebootOrder & { carried?: RebootProgress };
 
 /**
  * Campaign that reboots one node: it records the request, and watches until reconcile has done it. Started by `cke-client reboot`, id
- * `cluster/<name>/reboot/<node>`. Cancelling it cancels the reboot, unless the machine was already told to reboot.
+ * `cluster/<name>/reboot/<node>`. Cancelling it cancels the reboot, unless the reboot command was already sent.
  */
 export async function rebootNode({ carried, ...order }: RebootNodeInput): Promise<RebootProgress> {
   const { cluster, node, by } = order;

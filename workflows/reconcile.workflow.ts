@@ -12,7 +12,7 @@ import { runRound, type UnitDone, type UnitFailure } from './round.ts';
 import { showDetails } from './show-details.ts';
 import { visibleLine } from '../cluster/foreign-text.ts';
 
-/** Most rounds in one run of this workflow, so that its history stays short. Rounds of many nodes end a run earlier. */
+/** Maximum number of rounds in one run of this workflow, to keep its history short. A run ends earlier if its rounds touch many nodes. */
 const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
@@ -86,12 +86,14 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
   return conclude({ input, decision, state });
 }
 
-/** Repetitions of a unit in one operation after which it is given up: something undoes it, or the observation does not show it. */
+/**
+ * A unit is given up after this many repetitions in one operation: either something undoes its work, or the observation misses the result.
+ */
 const mostRepeats = 3;
 
 /**
- * A round of 50 nodes adds 900 events for each step. Even with a long history, a run lasts enough rounds to detect a fruitless unit,
- * because only the last 100 titles of done units are carried over to the next run.
+ * A round of 50 nodes adds 900 history events for each step. Even with a long history, a run must last enough rounds to detect a unit that
+ * repeats without effect. The next run might miss the repetition, because it gets only the titles of the last 100 finished units.
  */
 const isRunOver = (rounds: number): boolean =>
   rounds >= roundsPerRun ||

@@ -7,16 +7,16 @@ import { showDetails } from './show-details.ts';
 
 const pauseSeconds = 5;
 
-/** Checks in one run, so that its history stays short. */
+/** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 200;
 
 export type ReplaceNodeInput = ReplaceNode & { carried?: ReplacementProgress };
 
 /**
  * Campaign that replaces a node by another machine. It changes the declaration, and waits until reconcile has converged. The new etcd
- * member is added before the old one is removed, or after its removal if the old one has failed. Started by `cke-client replace`, id
- * `cluster/<name>/replace/<node>`. Cancelling it before the declaration is accepted changes nothing; after that it only ends the waiting,
- * and the old node has to be declared again to keep it.
+ * member is added before the old member is removed; if the old member has failed, the order is reversed. Started by `cke-client replace`,
+ * id `cluster/<name>/replace/<node>`. Cancelling the campaign before the declaration is accepted changes nothing. Cancelling it later only
+ * ends the waiting; to keep the old node, declare that node again.
  */
 export async function replaceNode({ carried, ...input }: ReplaceNodeInput): Promise<ReplacementProgress> {
   const { cluster, old, replacement, by } = input;

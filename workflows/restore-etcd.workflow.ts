@@ -7,7 +7,7 @@ export async function restoreEtcdWorkflow(input: RestoreOrder): Promise<void> {
   return restoreActivities.beginRestore(input);
 }
 
-/** What `cke-client etcd restore` and `recover` show before they ask. Changes nothing. */
+/** What `cke-client etcd restore` and `recover` show before they ask for confirmation. Changes nothing. */
 export async function survivorsWorkflow(input: SurvivorsOrder): Promise<Survivor[]> {
   return recoveryActivities.lookAtSurvivors(input);
 }

@@ -13,7 +13,7 @@ import { showDetails } from './show-details.ts';
 
 const pauseSeconds = 5;
 
-/** Checks in one run, so that its history stays short. */
+/** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 200;
 
 export type RotateAuthorityInput = RotateAuthority & { carried?: { to: string; progress: RotationProgress } };
@@ -91,7 +91,7 @@ function fromRotation({ stage, from, to, direction }: Rotation): Partial<Rotatio
   return { stage, from, to, direction, missing: [], more: 0 };
 }
 
-/** Reports failures and retries at the next check: a rotation outlives any obstacle. */
+/** Reports a failure instead of throwing it, so that the next check tries again. No obstacle ends a rotation. */
 async function tried<T>(act: () => Promise<T>, say: (because: string) => void): Promise<T | undefined> {
   try {
     return await act();
@@ -103,7 +103,7 @@ async function tried<T>(act: () => Promise<T>, say: (because: string) => void): 
   }
 }
 
-/** Retries until it succeeds, or is refused for good. */
+/** Retries `act` until it succeeds or is refused for good. */
 async function whenPossible<T>(act: () => Promise<T>, say: (because: string) => void): Promise<T> {
   for (;;) {
     try {

@@ -6,15 +6,15 @@ import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
-/** Checks in one run, so that its history stays short. */
+/** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 200;
 
 export type RotateCertificatesInput = RotateCertificates & { carried?: RenewalProgress };
 
 /**
- * Campaign that renews certificates early. It records the wanted generation, and waits until every node has it; reconcile renews them as
- * usual, and nodes that can't be reached are waited for. Started by `cke-client certificates rotate`, id `cluster/<name>/certificates/<kind
- * or all>[@node]`. Cancelling it after the record was written only ends the waiting.
+ * Campaign that renews certificates early. It records the wanted generation, and waits until every node has that generation, even a node
+ * that is unreachable for now. Reconcile renews the certificates as usual. Started by `cke-client certificates rotate`, id
+ * `cluster/<name>/certificates/<kind or all>[@node]`. Cancelling it after the record was written only ends the waiting.
  */
 export async function rotateCertificates({ carried, ...input }: RotateCertificatesInput): Promise<RenewalProgress> {
   const { cluster, by, kind, node } = input;

@@ -12,7 +12,10 @@ import { complaintOfFailure } from './failures.ts';
 import { stepActivities } from './proxies.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
-/** Most nodes of a step that runs in the operation itself. Larger steps run in batches, which are child workflows with short histories. */
+/**
+ * A step with up to this many nodes runs in the operation's own workflow. Larger steps run in batches, which are child workflows with
+ * short histories.
+ */
 const largestInline = 50;
 
 export interface UnitFailure {

@@ -10,7 +10,7 @@ import { showDetails } from './show-details.ts';
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const looksPerRun = 150;
 
-/** Seconds between checks: while API servers are being replaced, and while people or servers are waited for. */
+/** Seconds between checks: `busySeconds` while API servers are being replaced, `idleSeconds` while waiting for people or servers. */
 const [busySeconds, idleSeconds] = [2, 10];
 
 export interface ChangeSecretsKey {
@@ -43,7 +43,7 @@ export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKe
 
 type Tell = (next: Partial<KeyChangeProgress>) => void;
 
-/** @throws ActivityFailure when a person has to act first. Then nothing has begun */
+/** @throws ActivityFailure if a person has to act first; the key change has not begun in that case */
 async function begin({ cluster, by }: ChangeSecretsKey, tell: Tell): Promise<void> {
   try {
     const { change } = await rotationActivities.beginKeyChange({ cluster, by });

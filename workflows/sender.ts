@@ -12,9 +12,9 @@ export function headersWithSender(headers: Headers, person: string): Headers {
 }
 
 /**
- * Writes the sender's name into `by` of the inputs, and of each of their parts that names somebody, whatever the client has written.
- * `carried` is left out: a run passes it to its next run. Without a gateway no header names the sender, so the name that the client wrote
- * stays.
+ * Writes the sender's name into `by` of each input, and into the `nameFields` that the input or its direct parts have. This overwrites
+ * what the client wrote. `carried` is dropped, because only a run may pass it to its next run. Without a gateway no header names the
+ * sender, so the client's value is kept.
  */
 export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
   const payload = headers[senderHeader];

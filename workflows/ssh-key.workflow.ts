@@ -4,7 +4,7 @@ import { mapBounded } from './bounded.ts';
 import { complaintOfFailure } from './failures.ts';
 import { sshKeyActivities } from './proxies.ts';
 
-/** Servers that are changed at the same time. */
+/** Number of servers that are changed at the same time. */
 const lanes = 20;
 
 /**

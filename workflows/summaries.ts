@@ -13,7 +13,7 @@ export interface ActivityPlace {
   readonly names?: readonly string[];
   /** Absent when the component does not run yet. */
   readonly containerId?: string;
-  /** What is rotated, and how far it is. */
+  /** What is rotated, and the stage of the rotation. */
   readonly of?: string;
   readonly stage?: string;
   readonly share?: number;

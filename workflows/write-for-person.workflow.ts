@@ -2,7 +2,7 @@ import type { PersonalWrite } from './contracts.ts';
 import { lookingActivities } from './proxies.ts';
 
 /**
- * Writes one thing into the management etcd for a person with a login, in the name of this person. Started by cke-client, id
+ * Makes one write to the management etcd on behalf of a logged-in person, under that person's name. Started by cke-client, id
  * `cluster/<name>/write/<id>`. For a declaration, returns its revision.
  */
 export async function writeForPerson(order: PersonalWrite): Promise<{ revision: number } | void> {

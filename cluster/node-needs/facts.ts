@@ -54,7 +54,7 @@ export type DockerState =
 export interface ContainerdFacts {
   /** The list as it is written in /etc/containerd/config.toml, on one line: `["cri"]`. */
   disabledPlugins: string;
-  /** Directory in which it looks for CNI plug-ins; absent for containerd's default. */
+  /** Directory in which containerd looks for CNI plug-ins; undefined if it uses its default. */
   cniDirectory: string | undefined;
   /** The programs in containerd's CNI directory. */
   cniPrograms: string[];

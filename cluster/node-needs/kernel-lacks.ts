@@ -3,7 +3,7 @@ import type { NodeFacts } from './facts.ts';
 import { advice, commands, shellWord, type Cure, type Lack } from './lack.ts';
 import { bootWithCgroup2 } from './packages.ts';
 
-/** Swap, modules, settings, mounts, cgroups. Each fix also survives a reboot. */
+/** Unmet requirements for swap, kernel modules, kernel settings, mounts and cgroups. Each fix also survives a reboot. */
 export function kernelLacks(facts: NodeFacts, demands: Demands): Lack[] {
   return [
     ...swapLacks(facts, demands),

@@ -6,8 +6,10 @@ export interface Lack {
 }
 
 /**
- * `commands`: a program can run them as root, in this order, and repeat them. `person`: a sentence with a command, for anything that may
- * cost data, a reboot or a decision. `commands on a drained node`: commands that restart all containers of the node.
+ * How an unmet requirement is fixed.
+ * - `commands`: a program can run the commands as root, in this order, and may repeat them.
+ * - `commands on a drained node`: the same, but the commands restart all containers of the node.
+ * - `person`: advice with a command, for a fix that may lose data, or needs a reboot or a decision.
  */
 export type Cure =
   { by: 'commands' | 'commands on a drained node'; commands: readonly string[] } | { by: 'person'; advice: string };
@@ -20,7 +22,7 @@ export function advice(text: string): Cure {
   return { by: 'person', advice: text };
 }
 
-/** The fix on one line: commands for a root shell, where there are any. */
+/** The fix on one line: commands for a root shell, or else the advice. */
 export function cureText(cure: Cure): string {
   return cure.by === 'person' ? cure.advice : cure.commands.join(' && ');
 }
@@ -39,7 +41,7 @@ export function leftToPerson({ what, cure }: Lack): Lack {
   return { what, cure: advice(cureText(cure)) };
 }
 
-/** As one word of a POSIX shell, quoted only where it has to be. */
+/** The text as one word for a POSIX shell, quoted only if necessary. */
 export function shellWord(text: string): string {
   return /^[A-Za-z0-9_/.:=@%+-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -26,7 +26,7 @@ export interface OldRuntime {
 /** The runtimes that report their cgroup driver to the kubelet. */
 export const newRuntimes = 'containerd 2 or CRI-O 1.28, or newer';
 
-/** Whether a container runtime does not report its cgroup driver to the kubelet, by its name and version: `containerd://1.7.24`. */
+/** Whether a container runtime, such as `containerd://1.7.24`, is too old to report its cgroup driver to the kubelet. */
 export function isOldRuntime(runtime: string): boolean {
   const [, name, major = '', minor = ''] = /^(containerd|cri-o):\/\/v?(\d+)\.(\d+)/.exec(runtime) ?? [];
   if (name === undefined) return false;
@@ -52,7 +52,7 @@ export function oldRuntimes(nodes: readonly TellingNode[]): OldRuntime[] {
 
 const upgradeCriO = advice('install CRI-O of the minor of Kubernetes that the node runs');
 
-/** Old runtimes of declared nodes that the declared version of Kubernetes does not fully support. */
+/** The declared nodes' old runtimes, if the declared version of Kubernetes does not fully support old runtimes. */
 export function losingSupport({ declaration, observation }: Look): OldRuntime[] {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed' || rulesOf(declaration.kubernetes_version).oldRuntime === 'works') return [];

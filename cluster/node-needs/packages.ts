@@ -18,7 +18,7 @@ export function isKnown(system: System): boolean {
   return familyOf(system) !== 'unknown';
 }
 
-/** Waits for dpkg's lock for ten minutes: a new server installs its first updates by itself. */
+/** Waits up to ten minutes for dpkg's lock, because a new server may still be installing its first automatic updates. */
 const aptInstall = 'apt-get install --yes --option DPkg::Lock::Timeout=600';
 
 /**
@@ -55,7 +55,7 @@ function dockerByDnf({ id }: System): string[] {
 
 /**
  * Installs containerd 2 from Docker's packages, since Debian up to 13 and Ubuntu up to 24.04 only have containerd 1. Docker's containerd
- * conflicts with the system's Docker, which docker-ce replaces; images and containers stay.
+ * conflicts with the distribution's Docker package, so docker-ce replaces that package. Images and containers are kept.
  */
 export function upgradeContainerd(system: System): Cure {
   const family = system.id === 'amzn' ? 'unknown' : familyOf(system);
@@ -75,8 +75,8 @@ export function upgradeContainerd(system: System): Cure {
 }
 
 /**
- * Does nothing when a repository already provides containerd 2, because apt refuses a repository that is listed with two keys. apt-helper
- * downloads through apt's proxy.
+ * The command that adds Docker's apt repository. It does nothing if a repository already provides containerd 2, because apt refuses a
+ * repository that is listed with two keys. apt-helper downloads through apt's proxy.
  */
 function dockerRepositoryForApt({ id, like }: System): string {
   const url = `https://download.docker.com/linux/${[id, ...like].includes('ubuntu') ? 'ubuntu' : 'debian'}`;

@@ -71,8 +71,8 @@ function editOfList(names: string[]): string {
 }
 
 /**
- * Debian's containerd looks for CNI plug-ins in a directory of its own, which is acceptable only if the directory has all plug-ins that
- * the declared network needs. The fix is a symlink, which works with every version of containerd's configuration, and with packages that
+ * Debian's containerd looks for CNI plug-ins in a directory of its own. That is acceptable only if the directory has all plug-ins that the
+ * declared network needs. The fix is a symlink, which works with every version of containerd's configuration, and with packages that
  * install plug-ins into that directory.
  */
 function directoryLacks({ cniDirectory: seen, cniPrograms }: NodeFacts['containerd'], cni: Demands['cni']): Lack[] {

@@ -2,7 +2,7 @@ import { ports } from '../components/endpoint.ts';
 import { endpointSlice, type BareService, type Endpoints } from './endpoint-slice.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
-/** The Service by which pods reach the API. We maintain its endpoints, not the API servers (`--endpoint-reconciler-type=none`). */
+/** The Service by which pods reach the API. We maintain its endpoints; the API servers don't (`--endpoint-reconciler-type=none`). */
 export const apiService: BareService = {
   namespace: 'default',
   name: 'kubernetes',

@@ -5,7 +5,7 @@ import type { KubernetesObject } from './kubernetes-object.ts';
 export interface Endpoints {
   ready: string[];
   notReady: string[];
-  /** Those of `notReady` that still serve and will soon be removed: clients use them when no other address is ready. */
+  /** Addresses in `notReady` that still accept requests and will soon be removed. Clients use them when no other address is ready. */
   draining?: string[];
 }
 

@@ -1,8 +1,8 @@
 import { isMapping } from '../declaration/mapping.ts';
 
 /**
- * The fields of one manager, as an object's `metadata.managedFields` has them (FieldsV1): `f:name` is a field, `k:{…}` the entry of a list
- * with these keys, `v:…` a value of a set, and `.` the field itself. A field with nothing below it is owned as a whole.
+ * The fields of one manager, as an object's `metadata.managedFields` has them (FieldsV1): `f:name` is a field, `k:{…}` the list entry that
+ * has these keys, `v:…` a value of a set, and `.` the field itself. A field with nothing below it is owned as a whole.
  */
 export interface FieldSet {
   [token: string]: FieldSet;
@@ -22,12 +22,12 @@ export function managersOf(live: unknown): ManagedFields[] {
   return Array.isArray(entries) ? entries.filter((entry): entry is ManagedFields => isMapping(entry)) : [];
 }
 
-/** The token of an item in a list whose entries have keys; undefined when the manager does not own it. */
+/** The token of an item in a keyed list; undefined when the field manager does not own the item. */
 export function entryToken(fields: FieldSet | undefined, item: unknown): string | undefined {
   return Object.keys(fields ?? {}).find((token) => token.startsWith('k:') && hasKeys(item, keysOf(token)));
 }
 
-/** Whether a list is made of entries with keys, each with an owner of its own. */
+/** Whether a list is keyed: its entries are identified by keys, and each entry has its own owner. */
 export function isKeyed(fields: FieldSet | undefined): fields is FieldSet {
   return Object.keys(fields ?? {}).some((token) => token.startsWith('k:'));
 }

@@ -1,6 +1,6 @@
 import type { Json } from '../declaration/service-options.ts';
 
-/** A Kubernetes object as far as we set it. */
+/** A Kubernetes object, with only the fields that we set. */
 export interface KubernetesObject {
   apiVersion: string;
   kind: string;

@@ -23,9 +23,9 @@ interface Difference {
 const root: ObjectField = { text: '', tokens: [] };
 
 /**
- * Why a live object is not what we want, or undefined when it is: a field that we set has another value (with the name of its writer), or
- * a field that we once set is not wanted any more. Fields of other managers are ignored, including entries that they add to a list with
- * keys.
+ * Why a live object differs from the wanted one; undefined if it does not. Either a field that we set has another value (the text then
+ * names who wrote it), or a field that we once set is not wanted any more. Fields of other managers are ignored, including entries that
+ * they add to a keyed list.
  */
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';

@@ -9,7 +9,7 @@ export interface Target {
   because: string;
 }
 
-/** A container that is to be replaced or started: the id keeps a call that arrives late from touching a newer container. */
+/** A container that is to be replaced or started. The id prevents a delayed call from touching a newer container. */
 export interface ContainerTarget extends Target {
   /** Id of the present container; absent when there is none. */
   containerId?: string;

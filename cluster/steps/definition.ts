@@ -13,12 +13,12 @@ export interface Unit {
   run(activities: StepActivities): Promise<void>;
 }
 
-/** Everything about one kind of step. Made by `onEachNode` or `asAWhole`. */
+/** Everything about one kind of step. Created by `onEachNode` or `asAWhole`. */
 export interface StepDefinition<S extends StepBase> {
   phase(step: S): Phase;
   /** One line for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
   title(step: S): string;
-  /** The units that run side by side, each a sequence of activities. */
+  /** The units that run in parallel, each a sequence of activities. */
   units(step: S, mandate: Mandate): Unit[];
   /** Applies the result of a successful step to the observation, for the forecast of `plan`. */
   after(step: S, draft: Draft, effects: Effects): void;

@@ -1,7 +1,7 @@
 import type { ContainerTarget, StepBase, Target } from './base.ts';
 import { asAWhole, nodesIn } from './definition.ts';
 
-/** Starts a new etcd cluster on all control planes, with a token of its own (W-04): an empty one, or one with the data of a snapshot. */
+/** Starts a new etcd cluster on all control planes, with a new token (W-04). The cluster starts empty, or with the data of a snapshot. */
 export interface BootstrapEtcd extends StepBase {
   kind: 'bootstrap-etcd';
   targets: Target[];
@@ -23,8 +23,9 @@ export interface RestartEtcdMember extends StepBase {
   kind: 'restart-etcd-member';
   target: ContainerTarget;
   /**
-   * For use without a quorum, so nothing waits for the member to be in sync. `start`: starts the stopped container as it is, whatever its
-   * spec. `settle`: replaces the container of a voter that leaves by one with the settled spec.
+   * Set when etcd has no quorum. The step then does not wait for the member to be in sync.
+   * - `start` starts the stopped container as it is, whatever its spec.
+   * - `settle` recreates the container of a departing voter with the settled spec.
    */
   manner?: 'start' | 'settle';
 }
@@ -40,7 +41,7 @@ export const etcdSteps = {
     async run({ targets, restore }, mandate, activities) {
       const places = targets.map(({ node }) => ({ ...mandate, node, component: 'etcd' as const }));
       if (restore === undefined) {
-        // Token and memberships are on record before the first process runs (W-04).
+        // Token and memberships are recorded before the first process runs (W-04).
         await activities.recordBootstrap(mandate);
         await onAll(places, async (place) => {
           await activities.createDataDirectory(place);

@@ -2,8 +2,9 @@ import type { StepBase, Target } from './base.ts';
 import { asAWhole } from './definition.ts';
 
 /**
- * Changes of etcd's members. Each activity below has one irreversible effect, checks its rules on fresh facts, and can be repeated. Work
- * that has to wait (for a learner to catch up, or for the pause before the next change) is a step of its own in a later round.
+ * Changes of etcd's members. Each activity below has one irreversible effect, checks its rules against the current state, and can be
+ * repeated. Work that has to wait (for a learner to catch up, or for the pause before the next change) is a step of its own in a later
+ * round.
  */
 
 /** Adds a learner with a data directory of its own, and starts it (I-05). Continues an interrupted attempt. */
@@ -48,7 +49,7 @@ export const membershipSteps = {
   'add-etcd-member': asAWhole<AddEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `add an etcd learner on ${target.node}: ${target.because}`,
-    // First the record, then the member, then its first process (W-04).
+    // Records the membership first, then adds the member, and only then starts its process (W-04).
     async run({ target: { node } }, mandate, activities) {
       const place = { ...mandate, node };
       await activities.pullImages(place);
@@ -100,7 +101,7 @@ export const membershipSteps = {
   'retire-etcd-member': asAWhole<RetireEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `clean up after the removed etcd member on ${target.node}: ${target.because}`,
-    // Only after the removal: a member that is still in the member list keeps its process and its data (W-08).
+    // Runs only after the removal: a member that is still in the member list keeps its process and its data (W-08).
     async run({ target: { node } }, mandate, activities) {
       const place = { ...mandate, node };
       await activities.recordRemoval(place);

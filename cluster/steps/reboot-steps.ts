@@ -7,7 +7,7 @@ export interface RebootNode extends StepBase {
   targets: (Target & { runs?: 'etcd' })[];
 }
 
-/** Checks whether a node has booted since it was told to. If so, its reboot is over. */
+/** Checks whether a node has booted since the reboot command. If so, its reboot is over. */
 export interface CheckBoot extends StepBase {
   kind: 'check-boot';
   targets: Target[];

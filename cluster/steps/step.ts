@@ -28,15 +28,15 @@ type StepOf<D> = D extends StepDefinition<infer S> ? S : never;
  */
 export type Step = { [K in keyof Definitions]: StepOf<Definitions[K]> }[keyof Definitions];
 
-/** The definition of a step's kind. A definition takes the steps of its own kind only, which the table's keys guarantee. */
+/** The definition of a step's kind. A definition accepts only steps of its own kind; looking it up by `step.kind` guarantees that. */
 export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definitions[step.kind];
 
 /** One line per step for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
 export const describeStep = (step: Step): string => stepDefinitionOf(step).title(step);
 
 /**
- * Kinds of steps that repeat the same request on purpose, so the operation's limit on repetitions does not apply: they have limits of
- * their own.
+ * Kinds of steps that repeat the same request on purpose. The operation's limit on repetitions does not apply to them; they have their own
+ * limits.
  */
 export const asksAgain: ReadonlySet<Step['kind']> = new Set([
   'drain-node',

@@ -10,7 +10,10 @@ export interface KeyChangeCampaign {
   wake: (because: string) => Promise<void>;
 }
 
-/** How soon to check again. `busy`: API servers are being replaced. `idle`: the campaign waits for people or servers. */
+/**
+ * How soon to check again. The pace is `busy` while API servers are being replaced, and `idle` while the campaign waits for people or
+ * servers.
+ */
 export type Pace = 'busy' | 'idle';
 
 /** Checks the present stage, and enters the next one if possible. Never gives up when servers are down. */
@@ -25,7 +28,7 @@ export async function lookAtKeyChange(cluster: string, campaign: KeyChangeCampai
 
 interface Rewriting {
   cluster: string;
-  /** Result of the check right before. */
+  /** Result of the check that ran right before the rewrite. */
   look: KeyChangeLook;
 }
 

@@ -20,7 +20,7 @@ const apiserverToKubelet: KubernetesObject = {
   ],
 };
 
-/** CKE uses the same name, but another user: our API servers have a certificate of their own for kubelets. */
+/** CKE's binding has the same name, but binds a different user: our API servers use a separate certificate for kubelets. */
 const apiserverBinding: KubernetesObject = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',

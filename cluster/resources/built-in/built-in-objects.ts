@@ -9,7 +9,10 @@ import { nodeDns } from './node-dns.ts';
 /** What the built-in objects are made from. */
 export interface BuiltInInput {
   declaration: Declaration;
-  /** Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`; empty: the node's own resolvers. */
+  /**
+   * Resolvers for names outside of the cluster: `dns_servers`, or the address of `dns_service`. If the list is empty, each node's own
+   * resolvers are used.
+   */
   upstreams: readonly string[];
 }
 

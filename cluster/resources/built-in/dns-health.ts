@@ -1,7 +1,7 @@
 import { isMapping } from '../../declaration/mapping.ts';
 import { dnsNames } from './labels.ts';
 
-/** How much of DNS serves: `ready` pods of those `wanted`. */
+/** How many DNS pods are ready, and how many are wanted. */
 export interface DnsHealth {
   /** CoreDNS: the cluster's own names. */
   cluster: PodCounts;
@@ -16,9 +16,9 @@ export interface PodCounts {
   idle?: IdlePod;
 }
 
-/** A pod that does not serve. */
+/** A DNS pod that is not ready. */
 export interface IdlePod {
-  /** Its name, or that of its workload while the pod is missing. */
+  /** The pod's name, or the workload's name while the pod is missing. */
   name: string;
   /** Absent until it is scheduled. */
   node?: string;

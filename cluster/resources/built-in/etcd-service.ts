@@ -3,7 +3,10 @@ import { endpointSlice, type BareService, type Endpoints } from '../endpoint-sli
 import type { KubernetesObject } from '../kubernetes-object.ts';
 import { builtIn } from './labels.ts';
 
-/** The cluster's etcd, for applications that have a user of their own in it (`cke-client etcd user add`); CKE's name. */
+/**
+ * The Service by which applications with their own etcd user (`cke-client etcd user add`) reach the cluster's etcd. CKE uses the same
+ * name.
+ */
 const etcdService: BareService = {
   namespace: 'kube-system',
   name: 'cke-etcd',

@@ -1,4 +1,4 @@
-/** Label of every built-in object, so that one list per kind finds all of them. */
+/** Label of every built-in object, so that one list call per kind finds all of them. */
 export const builtIn = { 'cke.cybozu.com/built-in': 'true' } as const;
 
 /** Label of roles that the API server's own controller reconciles. Ours have it, too, as in CKE. */
@@ -12,5 +12,5 @@ export const dnsNames = {
   role: 'system:cluster-dns',
 } as const;
 
-/** What selects the pods of CoreDNS. */
+/** Label selector for the pods of CoreDNS. */
 export const corednsSelector = { 'cke.cybozu.com/appname': dnsNames.app } as const;

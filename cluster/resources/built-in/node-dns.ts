@@ -10,7 +10,7 @@ const name = dnsNames.cache;
 const namespace = 'kube-system';
 const selector = { 'cke.cybozu.com/appname': name } as const;
 
-/** The DNS cache of each node, on port 53 of its address: kubelets configure it as the pods' resolver. */
+/** The DNS cache of each node, on port 53 of the node's address. Kubelets configure this cache as the pods' resolver. */
 export function nodeDns(input: BuiltInInput): KubernetesObject[] {
   return [
     {

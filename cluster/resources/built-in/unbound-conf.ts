@@ -25,8 +25,8 @@ const privateRanges = [
 ];
 
 /**
- * Configuration of the DNS cache of every node: it asks cluster DNS for the cluster's domain and reverse lookups, and the upstreams for
- * all other names. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
+ * Configuration of the DNS cache of every node. The cache queries cluster DNS for the cluster's domain and reverse lookups, and the
+ * upstreams for all other names. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
  */
 export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   const clusterDns = declaration.cluster_dns_address;

@@ -5,7 +5,8 @@ export const nodeAddressVariable = 'NODE_ADDRESS';
 
 /**
  * Starts Unbound on the address of its node only, so that it can run alongside other resolvers, such as the distribution's on 127.0.0.53.
- * Without declared upstreams it asks the node's own DNS servers, except this cache itself; if no server is left, it asks the root servers.
+ * Without declared upstreams Unbound queries the node's own DNS servers, except this cache itself. If no server is left, it queries the
+ * root servers.
  */
 export const startUnbound = `own=$${nodeAddressVariable}
 printf 'server:\\n  interface: %s\\n  access-control: %s allow\\n' "$own" "$own" >${paths.own}

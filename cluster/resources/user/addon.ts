@@ -12,7 +12,7 @@ export const addonAnnotation = 'cke.cybozu.com/addon';
 /** A second annotation on every object of an add-on: what the add-on's objects were generated from, and their number. */
 export const addonPinAnnotation = 'cke.cybozu.com/addon-pin';
 
-/** The add-on that an object belongs to; undefined for one that a person has defined. */
+/** The add-on that an object belongs to; undefined for an object that a person has defined. */
 export function addonOf({ metadata }: Pick<KubernetesObject, 'metadata'>): string | undefined {
   return metadata.annotations?.[addonAnnotation];
 }
@@ -47,7 +47,7 @@ function withImages(value: unknown, images: Readonly<Record<string, string>>): u
   );
 }
 
-/** Images that objects name. */
+/** The images that the objects refer to. */
 export function imagesIn(value: Json | object | undefined): string[] {
   if (Array.isArray(value)) return value.flatMap((one) => imagesIn(one));
   if (typeof value !== 'object' || value === null) return [];

@@ -1,8 +1,8 @@
 import type { IssuedCertificate } from '../../certificates/certificate.ts';
 
 /**
- * Record of a user's object since the first attempt to apply it. It stays after the definition is deleted, until the object is deleted,
- * too.
+ * Record of a user's object, created at the first attempt to apply the object. The record stays after the definition is deleted, until the
+ * object is deleted, too.
  */
 export interface AppliedResource {
   apiVersion: string;
@@ -12,17 +12,20 @@ export interface AppliedResource {
   revision?: string;
   /** Digest of the fields that are ours in the live object. */
   fields?: string;
-  /** The last refusal of an API server; removed when the object is applied. */
+  /** The last refusal by an API server; removed when the object is applied. */
   refused?: ResourceRefusal;
   /** The object stays when its definition is deleted. */
   kept?: true;
-  /** The cluster removes the object when it has done its work. */
+  /** The cluster removes the object once the object has finished (a Job with a time to live). */
   passing?: true;
-  /** How often the same definition was applied again to revert changes by others, each time within an hour of the time before. */
+  /**
+   * How often the same definition was applied again to revert changes by others. The count starts again after an hour without such a
+   * change.
+   */
   contested?: Attempts;
-  /** Names of the issuers that its webhooks were told to trust, or `first` if the CA was never rotated. */
+  /** Names of the issuers whose CAs were injected into the object's webhooks, or `first` if the CA was never rotated. */
   trusts?: string;
-  /** The certificate that a Secret was given, and the name of its issuer, if one was named. */
+  /** The certificate that a Secret was given, and its issuer's name, if the issuer has one. */
   certificate?: IssuedCertificate & { issuer?: string };
   /** Who deleted the definition that was applied; absent when that was not recorded. */
   deletedBy?: string;

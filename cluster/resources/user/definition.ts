@@ -66,7 +66,10 @@ export const isKept = ({ metadata }: KubernetesObject): boolean =>
   ['disabled', 'false'].includes(metadata.annotations?.[keepAnnotation] ?? '') ||
   metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
-/** Whether the cluster itself removes the object when it has done its work: a Job with a time to live. It is not recreated. */
+/**
+ * Whether the cluster itself removes the object once the object has finished, as with a Job that has a time to live. Such an object is not
+ * recreated.
+ */
 export function isSelfDeleting({ apiVersion, kind, spec }: KubernetesObject): boolean {
   return apiVersion.startsWith('batch/') && kind === 'Job' && isObject(spec) && 'ttlSecondsAfterFinished' in spec;
 }

@@ -6,11 +6,11 @@ import { keyOf, nameOf, type ResourceKey } from './resource-key.ts';
 
 /** What an observation found out about users' objects. */
 export interface ResourceFindings {
-  /** How many are defined. */
+  /** Number of defined objects. */
   defined: number;
-  /** To be applied. */
+  /** Objects that have to be applied. */
   outdated: ResourceFinding[];
-  /** Not defined any more. */
+  /** Objects that are not defined any more. */
   unwanted: (ResourceFinding & Pick<AppliedResource, 'deletedBy'> & { revision: string; fate: 'delete' | 'keep' })[];
   /** Objects that an API server refused, and that are waiting for their next attempt. */
   refused: ResourceFinding[];
@@ -25,7 +25,7 @@ export interface ResourceFinding {
   holds?: 'kubernetes-webhook';
 }
 
-/** Managed fields of a live object: which are ours, and who else wrote to it last. */
+/** Managed fields of a live object: the fields that we own, and the last other manager that wrote to the object. */
 export interface LiveResource {
   fields: string;
   lastWriter?: string;
@@ -134,7 +134,9 @@ function whyCertify(declaration: Looked['declaration'], { trusts, certificate }:
   return whyRenew({ certificates: [certificate], node: '', at, ...lifetimesOf(declaration) });
 }
 
-/** Names of the issuers that webhooks trust, as one text. It changes with the CAs, because names are never used twice. */
+/**
+ * Names of the issuers that webhooks trust, as one string. The string changes whenever the CAs change, because names are never used twice.
+ */
 export function trustedNames({ trust }: Pick<Declaration, 'trust'>): string {
   return trustedIssuers(trust, 'kubernetes-webhook')?.join(',') ?? 'first';
 }

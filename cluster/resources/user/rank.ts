@@ -44,7 +44,7 @@ export function inRankOrder(keys: readonly ResourceKey[]): ResourceKey[] {
   return keys.toSorted((a, b) => rankOf(a) - rankOf(b) || (a < b ? -1 : 1));
 }
 
-/** Whether the object creates pods: it waits until the cluster has nodes to spread them over. */
+/** Whether the object creates pods. Such an object is not applied until the cluster has nodes to spread the pods over. */
 export const isWorkload = (key: ResourceKey): boolean => rankOf(key) === workloadRank;
 
 /** Whether deleting the object also deletes what others have created in it, so that the deletion needs approval. */

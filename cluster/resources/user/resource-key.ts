@@ -9,12 +9,12 @@ export interface ResourceName {
   name: string;
 }
 
-/** `group/kind/namespace/name`: one text for each object, `-` for the core group and for no namespace. */
+/** `group/kind/namespace/name`: a unique string for each object. The core group and a missing namespace are written as `-`. */
 export type ResourceKey = string;
 
 const none = '-';
 
-/** The group of `apps/v1`; empty for `v1`. */
+/** The group of an API version: `apps` for `apps/v1`, empty for `v1`. */
 export function groupOf(apiVersion: string): string {
   return apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 }

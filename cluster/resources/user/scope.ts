@@ -33,7 +33,7 @@ const clusterScoped: Record<string, readonly string[]> = {
 /** Whether an API group belongs to Kubernetes itself; groups of other projects have similar names. */
 export const isKubernetesOwn = (group: string): boolean => group in clusterScoped;
 
-/** Whether a kind of Kubernetes itself is namespaced; undefined for other kinds, which only the API server knows. */
+/** Whether a kind of Kubernetes itself is namespaced; undefined for other kinds, whose scope only the API server knows. */
 export function isNamespaced({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>): boolean | undefined {
   const kinds = clusterScoped[groupOf(apiVersion)];
   return kinds === undefined ? undefined : !kinds.includes(kind);

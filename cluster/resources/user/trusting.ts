@@ -9,7 +9,7 @@ type JsonObject = { [field: string]: Json };
 
 type Trusting = (object: KubernetesObject, caBundle: string) => KubernetesObject;
 
-/** Kinds that name servers which API servers call, each with the function that sets its `caBundle`. */
+/** Kinds that make API servers call another server, such as a webhook. Each maps to the function that sets its `caBundle`. */
 const places: Readonly<Record<string, Trusting>> = {
   ValidatingWebhookConfiguration: webhooksTrusting,
   MutatingWebhookConfiguration: webhooksTrusting,
@@ -21,7 +21,7 @@ const places: Readonly<Record<string, Trusting>> = {
 export const wantsAuthority = ({ kind, metadata }: KubernetesObject): boolean =>
   Object.hasOwn(places, kind) && metadata.annotations?.[injectAnnotation] === 'true';
 
-/** The object with this CA (base64 of PEM) wherever its kind has a place for one. */
+/** The object with this CA (base64 of PEM) in every `caBundle` field that its kind has. */
 export function trusting(object: KubernetesObject, caBundle: string): KubernetesObject {
   return places[object.kind]?.(object, caBundle) ?? object;
 }
