@@ -73,3 +73,7 @@ describe('what a component has from us, a user cannot give it a second time', ()
     expect(unguarded.map(({ destination }) => destination)).toEqual([]);
   });
 });
+
+test.each(['false', 'False', 'F', '0'])('a forbidden value is refused in every spelling: %s', (value) => {
+  expect(flagStanding('etcd', 'strict-reconfig-check', value)).toBe('forbidden');
+});

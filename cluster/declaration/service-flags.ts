@@ -163,8 +163,14 @@ export type FlagStanding = 'free' | 'managed' | 'forbidden';
 /** Whether a user may set a flag of a component to a value. `name` has no leading dashes. */
 export function flagStanding(component: ServiceName, name: string, value: string): FlagStanding {
   const risky = forbidden[component][name];
-  if (risky !== undefined && (risky.length === 0 || risky.includes(value))) return 'forbidden';
+  if (risky !== undefined && (risky.length === 0 || risky.includes(asGoReadsIt(value)))) return 'forbidden';
   return managed[component].includes(name) ? 'managed' : 'free';
+}
+
+/** Go's flags take several spellings of each boolean. */
+function asGoReadsIt(value: string): string {
+  if (/^(1|t|true)$/iu.test(value)) return 'true';
+  return /^(0|f|false)$/iu.test(value) ? 'false' : value;
 }
 
 /** Whether a flag may be given more than once. */
