@@ -73,7 +73,7 @@ async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration
   };
 }
 
-/** Progress is for people only, so a conflict with another writer is ignored. */
+/** Records the progress for `status`. After a conflict with another writer the activity is retried, which does no harm. */
 async function noteProgress(
   { store }: KeyChangePorts,
   cluster: string,

@@ -125,7 +125,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   };
 }
 
-/** Closes unused connections. Called whenever a node is added, since nodes leave about as often as they are added. */
+/** Closes unused connections. Called when nodes are added, since nodes leave about as often as they are added. */
 function shutUnused(entries: Map<string, Entry>): void {
   for (const [name, entry] of entries) {
     if (Date.now() - entry.usedAt < unusedMilliseconds) continue;
