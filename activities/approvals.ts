@@ -162,7 +162,7 @@ async function authorsOf(
 function unknownAsker(question: ApprovalRecord): CkeError {
   return new CkeError({
     code: 'ApprovalRefused',
-    message: 'nobody can approve this change: it is not on record who asked for it',
+    message: 'nobody can approve this change: there is no record of who requested it',
     got: describeSubject(question),
     want: 'the approval of another person (approvals.by_another_person)',
     fix: 'ask for it again with cke-client: apply the declaration with a changed comment, or set the resource and delete it again',

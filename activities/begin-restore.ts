@@ -146,8 +146,8 @@ function demandAllowed({ cluster }: Asked['order'], facts: RestoreFacts): void {
     message: `etcd of ${cluster} is not restored: ${verdict.because}`,
     fix:
       mayRestore({ ...facts, loss: 'accepted' }).kind === 'allowed'
-        ? 'add --accept-loss, if what came after the snapshot may be lost'
-        : 'cke-client status tells how its members are; etcd that still has its quorum needs no restore',
+        ? 'add --accept-loss, if writes made after the snapshot may be lost'
+        : 'cke-client status shows the state of the members; etcd that still has its quorum needs no restore',
     remedy: 'never',
   });
 }

@@ -145,7 +145,7 @@ function notDeclared(cluster: string, node: string): CkeError {
 function overtaken({ old, replacement }: { old: string; replacement: string }): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `the declaration was changed meanwhile: it does not say any more that ${replacement} takes the place of ${old}`,
+    message: `the declaration was changed meanwhile: it no longer replaces ${old} with ${replacement}`,
     fix: 'cke-client status shows what is wanted now',
     remedy: 'never',
   });

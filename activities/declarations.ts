@@ -112,7 +112,7 @@ const placeOf = ({ code, path }: Problem): string => `${code} ${path}`;
 function manyProblems(cluster: string, problems: Problem[]): CkeError {
   return refused(problems, {
     message: `${cluster}: the declaration has ${problems.length} problems`,
-    fix: 'cke-client validate FILE tells all of them',
+    fix: 'cke-client validate FILE lists all problems',
   });
 }
 

@@ -43,9 +43,9 @@ describe('may an attempt still act', () => {
   test.each<[string, Attempt, RegExp]>([
     ['when it is young?', { seconds: 1 }, /it may act/],
     ['just before the last five seconds (E-04)?', { seconds: 54 }, /it may act/],
-    ['in its last five seconds (E-04)?', { seconds: 55 }, /has lost its turn/],
-    ['when it was cancelled (E-04)?', { seconds: 1, cancelled: 'yes' }, /has lost its turn/],
-    ['when it grew too old while the epoch was read (E-04)?', { seconds: 1, secondsThen: 55 }, /has lost its turn/],
+    ['in its last five seconds (E-04)?', { seconds: 55 }, /is outdated/],
+    ['when it was cancelled (E-04)?', { seconds: 1, cancelled: 'yes' }, /is outdated/],
+    ['when it grew too old while the epoch was read (E-04)?', { seconds: 1, secondsThen: 55 }, /is outdated/],
     ['when a newer operation has begun (E-02)?', { seconds: 1, newest: 8 }, /a newer operation has taken over/],
   ])('%s', async (_, attempt, says) => expect(await ask(attempt)).toMatch(says));
 });

@@ -29,7 +29,7 @@ function stopWhenOutdated(cluster: string): void {
   if (!hasLostTurn() && !cancellationSignal.aborted && age < info.startToCloseTimeoutMs - marginMilliseconds) return;
   throw new CkeError({
     code: 'Fenced',
-    message: `${cluster}: this attempt has lost its turn and does nothing more`,
+    message: `${cluster}: this attempt is outdated and stops without further changes`,
     got: `it is ${Math.round(age / 1000)} s old`,
     want: `at most ${Math.round((info.startToCloseTimeoutMs - marginMilliseconds) / 1000)} s, not cancelled, and never frozen`,
     remedy: 'retry',

@@ -65,7 +65,7 @@ export function silentControlPlanes(cluster: string, silent: readonly SilentNode
   return new CkeError({
     code,
     message: `etcd of ${cluster} can't be recreated without all declared control planes: ${reasons.join('; ')}`,
-    fix: `${fix ?? 'bring them back'}. What is gone for good: take it out of cluster.yaml; cke-client apply cluster.yaml ${flags}; then repeat this command with ${flags}`,
+    fix: `${fix ?? 'bring them back'}. If a machine is gone for good, remove it from cluster.yaml; cke-client apply cluster.yaml ${flags}; then repeat this command with ${flags}`,
     remedy: complaints.some(({ remedy }) => remedy === 'never') ? 'never' : 'retry',
   });
 }

@@ -83,7 +83,7 @@ function untrue({ name, address, user }: NodeTarget, sentence: string): CkeError
     code: 'NodeAuthentication',
     message: `${name} (${address}): ${sentence}`,
     node: name,
-    fix: `see AuthorizedKeysFile in its sshd_config; ${user} must be opened by ssh.authorized_keys_file of the declaration alone`,
+    fix: `check AuthorizedKeysFile in the server’s sshd_config: for ${user}, sshd must read only the file in ssh.authorized_keys_file`,
     remedy: 'never',
   });
 }

@@ -24,6 +24,6 @@ export function missingRights(server: string, credentials: ClientCredentials): P
 }
 
 const notBound =
-  `this kubeconfig may do nothing: the ClusterRoleBinding ${boundAdministrators} is missing, or names other groups. ` +
+  `this kubeconfig has no rights: the ClusterRoleBinding ${boundAdministrators} is missing, or names other groups. ` +
   'The manager creates the binding once an API server serves, and restores it at each reconcile. ' +
   'Until then: cke-client kubeconfig --group system:masters';

@@ -23,7 +23,11 @@ export function apiAddress(text: string): string {
 }
 
 export function fingerprint(text: string): string {
-  return demand(text, /^[0-9a-f]{8,}$/iu.test(text), 'want at least the first 8 digits of one that status lists.');
+  return demand(
+    text,
+    /^[0-9a-f]{8,}$/iu.test(text),
+    'want at least the first 8 digits of a fingerprint that status lists.',
+  );
 }
 
 export function snapshotPlace(text: string): string {

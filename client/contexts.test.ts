@@ -90,7 +90,7 @@ describe('one file from the manager', () => {
 
   test.each(['../../.ssh/authorized_keys', '/etc/passwd', 'a/../../b', '.bashrc'])('never writes %s', (path) => {
     const file = { context: 'manager', files: { 'cke.yaml': '', [path]: 'x' } };
-    expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/no file for cke-client login/u);
+    expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/not a login file/u);
   });
 
   test('whoever is told to have one made gets one that leads to the manager', () => {
@@ -103,7 +103,7 @@ describe('one file from the manager', () => {
   });
 
   test.each(['', 'name: prod', '[', '{"context": "a b", "files": {"cke.yaml": ""}}'])('%j is refused', (text) => {
-    expect(() => readLoginFile(text, 'login.cke')).toThrow(/no file for cke-client login/u);
+    expect(() => readLoginFile(text, 'login.cke')).toThrow(/not a login file/u);
   });
 });
 

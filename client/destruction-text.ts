@@ -22,7 +22,7 @@ export function destroyedText(cluster: string, { cleaned, left, data }: Destruct
     `${cluster} is destroyed: ${count(cleaned.length, 'node')} clean${left.length === 0 ? '.' : `, ${count(left.length, 'node')} not:`}`,
     ...rest,
     ...kept,
-    'Pods that ran may go on in the nodes’ container runtime until a reboot. Vault keeps the CAs and secrets, the history is kept.',
+    'Running pods may keep running until their node reboots. The CAs and secrets in Vault and the history are kept.',
     left.length === 0
       ? 'Next: cke-client apply cluster.yaml builds a new one under this name'
       : `Next: cke-client destroy --cluster ${cluster}, when they answer again`,

@@ -75,7 +75,7 @@ function neverReconciled(): Complaint {
 function ofOtherVersion(error: Error): Complaint {
   return {
     code: 'InvalidRequest',
-    message: 'the worker does not know this question: it is older or newer than this cke-client',
+    message: 'the worker does not support this query: its version differs from this cke-client’s',
     got: firstLine(error.message),
     fix: 'run the same version of cke-client and worker',
     remedy: 'never',
@@ -126,7 +126,7 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
     code: 'TemporalUnavailable',
     message: 'Temporal cannot be reached',
     got: details,
-    fix: 'start Temporal; what runs goes on when it is back. Then: cke-client status',
+    fix: 'start Temporal; running operations resume when it is back. Then: cke-client status',
     remedy: 'retry',
   }),
 };

@@ -82,7 +82,7 @@ export function hostKeyLines(keys: ReadonlyMap<string, string>): string[] {
 export function questionText(nodes: NodeDeclaration[], keys: ReadonlyMap<string, string>): string {
   const lines = nodes.map(
     ({ name, address }) =>
-      `  ${name} (${address})  ${keys.get(name) ?? 'not reached yet: the first key that answers will count'}`,
+      `  ${name} (${address})  ${keys.get(name) ?? 'not reached yet: the first host key it presents will be trusted'}`,
   );
   return `These control planes are new, and will get the cluster's keys. Their SSH host keys:
 ${lines.join('\n')}
@@ -93,7 +93,7 @@ Are they right? Type yes to go on: `;
 const namesOf = (nodes: NodeDeclaration[]): string => nodes.map(({ name }) => name).join(', ');
 
 const unaskedText = (nodes: NodeDeclaration[]): string =>
-  `new control planes declare no ssh.host_key, so the first key that each shows counts: ${namesOf(nodes)}`;
+  `new control planes declare no ssh.host_key, so the first host key that each presents is trusted: ${namesOf(nodes)}`;
 
 function unseenHostKeys(silent: NodeDeclaration[]): CkeError {
   return new CkeError({

@@ -35,9 +35,9 @@ async function withDigest(image: string): Promise<string> {
     const { message, cause } = error instanceof Error ? error : new Error(String(error));
     throw new CkeError({
       code: 'ImageMissing',
-      message: `the registry does not tell the digest of ${image}`,
+      message: `could not get the digest from the registry for ${image}`,
       got: cause instanceof Error ? cause.message : message,
-      fix: `where the registry can be reached, after docker login if it wants one: docker buildx imagetools inspect ${image}`,
+      fix: `on a machine that reaches the registry (after docker login, if required), run: docker buildx imagetools inspect ${image}`,
       remedy: 'never',
     });
   }

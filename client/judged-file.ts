@@ -54,7 +54,7 @@ export async function judgeFile(
   if (parsing.outcome === 'accepted') return { declaration: parsing.declaration, latest };
   if (cluster !== undefined && latest?.text === text) {
     stderr.write(
-      `${file} is the accepted declaration, revision ${latest.revision}: only a change of it would be refused\n`,
+      `${file} is the accepted declaration, revision ${latest.revision}: it stays in force, but an edited version with these problems would be refused\n`,
     );
     return { declaration: declaredBy(cluster, latest), latest };
   }

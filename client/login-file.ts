@@ -27,7 +27,7 @@ export function readLoginFile(text: string, name: string): LoginFile {
   if (read.success) return read.data;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${name}: this is no file for cke-client login`,
+    message: `${name}: this is not a login file`,
     fix: newLoginText(anybody),
     remedy: 'never',
   });

@@ -43,7 +43,7 @@ export async function warnOfPause(session: Session, cluster: string, queue: Queu
   const pause = queue === 'reboot' ? rebootPause : repairPause;
   if (pause === undefined) return;
   const resume = `cke-client ${queue} resume --cluster ${cluster}`;
-  stderr.write(`warning: ${pause.by} paused ${queue}s: ${pause.because}. They begin after: ${resume}\n`);
+  stderr.write(`warning: ${pause.by} paused ${queue}s: ${pause.because}. To let them start, run: ${resume}\n`);
 }
 
 /** A machine in a queue, and its progress. */

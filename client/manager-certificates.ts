@@ -30,7 +30,8 @@ export async function checkManagerCertificates({ settings, person }: Session): P
 /** Pure; `now` in milliseconds since 1970. */
 export function judgedCertificates(certificates: readonly ManagerCertificate[], now: number): CheckResult {
   const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
-  if (first === undefined) return { check, state: 'skipped', because: 'no server of the manager shows one' };
+  if (first === undefined)
+    return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
   const left = first.notAfter.getTime() - now;
   const end = `${left < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
   const detail = `the manager's own are valid; the first one ${end}`;

@@ -54,7 +54,7 @@ function declarationText(
   const compared =
     hostKeys.size === 0
       ? ''
-      : `\n# host_key is what the server has shown now: compare it with what this prints on its console:\n#   ${fingerprintCommand}`;
+      : `\n# host_key is the key that the server just presented. To verify it, run this on the server’s console:\n#   ${fingerprintCommand}`;
   return `# A cluster on servers of your own.
 #
 #   cke-client validate FILE    checks this file, without a server; --output yaml shows every default
@@ -68,9 +68,9 @@ ${yaml({ name })}
 ${yaml({ kubernetes_version: defaultKubernetesVersion })}
 # hostname is the name in Kubernetes. user logs in by SSH, and is root or in group docker.${compared}
 ${yaml({ nodes })}
-# Control planes get the cluster's keys: apply takes a new one by its host_key, or after it has asked you.
+# Control planes get the cluster's keys: apply trusts a new control plane if its host_key is declared, or after you confirm its key.
 ${yaml({ ssh: { require_host_keys: true } })}
-# Addresses of Services and of pods: in nobody else's network, and not to be changed later.
+# Addresses of Services and of pods: they must not overlap other networks, and cannot be changed later.
 ${yaml({ service_subnet: service, pod_subnet: pod })}
 # Pods reach each other by a network plug-in of your choice. Its manifest can be part of the cluster:
 #

@@ -73,7 +73,9 @@ test.each([
 });
 
 test('a restore is shown before it asks for anything', async () => {
-  await expect(run('etcd', 'restore', snapshot, '--confirm', 'demo')).rejects.toThrow('only restored when');
+  await expect(run('etcd', 'restore', snapshot, '--confirm', 'demo')).rejects.toThrow(
+    'loses all changes since the snapshot',
+  );
   expect(told).toContain('Lost: everything written after');
   await expect(run('etcd', 'restore', snapshot, '--accept-loss', '--confirm', 'x')).rejects.toThrow('another name');
   expect(startCampaign).not.toHaveBeenCalled();

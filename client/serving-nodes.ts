@@ -93,7 +93,7 @@ function heldForOtherWork(node: string, work: string): CkeError {
     message: `${node} is already paused for other work`,
     node,
     got: work,
-    fix: `cke-client resume --node ${node}, when that is over`,
+    fix: `cke-client resume --node ${node}, once the work on the node is finished`,
     remedy: 'never',
   });
 }

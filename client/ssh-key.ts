@@ -30,12 +30,12 @@ export async function rotateSshKey({
 }: SshKeyPorts): Promise<SshKeyRotation> {
   if ((await stage()) !== 'withdrawing') {
     await make();
-    tell('a new key is in Vault; it is added on the servers and tried');
+    tell('a new key is in Vault; adding it to the servers and testing it');
     const servers = await onServers('authorise');
     if (!isComplete(servers)) return { state: 'authorising', servers };
     await use();
   }
-  tell('the new key is used; the old one is taken out');
+  tell('the new key is in use; removing the old key from the servers');
   const servers = await onServers('withdraw');
   if (!isComplete(servers)) return { state: 'withdrawing', servers };
   await forget();

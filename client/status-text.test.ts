@@ -226,7 +226,7 @@ test('old container runtimes are shown with the cure, and the cluster is fine: e
 Container runtimes that Kubernetes 1.38 refuses:
   w-1 has containerd 1.7.24 on Debian GNU/Linux 13 (trixie)
     # apt-get install containerd.io
-  one drained node after the other: cke-client nodes prepare cluster.yaml --upgrade-runtime
+  to drain and upgrade the nodes one at a time: cke-client nodes prepare cluster.yaml --upgrade-runtime
 `,
   );
   expect(statusExitCode(situation)).toBe(0);

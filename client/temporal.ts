@@ -119,7 +119,7 @@ export function noWorker(): CkeError {
     message: `no worker picked this up yet`,
     got: `nobody answers on Temporal's task queue ${taskQueue}`,
     want: 'a running worker, on a machine that is not overloaded',
-    fix: 'start the worker (docker compose up --detach worker); what was asked for then begins by itself: cke-client status',
+    fix: 'start the worker (docker compose up --detach worker); pending requests then start automatically; check with: cke-client status',
     remedy: 'retry',
   });
 }

@@ -90,7 +90,7 @@ async function startSsh(
     message: `the manager cannot be reached through ${machine}`,
     got: outcome,
     want: 'a login by ssh that may forward ports',
-    fix: `see to it that this works: ssh ${machine} true`,
+    fix: `make sure that this command works: ssh ${machine} true`,
     remedy: 'retry',
   });
 }

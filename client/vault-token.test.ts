@@ -48,7 +48,7 @@ test('who uses VAULT_TOKEN is told where Docker keeps it', async () => {
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
     return (await attempt(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
   };
-  expect(await said('{}')).toContain('Docker keeps the variables of a container on disk');
+  expect(await said('{}')).toContain('Docker keeps a container’s variables on disk');
   expect(await said('{ vaultTokenStdin: true }')).toBe('');
 });
 

@@ -33,7 +33,7 @@ export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promis
 }
 
 const variableWarning =
-  'the token is from VAULT_TOKEN. Docker keeps the variables of a container on disk as long as it is there: without this one you are asked for the token, and scripts have --vault-token-stdin.';
+  'the token is from VAULT_TOKEN. Docker keeps a container’s variables on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
 
 /** The operator's token in VAULT_TOKEN. @throws as `vaultToken` */
 export function operatorToken(): string {

@@ -62,7 +62,7 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
     ),
     story(
       'converged',
-      `${cluster}: it is as declared again`,
+      `${cluster}: the cluster matches its declaration again`,
       outcome === 'converged' ? [{ key: 'converged', line: `declaration revision ${revision}` }] : [],
     ),
   ].filter(({ keys }) => keys.length > 0);

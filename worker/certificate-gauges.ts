@@ -40,17 +40,17 @@ export function certificateGauges(registry: Registry) {
   );
   gauge(
     'cke_certificate_renewal_timestamp_seconds',
-    'When it is renewed by itself',
+    'When a certificate on a node is due for automatic renewal',
     (certificate, { renewBeforeHours }) => renewsAt(certificate, renewBeforeHours) / 1000,
   );
   gauge(
     'cke_certificate_generation',
-    'Rotations asked for when it was issued, plus one',
+    'Generation of a certificate: 1 plus the number of rotations requested before it was issued',
     ({ generation }) => generation ?? 1,
   );
   const looked = new Gauge({
     name: 'cke_look_timestamp_seconds',
-    help: 'When this worker last looked at a cluster: among several workers the latest one knows',
+    help: 'When this worker last observed a cluster; with several workers, use the metrics of the one with the latest time',
     labelNames: ['cluster'],
     registers: [registry],
   });

@@ -17,7 +17,11 @@ export function drainGauges(registry: Registry) {
     new Gauge({ name, help, labelNames: ['cluster', 'node', ...more], registers: [registry] });
   const start = gauge('cke_drain_start_timestamp_seconds', 'When the drain of a node began');
   const refused = gauge('cke_drain_refused_pods', 'Pods of a node that could not be evicted at the last attempt');
-  const firstRefused = gauge('cke_drain_refused_pod_info', 'The first of these pods; always 1', 'pod');
+  const firstRefused = gauge(
+    'cke_drain_refused_pod_info',
+    'Names the first pod of a node that could not be evicted; always 1',
+    'pod',
+  );
   const postponed = gauge('cke_drain_postponements', 'Drains before a reboot or a repair that were given up');
   /** By cluster: one function per exported series, which removes that series. */
   const shown = new Map<string, (() => void)[]>();

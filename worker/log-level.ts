@@ -18,7 +18,7 @@ export function logLevel(text: string = env['CKE_LOG_LEVEL'] || 'WARN'): Level {
     message: 'CKE_LOG_LEVEL is not a log level',
     got: JSON.stringify(text.slice(0, 40)),
     want: levels.join(', ').toLowerCase(),
-    fix: 'set it to one of these, or leave it out: warn',
+    fix: 'set it to one of these, or unset it for the default, warn',
     remedy: 'never',
   });
 }

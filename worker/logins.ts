@@ -56,7 +56,7 @@ async function main(): Promise<void> {
 }
 
 const waitingText = (end: Date): string =>
-  `login files of release 0.1.0 may be in use. Until ${end.toISOString()} the management etcd gives each login all rights, and Temporal wants no certificate at port ${formerPort}.
+  `login files of release 0.1.0 may be in use. Until ${end.toISOString()} the management etcd gives each login all rights, and Temporal accepts clients without a certificate at port ${formerPort}.
 When everybody has a new login file: docker compose exec etcd etcdctl auth enable`;
 
 main().catch((error: unknown) => {

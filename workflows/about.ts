@@ -22,10 +22,10 @@ here: the cluster's own workflow carries the declaration out. The same on a term
 
   rotation: inMarkdown`Puts a new CA in the place of an old one without an outage: first both are trusted everywhere, then everything gets certificates of
 the new one, then the old one is dropped. Each stage waits until it is seen complete on every node. Cancelling it leaves the cluster in
-its stage, in which everything works; \`cke-client certificates rotate-ca NAME\` goes on with it or turns it around.`,
+its stage, in which everything works; \`cke-client certificates rotate-ca NAME\` continues the rotation or rolls it back.`,
 
   watch: inMarkdown`Follows the Docker events of all nodes and the cluster's records, and wakes the cluster's workflow. Nothing is decided here.`,
 
   destroy: inMarkdown`Destroys the whole cluster, on a person's order: workers first, then control planes. Its entity has been ended. Cancelling it
-leaves what is done as it is; the order stays on record, and \`cke-client destroy\` goes on with it.`,
+undoes nothing; the order stays recorded, and \`cke-client destroy\` continues the destruction.`,
 } as const;

@@ -22,8 +22,7 @@ export interface Woken {
  * @throws ApplicationFailure ApprovalRefused unless the last report has this question, and it has not expired
  */
 export function demandQuestion({ cluster, state, lastReport }: Questioned, { fingerprint, by }: Judgement): void {
-  if (by === '' || fingerprint === '')
-    throw refused(cluster, 'an answer has a fingerprint and the name of who gives it');
+  if (by === '' || fingerprint === '') throw refused(cluster, 'an answer needs a fingerprint and the person’s name');
   const pending = lastReport?.pending ?? [];
   const question = pending.find((one) => one.fingerprint === fingerprint);
   if (question === undefined && state === 'reconciling') return;

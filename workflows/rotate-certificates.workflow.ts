@@ -30,7 +30,7 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
   if (state.generation === undefined) {
     const { firstExecutionRunId: id } = wf.workflowInfo();
     const { generation } = await lookingActivities.askForRenewal({ cluster, by, id, ...scope });
-    tell({ stage: 'reconciling', because: 'the wish is written down', generation });
+    tell({ stage: 'reconciling', because: 'the request is recorded', generation });
     await wakeEntity(cluster, `${by} rotates ${what}`);
   }
   const { generation = 1 } = state;

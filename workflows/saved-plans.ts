@@ -15,7 +15,7 @@ export function demandNoOtherPlan(
     code: 'StoreConflict',
     message: `${cluster}: nothing was changed: another saved plan waits for the running operation to end`,
     got: `the plan of ${waiting.madeAt} for revision ${waiting.revision}, applied by ${waiting.by}`,
-    fix: 'cke-client status tells when it has ended; then plan again, read it, and apply --plan',
+    fix: 'wait until cke-client status shows that the operation has ended; then save and read a new plan, and run apply --plan',
     remedy: 'never',
   });
 }

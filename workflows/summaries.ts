@@ -33,7 +33,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   directRotation: ({ of }) => `apply a person’s instructions to the rotation of ${of}`,
   lookAtRotation: ({ of }) => `look whether this stage of ${of} is complete everywhere`,
   advanceRotation: ({ of, stage }) => `${of}: ${stage} is complete, go on`,
-  settleHolders: ({ of }) => `tell pods and extension servers which CA of ${of} counts`,
+  settleHolders: ({ of }) => `update pods and extension servers to the current CAs of ${of}`,
 
   view: () => 'look at the cluster for a person',
   certificates: () => 'look at certificates for a person',
@@ -58,7 +58,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   stopForRestore: ({ node }) => `stop the API server and the old etcd member on ${node}`,
   restoreDirectory: ({ node }) => `bring the snapshot to ${node}, and restore the data directory from it`,
   renewSecretId: () => 'replace the secret-id of this machine, if it expires soon',
-  beginKeyChange: () => 'name a new key for Secrets, make it in Vault, and record that it is wanted',
+  beginKeyChange: () => 'create a new key for Secrets in Vault, and record the key change',
   advanceKeyChange: () => 'see whether all API servers have the keys of this stage, and enter the next one',
   rewriteSecrets: () => 'look at Secrets in etcd, and rewrite those with the old key',
 

@@ -78,7 +78,7 @@ async function demandRoom({ place, home, bytes }: { place: string; home: string;
   if (bavail * bsize >= bytes) return;
   throw new CkeError({
     code: 'BackupFailed',
-    message: `the snapshot ${place} has no room in ${home} on ${hostname()}`,
+    message: `the snapshot ${place} does not fit into ${home} on ${hostname()}`,
     got: `${megabytes(bavail * bsize)} free`,
     want: megabytes(bytes),
     fix: 'free room on this disk, or declare another etcd_backup.directory',

@@ -81,7 +81,7 @@ function notHere(place: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `the snapshot ${place} is not on this worker's machine, ${hostname()}`,
-    fix: `copy it there, and name its path: cke-client etcd restore ${hostname()}:/PATH`,
+    fix: `copy the snapshot to that machine, and pass its path: cke-client etcd restore ${hostname()}:/PATH`,
     remedy: 'never',
   });
 }
@@ -112,7 +112,7 @@ function unusable(place: string, because: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `${place} can't be restored: ${because}`,
-    fix: 'cke-client etcd backups lists what there is',
+    fix: 'cke-client etcd backups lists the snapshots',
     remedy: 'never',
   });
 }

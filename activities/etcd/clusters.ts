@@ -122,7 +122,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     },
     async ensureUser({ wanted, ...reach }) {
       const gateway = syncedGateway(reach, await facts(reach));
-      await asCkeError(reach.cluster, `make the user ${wanted.user}`, ensureEtcdUser(gateway, wanted));
+      await asCkeError(reach.cluster, `create the user ${wanted.user}`, ensureEtcdUser(gateway, wanted));
     },
     async moveLeader({ to, ...reach }) {
       const before = await facts(reach);
@@ -146,7 +146,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       const endpoint = member && clientUrlOf(member);
       if (endpoint === undefined) throw unavailable(input.cluster, 'none of its voters is in sync');
       const gateway = gateways.at(input, endpoint);
-      const { revision } = await asCkeError(input.cluster, 'tell its revision', gateway.status());
+      const { revision } = await asCkeError(input.cluster, 'report its revision', gateway.status());
       // The snapshot is valid without key counts; restore drills just can't compare them then.
       const keys = await gateway.countKeys(revision).catch(() => undefined);
       const alarms = [...new Set(etcd.members.flatMap((one) => one.alarms))];

@@ -69,7 +69,7 @@ function adopted(cluster: string, member: EtcdMember): string {
     message: `etcd of ${cluster} has a member with the peer URL ${member.peerUrls.join(', ')} already`,
     got: `member ${member.id}, a ${member.role} named ${member.name || 'nothing yet'}`,
     want: 'no member, or a learner that was never started (W-04, W-05)',
-    fix: 'remove that member first, when its data are lost',
+    fix: 'if that member’s data are lost, remove the member first',
     remedy: 'never',
   });
 }

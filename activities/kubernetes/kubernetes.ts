@@ -185,7 +185,7 @@ export function createKubernetes(): Kubernetes {
     evictPods: ({ node, protection, ...servers }) =>
       pool.call(servers, `draining ${node}`, (server) => evictPodsAt(server, node, protection)),
     deleteOnDeletePods: ({ node, ...servers }) =>
-      pool.call(servers, `deleting pods on ${node} that are updated by that`, (server) =>
+      pool.call(servers, `deleting pods of OnDelete DaemonSets on ${node}`, (server) =>
         deleteOnDeletePodsAt(server, node),
       ),
     namespacesWithout: ({ bundle, ...servers }) =>
@@ -196,7 +196,7 @@ export function createKubernetes(): Kubernetes {
         restartWorkload(server, workload, reason),
       ),
     unpublishClientCa: ({ key, certificate, ...servers }) =>
-      pool.call(servers, 'taking an old CA out of what is published', (server) =>
+      pool.call(servers, 'removing an old CA from the published client CAs', (server) =>
         unpublishClientCa(server, { key, certificate }),
       ),
     lastingTokens: ({ at, ...servers }) =>

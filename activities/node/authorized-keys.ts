@@ -69,7 +69,7 @@ export function authorizedKeys({ connection, withKey, file, added }: Access): Au
       sentence: `the keys in ${file} could not be changed`,
       got: said,
       want: `a file that ${target.user} may write, and that sshd reads`,
-      fix: 'name the one that sshd reads as ssh.authorized_keys_file of the declaration',
+      fix: 'set ssh.authorized_keys_file in the declaration to the file that sshd reads',
       remedy: 'never',
     });
   };

@@ -33,7 +33,7 @@ const forever = 2 ** 31 - 1;
 /** Follows Docker's events. Returns when the signal ends it; throws CkeError NodeUnreachable or DockerFailed when the stream ends by itself. */
 export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: FollowEvents): Promise<void> {
   if (signal.aborted) return;
-  const doing = 'tell what happens to containers';
+  const doing = 'stream container events';
   const follow = engine.call({
     doing,
     channel: 'stream',

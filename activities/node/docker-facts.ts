@@ -55,7 +55,7 @@ export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
   const before = Date.now();
   const answer = await engine.call({
     ...ask,
-    doing: 'tell about itself',
+    doing: 'report its system information',
     use: (docker: Abortable, abortSignal) => docker.info({ abortSignal }),
   });
   const after = Date.now();

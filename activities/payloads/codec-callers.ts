@@ -70,7 +70,7 @@ export async function codecRefusal(
     return `the token is missing or wrong: temporal.codec_token_file of the settings names the file with it; or ${howToLogIn}`;
   if (!isThisMachine(asked.socket.remoteAddress))
     return `the request comes from ${asked.socket.remoteAddress}, not from this machine: ${howToLogIn}`;
-  if (path === '/encode') return `only who is logged in may encrypt: ${howToLogIn}`;
+  if (path === '/encode') return `encrypting requires a login: ${howToLogIn}`;
   return undefined;
 }
 

@@ -66,7 +66,7 @@ export async function clustersWithCredentials(directory: string): Promise<string
 function unusable(path: string, got: string, mode?: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${path}: the keys for what goes to Temporal cannot be used`,
+    message: `${path}: the encryption keys for Temporal payloads cannot be used`,
     got,
     ...(mode !== undefined && { want: `mode ${mode}` }),
     fix: mode === undefined ? 'remove the file, then: cke-client init CLUSTER' : `chmod ${mode} ${path}`,

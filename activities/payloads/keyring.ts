@@ -82,7 +82,7 @@ function keyOf(keys: PayloadKeys | undefined, id: string): PayloadKey | undefine
 function noKey(got: string): CkeError {
   return new CkeError({
     code: 'NotInitialised',
-    message: 'what goes to Temporal is encrypted, and this machine lacks the key',
+    message: 'this machine lacks the key that encrypts Temporal payloads',
     got,
     fix: 'cke-client init CLUSTER on this machine, then repeat the command',
     remedy: 'retry',

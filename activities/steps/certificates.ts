@@ -72,7 +72,7 @@ function notTakenUp(mandate: ComponentMandate, got: string, want: string): CkeEr
     node: mandate.node,
     got,
     want,
-    fix: 'it is restarted as soon as the others allow it',
+    fix: 'it will be restarted as soon as that is safe',
     remedy: 'never',
   });
 }

@@ -146,7 +146,7 @@ function foreign({ node, component, cluster }: ComponentMandate, found: string |
 export function gone({ node, component }: Pick<ComponentMandate, 'node' | 'component'>): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `the container of ${component} on ${node} is gone: it is looked at again`,
+    message: `the container of ${component} on ${node} is gone: the node will be observed again`,
     node,
     remedy: 'never',
   });

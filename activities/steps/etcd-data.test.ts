@@ -20,7 +20,7 @@ const portsOf = (dataVersion: string | undefined) =>
 test.each<[question: string, runs: string, data: string | undefined, says: string | undefined]>([
   ['it was told to go back', 'v3.7.4', '3.6.0', undefined],
   ['its data are newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
-  ['it does not tell', 'v3.7.4', undefined, 'it does not tell the version of its data'],
+  ['it does not tell', 'v3.7.4', undefined, 'the member does not report its data version'],
   ['it goes up: nothing is asked', 'v3.6.15', undefined, undefined],
 ])('may a member be replaced by etcd 3.6 when %s?', async (_question, runs, data, says) => {
   const asked = demandReadableData(portsOf(data), declaration, { node: 'cp-1', image: etcd(runs) });
@@ -50,5 +50,5 @@ test('a member that runs is asked before it is stopped', async () => {
     node: 'cp-1',
     containerId: 'etcd-id',
   });
-  await expect(restarted).rejects.toThrow('the etcd member on cp-1 does not go back to 3.6');
+  await expect(restarted).rejects.toThrow('the etcd member on cp-1 is not downgraded to 3.6');
 });

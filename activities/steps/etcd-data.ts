@@ -31,9 +31,9 @@ export async function demandReadableData(
   if (data !== undefined && !isOlderMinor(wanted, data)) return;
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `the etcd member on ${node} does not go back to ${minorOf(wanted)}, which may not read its data`,
+    message: `the etcd member on ${node} is not downgraded to ${minorOf(wanted)}: that version may be unable to read its data`,
     node,
-    got: data === undefined ? 'it does not tell the version of its data' : `data of etcd ${minorOf(data)}`,
+    got: data === undefined ? 'the member does not report its data version' : `data of etcd ${minorOf(data)}`,
     fix: `declare images: {etcd: "${image}"}, or first tell etcd to go back: etcdctl downgrade enable ${minorOf(wanted)}`,
     remedy: 'never',
   });

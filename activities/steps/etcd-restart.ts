@@ -115,7 +115,7 @@ async function demandRestartable(ports: EtcdPorts, mandate: NodeMandate, declara
   if (to === undefined) return;
   await handOver(ports, mandate, { reach: await access(ports, declaration), to });
   if ((await look()) !== undefined)
-    throw atRisk(mandate.node, 'it leads again, although another was given the leadership');
+    throw atRisk(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }
 
 function atRisk(node: string, because: string): CkeError {

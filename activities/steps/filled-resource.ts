@@ -71,7 +71,7 @@ const base64 = (text: string): string => Buffer.from(text).toString('base64');
 function contentLost(of: { namespace: string; name: string; secretVersion: number }): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `Vault does not hold version ${of.secretVersion} of what Secret ${of.namespace}/${of.name} holds`,
+    message: `Vault lacks version ${of.secretVersion} of the data of Secret ${of.namespace}/${of.name}`,
     fix: 'cke-client resource set FILE, with the Secret in it',
     remedy: 'never',
   });

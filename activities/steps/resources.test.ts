@@ -91,7 +91,7 @@ test.each([
   calls.resourceSecret.mockResolvedValue(content);
   await apply();
   expect(calls.applyResource).not.toHaveBeenCalled();
-  expect(records.get(key)?.refused?.because).toContain('does not hold version 2');
+  expect(records.get(key)?.refused?.because).toContain('lacks version 2');
 });
 
 test('an object that is to stay stays, though its definition was never accepted', async () => {

@@ -108,7 +108,7 @@ function unanswered({ endpoints, files, because }: Pick<StoreOptions, 'endpoints
     message: `the management etcd (${endpoints.join(', ')}) does not answer`,
     got: because,
     want: 'a majority of its members running, and the client certificate of the settings accepted',
-    fix: `start etcd (docker compose up --detach etcd); how it is: docker compose exec etcd ${health}${elsewhere}`,
+    fix: `start etcd (docker compose up --detach etcd); check its health: docker compose exec etcd ${health}${elsewhere}`,
     remedy: 'retry',
   });
 }

@@ -35,7 +35,7 @@ export function storeLeases(connection: StoreConnection, now: () => Date): Lease
         message: `${node} is paused by ${standing?.holder ?? 'somebody else'}`,
         node,
         ...(standing && { got: `since ${standing.at}: ${standing.because}` }),
-        fix: `cke-client resume --node ${node}, when that is over`,
+        fix: `cke-client resume --node ${node}, once the work on the node is finished`,
         remedy: 'never',
       });
     },

@@ -156,7 +156,7 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
 function overtaken(cluster: string): CkeError {
   return new CkeError({
     code: 'StoreConflict',
-    message: `${cluster}: it was rebuilt while resources were stored`,
+    message: `${cluster}: the cluster was recreated while its resources were being stored`,
     remedy: 'retry',
   });
 }

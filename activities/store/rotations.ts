@@ -39,7 +39,7 @@ export function storeRotations(connection: StoreConnection): Rotations {
       }
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: others ask for rotations at the same time`,
+        message: `${cluster}: too many concurrent requests to rotate certificates`,
         remedy: 'retry',
       });
     },

@@ -42,7 +42,7 @@ export function parseValue<T>(key: string, text: string, schema: z.ZodType<T>): 
   const [issue] = parsed.error.issues;
   throw new CkeError({
     code: 'StoreUnavailable',
-    message: `${key} in the management etcd is not as this program writes it`,
+    message: `${key} in the management etcd has an unexpected format`,
     got: issue ? `${issue.path.join('.') || 'value'}: ${issue.message}` : 'nothing that can be read',
     want: 'a value written by this version of the program or an older one',
     fix: `look at it: docker compose exec etcd etcdctl get ${key}`,

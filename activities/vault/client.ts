@@ -203,7 +203,7 @@ function demandHttps(address: string): string {
     code: 'SettingsInvalid',
     message: 'an address of Vault in the settings is not usable',
     ...(url === undefined ? {} : { got: `${url.protocol}//${url.host}${url.pathname}` }),
-    want: 'https://host:port, and nothing else: the AppRole’s secret travels there',
+    want: 'https://host:port and nothing else: the AppRole’s secret is sent to this address',
     fix: 'correct vault.addresses in the settings; give Vault’s listener a certificate',
     remedy: 'never',
   });

@@ -91,7 +91,7 @@ const reasons: Record<string, { got: string; fix?: string }> = {
   ECONNRESET: { got: 'it closed the connection' },
   EHOSTUNREACH: { got: 'no route to host' },
   ENOTFOUND: { got: 'the host name is not known' },
-  EPROTO: { got: 'what answers there does not speak TLS' },
+  EPROTO: { got: 'the server at this address does not speak TLS' },
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: wrongAuthority,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: wrongAuthority,
   SELF_SIGNED_CERT_IN_CHAIN: wrongAuthority,

@@ -31,7 +31,10 @@ export async function authoritiesToMove({ client, token, cluster }: OperatorCall
   const own = authorities.filter((authority) => isThere(authorityMount(cluster, authority)));
   const nowhere = authorities.filter((authority) => !open.includes(authority) && !own.includes(authority));
   if (nowhere.length > 0)
-    throw refused(`Vault has no CA at ${nowhere.map(ckeMount).join(', ')}`, `see that it is CKE's`);
+    throw refused(
+      `Vault has no CA at ${nowhere.map(ckeMount).join(', ')}`,
+      `check that this is the Vault that CKE uses`,
+    );
   const doubled = open.filter((authority) => own.includes(authority));
   if (doubled.length === 0) return open;
   throw refused(
@@ -63,7 +66,7 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);
   const issuer = (await client.read({ path: `${mount}/issuer/default`, token, shape: named }))?.data;
-  if (issuer === undefined) throw refused(`${mount} has no CA`, "see that it is CKE's Vault");
+  if (issuer === undefined) throw refused(`${mount} has no CA`, 'check that this is the Vault that CKE uses');
   if (issuer.issuer_name !== '') return;
   const roles = await client.list({ path: `${mount}/roles`, token, shape: listed });
   for (const role of roles?.data.keys ?? []) await client.remove({ path: `${mount}/roles/${role}`, token });

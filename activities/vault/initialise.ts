@@ -112,7 +112,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
       ...(await updatePolicies(call, { namespace })),
     ];
     const dropped = await dropOtherRoles(call);
-    const made = payloads.done === 'written' ? [`made the first key for what goes to Temporal`] : [];
+    const made = payloads.done === 'written' ? [`created the first encryption key for Temporal payloads`] : [];
     return {
       call,
       changes: [...imported, ...mounted, ...stored, ...made, ...kms, ...roles, ...allowed, ...dropped],

@@ -58,7 +58,7 @@ export function differencesFromRequest(
   const hours = (leaf.validToDate.getTime() - Date.now()) / 3_600_000;
   if (hours < request.lifetimeHours * 0.9)
     differences.push(`it ends in ${hours.toFixed(1)} hours, want ${request.lifetimeHours}`);
-  if (!leaf.checkPrivateKey(createPrivateKey(privateKey))) differences.push('its key is another one');
+  if (!leaf.checkPrivateKey(createPrivateKey(privateKey))) differences.push('it does not match its private key');
   return differences;
 }
 

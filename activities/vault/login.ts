@@ -160,7 +160,7 @@ function beyondRole(cluster: string, { name, role }: Person): Complaint {
     ...(role === 'administrator'
       ? { want: 'the manager itself', fix: 'run the same command on the manager' }
       : {
-          want: 'operator for kubeconfigs and the content of Secrets, administrator for SSH keys and everything else',
+          want: 'the role operator for kubeconfigs and the content of Secrets; the role administrator for SSH keys and everything else',
           fix: newLoginText({ name, role: role === 'operator' ? 'administrator' : 'operator' }),
         }),
     remedy: 'never',

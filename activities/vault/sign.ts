@@ -58,7 +58,7 @@ async function sign({ client, token, asked }: { client: VaultClient; token: stri
   if (differences.length > 0)
     throw new CkeError({
       code: 'VaultFailed',
-      message: `Vault signed another certificate than ${request.commonName} asked for`,
+      message: `the certificate that Vault signed differs from the request of ${request.commonName}`,
       got: differences.join('; '),
       remedy: 'never',
     });
@@ -111,7 +111,7 @@ function differencesFromApproved(certificate: string, { request, publicKey, seco
   return [
     ...differencesFromRequest({ certificate }, wanted),
     ...(leaf.ca ? ['it is a CA'] : []),
-    ...(leaf.publicKey.equals(publicKey) ? [] : ['its key is another one']),
+    ...(leaf.publicKey.equals(publicKey) ? [] : ['its public key is not the requested one']),
   ];
 }
 

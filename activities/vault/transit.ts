@@ -40,7 +40,7 @@ function wrongType(cluster: string, type: string): CkeError {
     message: `${cluster}: the transit key can neither wrap nor unwrap`,
     got: `${transitKeyPath(cluster)} of type ${type}`,
     want: 'type aes256-gcm96',
-    fix: `no Secret can have been written with it: have an operator delete it, then: cke-client init ${cluster} --kms-from CIDR`,
+    fix: `have an operator delete the key (no Secret can be encrypted with it), then run: cke-client init ${cluster} --kms-from CIDR`,
     remedy: 'never',
   });
 }

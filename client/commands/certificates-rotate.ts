@@ -36,7 +36,7 @@ export async function rotateCertificates(session: Session, options: RotateOption
   for (;;) {
     const { stage, generation } = await handle.query(renewalProgress);
     if (stage !== 'asking') {
-      stderr.write(`${cluster}: generation ${generation} is wanted\n`);
+      stderr.write(`${cluster}: requested certificates of generation ${generation}\n`);
       break;
     }
     const { status } = await handle.describe();

@@ -62,7 +62,7 @@ async function examineServers(session: Session, options: DoctorOptions, report: 
   if (cluster === undefined) return void report(skipped('vault', 'no cluster to log in for'));
   report(await checked('vault', () => checkVault(session, cluster)));
   if (store) for (const result of await checkKms(session, cluster)) report(result);
-  if (!worker) return void report(skipped('nodes', 'no worker looks at them'));
+  if (!worker) return void report(skipped('nodes', 'no worker is available to check them'));
   for (const result of await checkNodes(session, cluster)) report(result);
 }
 

@@ -42,7 +42,7 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
 function lossNotAccepted(cluster: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
-    message: `nothing was changed: etcd of ${cluster} is only restored when what came after the snapshot may be lost`,
+    message: `nothing was changed: restoring etcd of ${cluster} loses all changes since the snapshot, and you have not accepted that`,
     fix: 'add --accept-loss',
     remedy: 'never',
   });

@@ -32,7 +32,9 @@ export async function printLoginFile(person: string, options: LoginFileOptions):
   const file = await makeLoginFile(person, options);
   const unlimited = await unlimitedText(person, options);
   stdout.write(file);
-  stderr.write(`the file lasts ${options.ttl} days, and opens the manager: send it as you would a key.\n`);
+  stderr.write(
+    `the file is valid for ${options.ttl} days and gives access to the manager: send it as securely as a private key.\n`,
+  );
   stderr.write('Next, on the other machine: cke-client login FILE\n');
   stderr.write(unlimited);
 }
@@ -44,7 +46,7 @@ async function unlimitedText(person: string, options: LoginFileOptions): Promise
   if (settings.vault.cert_file !== undefined) return '';
   const state = await withStore(settings, (store) => store.access.state());
   if (state === 'off')
-    return `${person} is not held to a role yet: the management etcd gives each login all rights, as login files of release 0.1.0 may be in use.
+    return `the role of ${person} is not enforced yet: the management etcd gives each login all rights, as login files of release 0.1.0 may be in use.
 When everybody has a new login file: docker compose exec etcd etcdctl auth enable\n`;
   return state === 'no roles' && options.role !== undefined
     ? `the management etcd has no roles, so --role limits only what ${person} gets from Vault\n`
@@ -68,7 +70,10 @@ async function makeLoginFile(person: string, options: LoginFileOptions): Promise
     ...(ssh !== undefined && { ssh }),
     ...(address !== undefined && { address }),
   });
-  return loginFileText(login, `For ${person}: cke-client login FILE. It opens the manager: keep it like a key.`);
+  return loginFileText(
+    login,
+    `For ${person}: cke-client login FILE. It gives access to the manager: keep it as safe as a private key.`,
+  );
 }
 
 /** The person's role. Undefined when people log in to Vault with the client certificate: Vault gives every such login all rights. */

@@ -13,7 +13,7 @@ export async function login(argument: string | undefined, options: FileOptions):
   const file = demandFile(argument, options, 'login.cke');
   const read = readLoginFile(file === '-' ? await text(stdin) : textOf(file), file);
   saveContext(read);
-  const left = file === '-' ? '' : `${file} is not needed any more, and opens the manager: delete it.\n`;
+  const left = file === '-' ? '' : `${file} is not needed any more, and gives access to the manager: delete it.\n`;
   stdout.write(`logged in to ${read.context}.\n${left}Next: cke-client status\n`);
 }
 

@@ -81,7 +81,7 @@ test.each([
   expect(said.out).toContain(out);
   const [queue = ''] = line.split(' ');
   expect(said.error).toBe(
-    `warning: bob paused ${queue}s: backups run. They begin after: cke-client ${queue} resume --cluster demo\n`,
+    `warning: bob paused ${queue}s: backups run. To let them start, run: cke-client ${queue} resume --cluster demo\n`,
   );
 });
 

@@ -152,7 +152,7 @@ test('old container runtimes are listed, but are no change: exit code 0', () => 
       'Container runtimes that Kubernetes 1.38 refuses:',
       '  w-1 has containerd 1.7.24 on Rocky Linux 9.6 (Blue Onyx)',
       '    # dnf upgrade containerd.io',
-      '  one drained node after the other: cke-client nodes prepare cluster.yaml --upgrade-runtime',
+      '  to drain and upgrade the nodes one at a time: cke-client nodes prepare cluster.yaml --upgrade-runtime',
       'Nothing to do: the cluster is as declared.',
     ].join('\n'),
   );

@@ -54,7 +54,7 @@ export function rotationText({ state, servers }: SshKeyRotation): string {
   const own = servers.filter((one) => one.state === 'has a key of its own').map(({ server }) => server);
   const changed = servers.filter((one: ServerOutcome) => one.state === 'done').length;
   const ends = {
-    done: `The new key opens ${count(changed, 'server')}, the old one none.`,
+    done: `The new key works on ${count(changed, 'server')}; the old key was removed from them.`,
     authorising: 'The old key is still in use and works on all servers. The new one does not work everywhere yet:',
     withdrawing: 'The new key is used. The old one was not taken out everywhere:',
   };

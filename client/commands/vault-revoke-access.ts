@@ -86,7 +86,7 @@ Type yes to go on: `;
 
 function endedText(cluster: string, { secretIds, tokens }: EndedLogins): string {
   return `${cluster}: ended ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
-Certificates that were issued with an ended login stay valid. If somebody may have some: cke-client certificates rotate-ca kubernetes
+Certificates issued with a revoked login stay valid. If an attacker may hold any, run: cke-client certificates rotate-ca kubernetes
 `;
 }
 

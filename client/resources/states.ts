@@ -52,7 +52,9 @@ export function meant(known: readonly ResourceKey[], kind: string, place: string
     message: only === undefined ? `no ${kind} ${place} is defined here` : `which ${kind} ${place}? There are several`,
     ...(only === undefined ? {} : { got: found.map((key) => placeOf(key)).join(', ') }),
     fix:
-      only === undefined && near !== undefined ? `did you mean ${near}?` : 'cke-client resource list tells all of them',
+      only === undefined && near !== undefined
+        ? `did you mean ${near}?`
+        : 'cke-client resource list shows all resources',
     remedy: 'never',
   });
 }

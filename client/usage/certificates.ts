@@ -14,7 +14,7 @@ export function certificatesCommand(): Command {
 
 function listCertificatesCommand(): Command {
   const command = new Command('list')
-    .description('list the certificates on the nodes, with their ends and renewal times')
+    .description('list the certificates on the nodes, with their expiry and renewal times')
     .action(callsManager(async () => (await import('../commands/certificates-list.ts')).listCertificates));
   return withExamples(withOutput(withCluster(withScope(command))), [
     'cke-client certificates list',
@@ -54,7 +54,7 @@ function rotateCaCommand(): Command {
     .addOption(
       new Option('--without <node>', 'do not wait for this node; may be repeated').argParser(collect).default([]),
     )
-    .option('--restart-pods', 'restart the workloads whose pods know the old CA only')
+    .option('--restart-pods', 'restart the workloads whose pods trust only the old CA')
     .option('--leave-pods', 'do not wait for pods that know the old CA only')
     .action(callsManager(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
   withYes(command, 'do not ask, where the declaration demands approval for the rotation of a CA');

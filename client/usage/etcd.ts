@@ -49,7 +49,7 @@ function etcdDrillCommand(): Command {
 
 function etcdRestoreCommand(): Command {
   const command = new Command('restore')
-    .description('restore etcd from a snapshot; only where its quorum is lost for good')
+    .description('restore etcd from a snapshot; only if its quorum is permanently lost')
     .argument(
       '<snapshot>',
       "as etcd backups lists it: machine:/path on the worker's machine, or s3://bucket/key",
@@ -57,7 +57,7 @@ function etcdRestoreCommand(): Command {
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')
     .action(callsManager(async () => (await import('../commands/etcd-restore.ts')).restoreEtcd));
-  withWait(command, { habit: 'waits', help: 'return as soon as it is on record' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withConfirm(withDryRun(withLost(command))))), [
     'cke-client etcd backups',
     'cke-client etcd restore s3://backups/prod/2026-01-01T00-00-00-000Z-revision-4711.db --dry-run',
@@ -68,11 +68,11 @@ function etcdRestoreCommand(): Command {
 
 function etcdRecoverCommand(): Command {
   const command = new Command('recover')
-    .description('start etcd again from the data of one member; only where its quorum is lost for good')
+    .description('start etcd again from the data of one member; only if its quorum is permanently lost')
     .requiredOption('--from <node>', 'the control plane whose data are intact')
     .action(callsManager(async () => (await import('../commands/etcd-recover.ts')).recoverEtcd));
   withYes(command, 'do not ask before the API servers stop');
-  withWait(command, { habit: 'waits', help: 'return as soon as it is on record' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withDryRun(withLost(command)))), [
     'cke-client etcd recover --from cp-1 --dry-run',
     'cke-client etcd recover --from cp-1',
@@ -83,7 +83,7 @@ function addEtcdUserCommand(): Command {
   const command = new Command('add')
     .description('make a user that may read and write the keys below a prefix, and print a certificate for it, as JSON')
     .argument('<name>', 'name of the user')
-    .requiredOption('--prefix <prefix>', 'of the keys that it may read and write')
+    .requiredOption('--prefix <prefix>', 'prefix of the keys that the user may read and write')
     .option('--role <role>', 'role with these rights (default: one with the name of the user)')
     .addOption(
       new Option(

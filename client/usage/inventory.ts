@@ -24,7 +24,7 @@ export function inventoryCommand(): Command {
 
 function setInventoryCommand(): Command {
   const command = new Command('set')
-    .description('store a template: a cluster.yaml whose machines an inventory names')
+    .description('store a template: a cluster.yaml whose nodes come from an inventory')
     .argument('<template>', 'template.yaml, or - for standard input')
     .action(callsManager(async () => (await import('../commands/inventory-set.ts')).setTemplate));
   return withExamples(withOutput(withConfig(command)), ['cke-client inventory set template.yaml']);

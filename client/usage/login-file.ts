@@ -20,7 +20,7 @@ role allows: without --role, that is everything. ${tokenNote}`,
     .addOption(new Option('--role <role>', 'what the person may do (default: administrator)').choices(personRoles))
     .option('--ssh <user@host>', 'how the other machine reaches the manager by ssh, when its ports are closed')
     .option('--address <host>', 'host of the manager’s servers for the other machine (default: as in the settings)')
-    .option('--name <context>', 'what the manager is called there (default: its host)')
+    .option('--name <context>', 'context name of the manager on the other machine (default: the manager’s host name)')
     .addOption(
       new Option('--ttl <duration>', 'how long it lasts, in whole days')
         .argParser(wholeDays)

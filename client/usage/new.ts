@@ -8,7 +8,7 @@ export function newCommand(): Command {
   const command = new Command('new')
     .summary('write a commented cluster.yaml for a new cluster')
     .description(
-      `write a commented cluster.yaml for a new cluster; asks what no flag says
+      `write a commented cluster.yaml for a new cluster; prompts for values not given as flags
 
 It also shows the SSH host keys of the servers, and writes them into the file after a yes.`,
     )

@@ -4,7 +4,7 @@ import { callsManager } from './action.ts';
 
 export function reconcileCommand(): Command {
   const command = new Command('reconcile')
-    .description('compare the cluster with its declaration now, and put right what differs')
+    .description('compare the cluster with its declaration now, and fix the differences')
     .action(callsManager(async () => (await import('../commands/reconcile.ts')).reconcile));
   withWait(command, { habit: 'returns', help: 'show progress and wait until it is done' });
   return withExamples(withOutput(withCluster(command)), [

@@ -22,7 +22,7 @@ function setResourcesCommand(): Command {
     .description('define objects: they are applied at once, and restored when somebody changes them')
     .usage('[options] <source...>')
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
-    .option('--prune', 'delete what is defined and not in the sources')
+    .option('--prune', 'delete defined objects that are not in the sources')
     .action(callsManager(async () => (await import('../commands/resource-set.ts')).setResources));
   withWait(command, { habit: 'returns', help: 'show progress and wait until they are applied' });
   return withExamples(withOutput(withCluster(withSources(command))), [

@@ -12,6 +12,6 @@ export function validateCommand(): Command {
   return withExamples(withOutput(withFile(command)), [
     'cke-client validate cluster.yaml',
     'cke-client validate cluster.yaml --output json',
-    'cke-client validate cluster.yaml --output yaml   # every default filled in; validate takes that, too',
+    'cke-client validate cluster.yaml --output yaml   # every default filled in; the output is valid input',
   ]);
 }

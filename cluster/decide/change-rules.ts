@@ -76,7 +76,7 @@ function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, 
     present: voters.length,
     what: 'members of etcd',
     leaving: voters.flatMap(({ node }) => (after.includes(node) ? [] : node)).toSorted(),
-    otherwise: 'wait until what was accepted before has converged',
+    otherwise: 'wait until the previous change has converged',
   });
 }
 
@@ -93,7 +93,7 @@ function marginProblems(voters: Members, leaving: string[]): Problem[] {
       .map(({ node }) => node)
       .toSorted()
       .join(', ')} in sync would leave while ${sick}`,
-    'all members that stay in sync',
+    'all remaining members in sync',
     `${synced} of the ${left.length} that stay are in sync and ${quorum(left.length)} are a quorum: margin ${synced - quorum(left.length)}; bring back or replace ${down.map(({ node }) => node).join(', ')} first`,
   );
 }

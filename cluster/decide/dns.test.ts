@@ -67,7 +67,7 @@ test.each<[string, Partial<IdlePod>, RegExp]>([
   [
     'has no image',
     { state: 'pulling', because: 'x509' },
-    /^have worker-1 reach the registry, or correct images.coredns/,
+    /^make the registry reachable from worker-1, or correct images.coredns/,
   ],
   ['runs and is not ready', { state: 'running' }, /^kubectl --namespace kube-system logs cluster-dns-1/],
   [

@@ -71,7 +71,8 @@ function cure({ name, node = '', state, because }: IdlePod, { image, workload }:
   if (program !== undefined) return bringing(program, node, images['cni-plugins']);
   if (state === 'missing')
     return `${admitting(because)}, then: kubectl --namespace kube-system rollout restart ${workload} ${name}`;
-  if (state === 'pulling') return `have ${node} reach the registry, or correct images.${image} in cluster.yaml`;
+  if (state === 'pulling')
+    return `make the registry reachable from ${node}, or correct images.${image} in cluster.yaml`;
   if (state === 'running') return `kubectl --namespace kube-system logs ${name} --all-containers`;
   if (state === 'crashing') return `kubectl --namespace kube-system logs ${name} --all-containers --previous`;
   return `kubectl --namespace kube-system describe pod ${name}`;
@@ -93,5 +94,5 @@ function admitting(because: string): string {
   const webhook = /webhook "([^"]+)"/.exec(because)?.[1];
   if (webhook !== undefined) return `have webhook ${webhook} leave kube-system alone, or repair it`;
   if (because.includes('exceeded quota')) return 'raise the ResourceQuota of kube-system';
-  return 'remove what refuses it';
+  return 'remove the policy or admission rule that rejects the pod';
 }

@@ -59,6 +59,6 @@ function unobservable(reason: string, members: Placement[], { blockers }: Contri
   const able = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));
   if (able.length >= quorum(members.length) && able.some(isComingUp))
     return { ...nothing, waits: [{ on: 'etcd', because, until: 'started' }] };
-  const fix = 'bring back a majority of its members; cke-client why <node> tells what each of them says';
+  const fix = 'bring back a majority of its members; cke-client why <node> shows the state of each member';
   return { ...nothing, blockers: [{ gate: 'I-01', code: 'EtcdUnavailable', component: 'etcd', because, fix }] };
 }

@@ -39,7 +39,7 @@ export function forecast(facts: Facts): Forecast {
     if (rounds.length > most) return ended(rounds, `it looks ${most} rounds ahead, and more follow`);
     const round = roundOf(plan);
     const text = JSON.stringify(round);
-    if (seen.has(text)) return ended(rounds, `what follows depends on what "${round.steps[0]?.title}" brings about`);
+    if (seen.has(text)) return ended(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
     seen.add(text);
     rounds.push(round);
     for (const step of plan.steps) observation = predict(step, { declaration: facts.declaration, observation });

@@ -109,7 +109,7 @@ describe('the provider is left', () => {
       gone('kube-apiserver', 'cp-1'),
     )(cluster(settled, { encryption: leftVault }));
     expect(steps(facts).join()).not.toContain('run kube-apiserver on cp-1');
-    expect(says(facts)).toContain('declare provider kms with its vault until');
+    expect(says(facts)).toContain('declare it again, with provider kms, until');
   });
 
   test('an API server has the plugin in its configuration still: it stays', () => {

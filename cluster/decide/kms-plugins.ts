@@ -37,7 +37,7 @@ const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean => r
 
 /** Vault's address is only in the declaration; without it the plugin can't be recreated. */
 const leftTooSoon =
-  '; Secrets still need it, and the declaration no longer names its Vault: declare provider kms with its vault until secrets rotate-key has ended';
+  '; Secrets still need vault-kms, but secrets_encryption.vault is no longer declared: declare it again, with provider kms, until secrets rotate-key has finished';
 
 /** Whether the API server of this node uses the plugin, or is about to. Then the plugin stays, whatever is declared. */
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {

@@ -102,7 +102,7 @@ function rejections(facts: Facts, findings: ResourceFindings): Blocker[] {
         gate: 'approval-rejected',
         code: 'ApprovalRefused',
         because: `the definition of ${target} was deleted, and ${answer.by} rejected the deletion of the object`,
-        fix: 'define it again with cke-client resource set FILE; with the annotation cke.cybozu.com/prune: disabled it stays when its definition goes',
+        fix: 'define it again with cke-client resource set FILE; with the annotation cke.cybozu.com/prune: disabled the object is kept when its definition is deleted',
       },
     ];
   });

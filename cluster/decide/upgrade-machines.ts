@@ -60,7 +60,7 @@ function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const finding = {
     code: 'cgroup-version',
     want: 'cgroup version 2 on every node, or failCgroupV1: false in the configuration of kubelet',
-    hint: `cgroup version 1 on ${names}: kubelet ${minorOf(version)} does not start there unless it is told to. With this file, cke-client nodes prepare has the command that boots them with version 2`,
+    hint: `cgroup version 1 on ${names}: kubelet ${minorOf(version)} does not start there unless failCgroupV1 is false. Run cke-client nodes prepare with this file to get the command that boots them with version 2`,
   };
   return [problemAt(['kubernetes_version'], wished.kubernetes_version, finding)];
 }

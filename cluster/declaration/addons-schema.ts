@@ -15,8 +15,8 @@ const addonSchema = placed(
       .describe('`https://…`, or a file on the machine that applies; manifests in YAML or JSON.'),
     sha256: matching(/^[0-9a-f]{64}$/, {
       want: '64 hexadecimal digits, lower case',
-      hint: 'what sha256sum says of the manifests',
-    }).describe('SHA-256 of the manifests: other ones are refused.'),
+      hint: 'the output of sha256sum for the manifests',
+    }).describe('SHA-256 of the manifests. Manifests with another hash are refused.'),
     images: z
       .record(z.string().min(1).max(512), checked(z.string(), imageFinding))
       .default({})
@@ -37,7 +37,7 @@ const twice: Finding = {
 const unknown: Finding = {
   code: 'missing-field',
   want: `a source; only ${known} have a default one`,
-  hint: 'an address or a file; of a Helm chart (cilium, for one) the file that helm template prints',
+  hint: 'a URL or a file; for a Helm chart such as cilium, a file with the output of helm template',
 };
 
 function nameFinding(text: string): Finding | undefined {

@@ -65,7 +65,7 @@ const leadingZero = (text: string): Finding => ({
 const notCanonical = (canonical: string): Finding => ({
   code: 'address-not-canonical',
   want: canonical,
-  hint: 'write addresses in their canonical form, so that the same address is never two',
+  hint: 'write addresses in their canonical form, so that one address never has two spellings',
 });
 
 /** Bounds of a subnet's prefix length, by family. */

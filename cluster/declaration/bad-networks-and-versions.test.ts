@@ -22,7 +22,7 @@ const cases = [
   bad('37', 'version v1.35.0-evil;', { source: document({ x: 'kubernetes_version: v1.35.0-evil;' }), code: 'invalid-version', }),
   bad('37', 'a minor that is not supported', { source: document({ x: 'kubernetes_version: 1.31.2' }), code: 'unsupported-version', says: /1\.33, 1\.34, 1\.35/, }),
   bad('40', 'etcd below the floor', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' }), code: 'etcd-version', says: /3\.6 from 3\.6\.14 on/, }),
-  bad('40', 'the first etcd 3.7, which has the same holes', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.7.0"}' }), code: 'etcd-version', says: /3\.7 from 3\.7\.1 on.*security floor/, }),
+  bad('40', 'the first etcd 3.7, which has the same holes', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.7.0"}' }), code: 'etcd-version', says: /3\.7 from 3\.7\.1 on.*older versions are insecure/, }),
   bad('40', 'an etcd that came out later', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.8.0"}' }), code: 'etcd-version', says: /3\.6 from .* or 3\.7 from/, }),
   bad('41', 'image without digest where digests are required', { source: document({ x: 'images: {require_digests: true}' }), code: 'digest-required', path: '/images/etcd', }),
   bad('41', 'image of another minor', { source: document({ x: 'images: {kube-apiserver: "registry.k8s.io/kube-apiserver:v1.33.1"}' }), code: 'image-version', }),

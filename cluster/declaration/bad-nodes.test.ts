@@ -10,7 +10,7 @@ const key = `SHA256:${'A1b2'.repeat(10)}xyz`;
 const cases = [
   bad('12', 'no nodes', { source: document({ nodes: 'nodes: []' }), code: 'too-few', path: '/nodes', says: /at least 1/, }),
   bad('13', 'no control plane', { source: document(fleet(0, 2)), code: 'control-plane-count', says: /1, 3, 5 or 7/ }),
-  bad('14', '2 control planes', { source: document(fleet(2)), code: 'control-plane-count', says: /even.*1 or 3/ }),
+  bad('14', '2 control planes', { source: document(fleet(2)), code: 'control-plane-count', says: /tolerate no more failures.*1 or 3/ }),
   bad('14', '4 control planes', { source: document(fleet(4)), code: 'control-plane-count', says: /3 or 5/ }),
   bad('14', '6 control planes', { source: document(fleet(6)), code: 'control-plane-count', says: /5 or 7/ }),
   bad('14', '9 control planes', { source: document(fleet(9)), code: 'control-plane-count', says: /too many/ }),

@@ -130,7 +130,7 @@ function versionProblems(accepted: Declaration, wished: Declaration): Problem[] 
  * their data for the previous minor, if the downgrade is enabled before the first member is replaced (S-04).
  */
 function etcdWayBack(accepted: Declaration, wished: Declaration): string {
-  const stay = `an older etcd may not read the data of a newer one. To keep what runs: images: {etcd: "${accepted.images.etcd}"}`;
+  const stay = `an older etcd may not read the data of a newer one. To keep the current version, declare images: {etcd: "${accepted.images.etcd}"}`;
   const [from, to] = [accepted, wished].map(({ images }) => versionOfImage(images.etcd));
   if (from === undefined || to === undefined || from.major !== to.major || from.minor !== to.minor + 1) return stay;
   const command = `etcdctl downgrade enable ${minorOf(to)}`;
@@ -186,7 +186,7 @@ export function overlapProblems({ present, what, leaving, otherwise }: Overlap):
       code: 'control-plane-majority',
       got: `${staying} of ${present} ${what} would stay (${leaving.join(', ')} would leave)`.slice(0, 80),
       want: `at least ${needed} of the present ${present} (majority overlap)`,
-      hint: `would leave ${staying} < quorum ${needed}: ${otherwise}, or declare update_strategy.rolling_replace: true, and it is done one by one (rolling)`,
+      hint: `would leave ${staying} < quorum ${needed}: ${otherwise}, or declare update_strategy.rolling_replace: true to have them replaced one by one`,
     }),
   ];
 }
@@ -200,7 +200,7 @@ function nameProblems(accepted: Declaration, wished: Declaration): Problem[] {
   const finding = {
     code: 'name-in-use',
     want: 'a name that no other cluster has',
-    hint: `${accepted.name} runs on ${shown.join(', ')}${accepted.nodes.length > 3 ? ', …' : ''}, and not one of these machines is in this declaration: another cluster needs a name of its own; to move this one, exchange its nodes a part at a time`,
+    hint: `${accepted.name} runs on ${shown.join(', ')}${accepted.nodes.length > 3 ? ', …' : ''}, and not one of these machines is in this declaration: another cluster needs a name of its own; to move this one, replace its nodes a few at a time`,
   };
   return [problemAt(['name'], wished.name, finding)];
 }

@@ -81,7 +81,7 @@ function riversFinding({ name, value }: { name: string; value: string }): Findin
 const controlCharacter: Finding = {
   code: 'control-character',
   want: 'printable text',
-  hint: 'an argument with a control character (newline, NUL, …) is never meant',
+  hint: 'remove the control character (newline, NUL, …) from the argument',
 };
 
 const onePerEntry: Finding = {

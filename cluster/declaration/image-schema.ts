@@ -75,6 +75,6 @@ function etcdFinding(text: string | undefined): Finding | undefined {
   const first = parseVersion(etcdMinors[minorOf(version)]?.firstTrusted ?? '');
   if (first !== undefined && compareVersions(version, first) >= 0) return undefined;
   const hint =
-    'older ones are below the security floor: they leak watches past authorisation and can be exhausted without it. The rules that keep etcd’s data safe are not proven with newer minors';
+    'older versions are insecure: watches can bypass authorisation, and unauthorised clients can exhaust etcd. Newer minors are not tested with the rules that protect etcd’s data';
   return { code: 'etcd-version', want: trustedEtcd, hint };
 }

@@ -135,5 +135,5 @@ const countMissing = {
 const ownRole = {
   code: 'invalid-template',
   want: 'a role of its own for each template of workers',
-  hint: `labels: {${roleLabel}: compute}, as the inventory calls the machines that it is for`,
+  hint: `labels: {${roleLabel}: compute}, using the role that the inventory gives these machines`,
 };

@@ -54,12 +54,12 @@ export const rebootSchema = strict({
   boot_check_command: argv
     .default([])
     .describe(
-      'Command that prints `true` once a node has booted; address and Unix time of the reboot are appended. None: the kernel’s boot id tells.',
+      'Command that prints `true` once a node has booted; address and Unix time of the reboot are appended. If empty, a change of the kernel’s boot id is used instead.',
     ),
   max_concurrent_reboots: whole({ least: 1, most: 1000 }).default(1).describe('Nodes that reboot at the same time.'),
   command_timeout_seconds: whole({ least: 0, most: WEEK })
     .default(0)
-    .describe('Limit for one attempt; 0: 1800 for `reboot_command`, 60 for `boot_check_command`.'),
+    .describe('Timeout of one attempt, in seconds. 0 means 1800 for `reboot_command` and 60 for `boot_check_command`.'),
   command_retries: count.default(0).describe('Further attempts.'),
   command_interval: seconds.default(0).describe('Seconds between attempts.'),
   ...evictionLimits,
@@ -80,7 +80,9 @@ const repairOperation = strict({
   health_check_command: argv.min(1).describe('Command that prints `true` for a healthy machine.'),
   command_timeout_seconds: whole({ least: 0, most: WEEK }).default(30).describe('Limit of the health check; 0 = none.'),
   success_command: argv.default([]).describe('Command that runs after a successful repair.'),
-  success_command_timeout: whole({ least: 0, most: WEEK }).default(30).describe('Its limit; 0 = none.'),
+  success_command_timeout: whole({ least: 0, most: WEEK })
+    .default(30)
+    .describe('Timeout of `success_command`, in seconds; 0 means no timeout.'),
 });
 
 export const repairSchema = strict({

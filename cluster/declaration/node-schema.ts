@@ -35,7 +35,7 @@ export const nodeSchema = strict({
   annotations: attributes(z.string())
     .default({})
     .describe('Annotations of the Node object; one that is taken out here is removed there.'),
-  labels: labelsSchema.describe('Labels of the Node object; one that is taken out here is removed there.'),
+  labels: labelsSchema.describe('Labels of the Node object. Deleting a label here removes it from the Node.'),
   taints: taintsSchema.describe('Taints of the Node object.'),
   pool: z.string().exactOptional().describe('Name of the pool whose settings hold here; see `pools`.'),
   ssh: strict({

@@ -30,7 +30,7 @@ export const sshSchema = strict({
     .boolean()
     .default(false)
     .describe(
-      'Whether a new control plane without `host_key` is refused where nobody compares its key: by `apply --yes`, without a terminal, from an inventory, and while its server does not answer.',
+      'Whether to refuse a new control plane without `host_key` if nobody can verify its key: with `apply --yes`, without a terminal, from an inventory, or while its SSH server does not answer.',
     ),
 });
 
@@ -80,7 +80,7 @@ export const caRotationSchema = strict({
   token_overlap_hours: whole({ least: 0, most: 87_600 })
     .default(25)
     .describe(
-      'How long the old key still verifies tokens of service accounts. Kubelets renew mounted ones within a day; more for clients that keep theirs longer.',
+      'How long the old key still verifies tokens of service accounts. Kubelets renew mounted tokens within a day; raise this if clients keep their tokens longer.',
     ),
   pods: z
     .enum(['ask', 'restart', 'leave'])
@@ -138,7 +138,7 @@ const vaultMissing: Finding = {
 const vaultUnused: Finding = {
   code: 'conflict',
   want: 'no vault unless provider is kms',
-  hint: 'take it out: a plugin that is still in use goes on until cke-client secrets rotate-key is done',
+  hint: 'remove vault: a KMS plugin that is still in use keeps running until cke-client secrets rotate-key has finished',
 };
 
 export const etcdBackupSchema = placed(
@@ -245,7 +245,7 @@ const oneUrl: Finding = {
 export const updateStrategySchema = strict({
   max_concurrent_updates: whole({ least: 1, most: 1000 })
     .default(10)
-    .describe('Nodes of one batch of rivers, kubelet or kube-proxy.'),
+    .describe('Maximum number of nodes on which rivers, kubelet or kube-proxy is updated at the same time.'),
   max_concurrent_drains: whole({ least: 0, most: 1000 })
     .default(0)
     .describe(
@@ -254,7 +254,7 @@ export const updateStrategySchema = strict({
   api_server_drain_seconds: whole({ least: 0, most: 60 })
     .default(3)
     .describe(
-      'How long an API server that is being stopped goes on serving, withdrawn and not ready; 0 for the only one.',
+      'Seconds for which a stopping API server still answers requests after it is withdrawn and reports not ready. If it is the only API server, 0 is used.',
     ),
   rolling_replace: z
     .boolean()

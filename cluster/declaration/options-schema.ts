@@ -34,8 +34,8 @@ const kubeApi = placed(
     audit_log_path: checked(z.string(), (path) => (path === '-' ? undefined : pathFinding(path)))
       .default('-')
       .describe(
-        'Path of a file on the node, or `-` for standard output. A file is rotated: 10 of 100 MB, 30 days; ' +
-          '`--audit-log-maxsize`, `-maxbackup` and `-maxage` in `extra_args` say otherwise.',
+        'Path of a file on the node, or `-` for standard output. The file is rotated at 100 MB, and up to 10 old files are kept for 30 days; ' +
+          '`--audit-log-maxsize`, `-maxbackup` and `-maxage` in `extra_args` override this.',
       ),
   }),
   ({ audit_log_enabled, audit_log_policy }) =>
@@ -61,7 +61,7 @@ export const optionsSchema = strict({
   'kube-api': kubeApi.prefault({}).describe('kube-apiserver.'),
   'vault-kms': strict(serviceParams('vault-kms'))
     .prefault({})
-    .describe('The plugin of API servers for the provider `kms`.'),
+    .describe('The KMS plugin that API servers use with the provider `kms`.'),
   'kube-controller-manager': strict(serviceParams('kube-controller-manager'))
     .prefault({})
     .describe('kube-controller-manager.'),

@@ -131,7 +131,7 @@ function hastyCertificates({ certificates }: Declaration): Problem[] {
   return (['lifetime_hours', 'renew_before_hours'] as const).flatMap((field) => {
     if (certificates[field] >= shortHours[field]) return [];
     const hint = `an outage of the manager may last longer than this: certificates would expire before they are renewed`;
-    const finding = { code: 'short-lifetime', want: `at least ${shortHours[field]}, but for tests`, hint };
+    const finding = { code: 'short-lifetime', want: `at least ${shortHours[field]}, except in tests`, hint };
     return [problemAt(['certificates', field], certificates[field], finding)];
   });
 }

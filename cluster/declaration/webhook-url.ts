@@ -33,7 +33,7 @@ export function encryptedFinding(text: string): Finding | undefined {
       : {
           code: 'invalid-url',
           want: 'an https:// address',
-          hint: 'http:// is only called on the worker itself, by url_secret',
+          hint: 'http:// is allowed only for a webhook on the worker’s own machine, given by url_secret',
         })
   );
 }

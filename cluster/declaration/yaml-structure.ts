@@ -130,7 +130,7 @@ const unknownAlias = ({ path, line }: Position): Problem => ({
   code: 'unknown-alias',
   path: pointer(path),
   got: `an alias without an anchor at line ${line}`,
-  want: 'an alias of an anchor that stands before it',
+  want: 'an alias of an anchor that is defined earlier in the file',
   hint: 'a text that begins with * needs quotes',
   line,
 });

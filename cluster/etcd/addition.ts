@@ -142,7 +142,7 @@ export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMem
   const leader = leaderOf(etcd);
   const label = memberLabel(learner);
   if (leader?.appliedIndex === undefined) return unknown('I-07', "cannot observe the leader's applied index");
-  if (learner.appliedIndex === undefined) return unknown('I-07', `cannot observe how far ${label} is`);
+  if (learner.appliedIndex === undefined) return unknown('I-07', `cannot observe the applied index of ${label}`);
   const ahead = BigInt(leader.appliedIndex);
   const lag = ahead - BigInt(learner.appliedIndex);
   const percent = ahead / 100n;

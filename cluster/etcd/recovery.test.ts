@@ -24,7 +24,7 @@ test.each([
   ['cp-5', 'cp-2 is ahead: it has raft index 1003, and cp-5 does not report its raft index'],
   ['cp-3', 'cp-3 has no data: its directory is missing or empty'],
   ['cp-4', "cp-4 can't be looked at: no answer in 10 s"],
-  ['cp-6', 'etcd on cp-6 does not run, and writes may be in its log alone: docker start etcd'],
+  ['cp-6', 'etcd on cp-6 is stopped, so some writes may be only in its log; start it first: docker start etcd'],
   ['w-1', 'w-1 has no member of etcd'],
 ])('W-11: not with the data of %s', (from, because) => {
   const survivors = [behind, ahead, emptied, unreachable, restarted, stopped] as Survivor[];

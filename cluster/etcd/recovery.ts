@@ -23,7 +23,10 @@ export function mayRecoverFrom(from: string, survivors: readonly Survivor[]): Ve
   if (chosen.data === 'unknown') return refused('W-11', `${from} can't be looked at: ${chosen.because}`);
   if (chosen.data === 'gone') return refused('W-11', `${from} has no data: its directory is missing or empty`);
   if (chosen.process === 'stopped')
-    return refused('W-11', `etcd on ${from} does not run, and writes may be in its log alone: docker start etcd`);
+    return refused(
+      'W-11',
+      `etcd on ${from} is stopped, so some writes may be only in its log; start it first: docker start etcd`,
+    );
   const [newest] = survivors
     .filter(({ raftIndex = '0' }) => BigInt(raftIndex) > BigInt(chosen.raftIndex ?? '0'))
     .toSorted((a, b) => Number(BigInt(b.raftIndex ?? '0') - BigInt(a.raftIndex ?? '0')));

@@ -28,7 +28,7 @@ test('1,000 nodes in a few lines: alike ones together, with the first names', ()
   expect(texts.map((text) => text.split('\n')[0])).toEqual([
     `900 nodes have containerd 1.7.24, 1.7.27 on ${trixie}: w-1, w-2, w-3 and 897 more`,
     'cp-1 has cri-o 1.27.1 on Flatcar',
-    'one drained node after the other: cke-client nodes prepare cluster.yaml --upgrade-runtime',
+    'to drain and upgrade the nodes one at a time: cke-client nodes prepare cluster.yaml --upgrade-runtime',
   ]);
 });
 

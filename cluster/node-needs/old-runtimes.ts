@@ -74,7 +74,10 @@ export const upgradeCommand = 'cke-client nodes prepare cluster.yaml --upgrade-r
 /** Lists the nodes by runtime with the commands for each group, and the command that upgrades all of them. */
 export function oldRuntimeTexts(old: readonly OldRuntime[]): string[] {
   const isKnown = old.some(({ cure }) => cure.by !== 'person');
-  return [...old.map(oldRuntimeText), ...(isKnown ? [`one drained node after the other: ${upgradeCommand}`] : [])];
+  return [
+    ...old.map(oldRuntimeText),
+    ...(isKnown ? [`to drain and upgrade the nodes one at a time: ${upgradeCommand}`] : []),
+  ];
 }
 
 function oldRuntimeText({ nodes, runtime, system, cure }: OldRuntime): string {

@@ -242,7 +242,7 @@ describe('a policy that wants another person', () => {
   test('a deletion is approved by nobody as long as it is not known who deleted the definition', async () => {
     const deletion = { kind: 'delete-resource', target: 'Namespace web', revision: 0, risk: 'data-loss' as const };
     await askAbout({ ...deletion, fingerprint: 'q-1' });
-    expect(await approve('bob')).toContain('it is not on record who asked for it');
+    expect(await approve('bob')).toContain('there is no record of who requested it');
     await askAbout({ ...deletion, fingerprint: 'q-2', askedBy: 'bob' });
     expect(await approve('bob', 'q-2')).toBe(own('bob'));
     expect(await approve('alice', 'q-2')).toBe('no error');

@@ -254,7 +254,7 @@ test('is a value that this program did not write reported with its key, not used
   await raw.put(`cke/${cluster}/records/etcd`).value('{"state":"done"}').exec();
   raw.close();
   await expect(store.records.all(cluster)).rejects.toThrow(
-    `cke/${cluster}/records/etcd in the management etcd is not as`,
+    `cke/${cluster}/records/etcd in the management etcd has an unexpected format`,
   );
 });
 

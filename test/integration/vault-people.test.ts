@@ -227,8 +227,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const making = ['login-file', 'vera', '--role', 'viewer', '--ca', join(own.server.directory, 'ca')];
     await type('auth disable');
     const { stderr } = await own.cke(making);
-    expect(stderr).toContain('vera is not held to a role yet');
+    expect(stderr).toContain('the role of vera is not enforced yet');
     await type(/docker compose exec etcd etcdctl (.*)/u.exec(stderr)?.[1] ?? '');
-    expect((await own.cke(making)).stderr).not.toContain('held to a role');
+    expect((await own.cke(making)).stderr).not.toContain('is not enforced');
   });
 });

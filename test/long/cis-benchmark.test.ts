@@ -41,7 +41,7 @@ describe('a new cluster', () => {
     const mayAll = async () => (await lab.run('kubectl', ['auth', 'can-i', '*', '*'])).stdout.trim();
     await until('no rights', async () => (await mayAll()) === 'no' || undefined, { seconds: 10 });
     const { stderr } = await lab.run('cke-client', ['kubeconfig', '--cluster', cluster]);
-    expect(stderr).toContain('this kubeconfig may do nothing');
+    expect(stderr).toContain('this kubeconfig has no rights');
 
     await run('cke-client', 'resume', '--cluster', cluster);
     await until('all rights again', async () => (await mayAll()) === 'yes' || undefined, { seconds: 60 });

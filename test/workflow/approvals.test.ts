@@ -130,7 +130,7 @@ describe('an answer that does not count is refused, with the check that failed',
       expect(await refusal(answerWith(stage, approve, '00000000000000000000'))).toBe(
         'ApprovalRefused: refused: 00000000000000000000 does not wait for an answer',
       );
-      expect(await refusal(answerWith(stage, approve, ''))).toContain('the name of who gives it');
+      expect(await refusal(answerWith(stage, approve, ''))).toContain('needs a fingerprint and the person’s name');
       expect(await refusal(answerWith(stage, approve))).toBe(`ApprovalRefused: ${taken().message}`);
       expiresAt = '2020-01-01T00:00:00.000Z';
       await stage.done(await stage.request());
