@@ -1,6 +1,6 @@
 import { placements, type Facts, type Placement } from './facts.ts';
 import { whyNoPlugin } from './kms-plugins.ts';
-import { isHealthy } from './placement.ts';
+import { isHealthy, mayRecover } from './placement.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
@@ -41,8 +41,11 @@ interface Turn {
 
 function whyNotYet(facts: Facts, { one, first, all }: Turn): string | undefined {
   if (first !== one) return `waiting for the API server on ${first.node.name}: this one may recover by itself`;
-  if (!all.some(isHealthy)) return undefined;
-  return whyNotWithdrawn(facts, one.node.name);
+  if (all.some(isHealthy)) return whyNotWithdrawn(facts, one.node.name);
+  // It can't be withdrawn, and is likely to be the first API server that is healthy again.
+  return mayRecover(one)
+    ? `Docker is restarting the API server on ${one.node.name}, and no other is healthy`
+    : undefined;
 }
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;
