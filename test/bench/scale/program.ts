@@ -166,6 +166,9 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
   const more = (reads.vault + reads.etcd - atRest.vault - atRest.etcd) / restSeconds;
   const all = names.slice(healthy);
   await site.fleet({ order: 'break', nodes: all, fault: 'none' });
+  // Later measurements begin without a report about these nodes.
+  do await reconcile(bench);
+  while ((await askStatus(bench.client, cluster))?.lastReport?.outcome !== 'converged');
   return [
     [`killed container, while ${all.length} other nodes are sick, p50 / p95`, died, 'as above'],
     ['… more reads of Vault and etcd than before', `${more.toFixed(1)} a second`, '< 5'],
