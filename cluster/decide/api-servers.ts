@@ -19,7 +19,7 @@ import {
   type Placement,
 } from './facts.ts';
 import { whyNoPlugin } from './kms-plugins.ts';
-import { hasWantedSpec, isHealthy, runTarget } from './placement.ts';
+import { hasWantedSpec, isHealthy, mayRecover, runTarget } from './placement.ts';
 import { cutOff, lacksWayToEtcd, recoverInTurn } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
 import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
@@ -37,6 +37,9 @@ export const apiServers: PhaseRule = (facts) => {
   const outdated = replaceable.filter((one) => whyNoPlugin(facts, one) === undefined);
   const severed = all.filter((one) => one.condition === 'failing' && lacksWayToEtcd(facts, one));
   const waiting = recoverInTurn(facts, { all, severed });
+  // Docker's restart ends by itself, so it is waited for and not reported as a blocker.
+  const restarting = all.some(isHealthy) ? [] : waiting.filter(({ one }) => mayRecover(one));
+  const held = waiting.filter((entry) => !restarting.includes(entry));
   const left = [...replaceable, ...severed, ...waiting.map(({ one }) => one)];
   const brought = rollOut(
     all.filter((one) => !left.includes(one) && hasVoterOrRuns(facts, one)),
@@ -56,10 +59,14 @@ export const apiServers: PhaseRule = (facts) => {
       ...endpointSteps(facts, all, isPutOff || isAlone(facts) ? undefined : next),
       ...(isDue ? [replacement] : []),
     ],
+    waits: [
+      ...brought.waits,
+      ...restarting.map(({ one, because }) => ({ on: `kube-apiserver on ${one.node.name}`, because })),
+    ],
     held: [
       ...brought.held,
       ...severed.map((one) => holdBack(one, cutOff(one))),
-      ...waiting.map(({ one, because }) => ({ ...holdBack(one, because), gate: 'A-01' })),
+      ...held.map(({ one, because }) => ({ ...holdBack(one, because), gate: 'A-01' })),
       ...replaceable.flatMap((one) => heldBy(one, whyNoPlugin(facts, one))),
       ...takeTurns(outdated, whyNone),
       ...(next !== undefined && isAlone(facts) && !isDue ? [holdBack(next, othersMayServe)] : []),

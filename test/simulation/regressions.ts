@@ -1,6 +1,7 @@
 /** Seeds of schedules that once found something wrong, and what. */
 export const regressions = [
   [99_800, 'an API server that had died once was replaced just when it was the only one to come back (A-01)'],
+  [102_064, 'an API server that Docker was restarting was reported as a blocker, and not waited for'],
   [152_868, 'a voter that was to leave had stopped before it was settled, and without a quorum nobody started it'],
   [162_987, 'a member that Docker was about to start again was given a spec that kept dying on another'],
   [2_001_852, 'an API server that came back while it was replaced was stopped under its clients (A-01)'],
