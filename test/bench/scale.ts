@@ -31,7 +31,7 @@ const options = new Command('bench:scale')
   .description(
     'Measures large clusters of hollow nodes: what a worker computes, its looks over SSH, and the whole program',
   )
-  .addHelpText('after', '\nThe program needs root, and takes a quarter of an hour for 1,000 nodes on 2 CPUs.')
+  .addHelpText('after', '\nThe program needs root, and takes 20 minutes for 1,000 nodes on 2 CPUs.')
   .addOption(new Option('--only <parts...>', 'what to measure').choices(parts).default([...parts]))
   .option('--nodes <n>', 'size of the fleet', number, 1000)
   .option(
