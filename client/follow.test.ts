@@ -26,6 +26,16 @@ test.each<[string, Parameters<typeof noted>[1][], string[]]>([
     [ended('t1', []), ended('t2', ['a']), ended('t3', ['b'])],
     ['a', 'b'],
   ],
+  [
+    'a quick operation followed the one that did the work',
+    [ended('t1', []), { ...ended('t3', []), lastWork: { finishedAt: 't2', done: ['a'] } }],
+    ['a'],
+  ],
+  [
+    'work from before I asked',
+    ['t2', 't3'].map((at) => ({ ...ended(at, []), lastWork: { finishedAt: 't1', done: ['old'] } })),
+    [],
+  ],
   ['it was done before the first look', [ended('t2', ['quick'])], ['quick']],
   ['Temporal was silent for a while', [ended('t1', []), undefined, ended('t2', ['a'])], ['a']],
 ])('what was done while I waited? %s', (_, samples, done) => {

@@ -77,13 +77,16 @@ type Account = Record<string, 'old' | string[]>;
  */
 export function noted(
   account: Account,
-  status: Pick<ClusterStatus, 'lastFinishedAt' | 'lastReport'> | undefined,
+  status: Pick<ClusterStatus, 'lastFinishedAt' | 'lastReport' | 'lastWork'> | undefined,
 ): Account {
   if (status === undefined) return account;
-  const finishedAt = status.lastFinishedAt ?? 'never';
-  if (finishedAt in account) return account;
-  const first = Object.keys(account).length === 0;
-  return { ...account, [finishedAt]: first ? 'old' : (status.lastReport?.done ?? []) };
+  const last = { finishedAt: status.lastFinishedAt ?? 'never', done: status.lastReport?.done ?? [] };
+  const isFirst = Object.keys(account).length === 0;
+  const fresh = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in account));
+  return {
+    ...account,
+    ...Object.fromEntries(fresh.map(({ finishedAt, done }) => [finishedAt, isFirst ? 'old' : done])),
+  };
 }
 
 /** The last report, with the steps of all operations that ended while this command watched. Pure. */

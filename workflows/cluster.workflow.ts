@@ -160,6 +160,8 @@ async function operate(state: ClusterState): Promise<void> {
     lastFinishedAt: new Date().toISOString(),
   });
   delete state.runningSince;
+  const { lastFinishedAt: finishedAt = '', lastReport: { done = [] } = {} } = state;
+  if (done.length > 0) state.lastWork = { finishedAt, done };
   await tellNews(state);
 }
 

@@ -111,6 +111,8 @@ export interface ClusterStatus {
   /** Start and end of the last operation, RFC 3339. */
   lastStartedAt?: string;
   lastFinishedAt?: string;
+  /** The last operation that did anything. A quick operation after it may replace `lastReport` before a client has read that. */
+  lastWork?: { finishedAt: string; done: string[] };
   intervalSeconds: number;
 }
 

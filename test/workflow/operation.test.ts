@@ -97,6 +97,15 @@ describe('an operation', () => {
     });
   });
 
+  test('that does nothing leaves the work of the one before in the status', async () => {
+    const performance = perform({ look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}) });
+    await onStage('last-work', performance, async (stage) => {
+      await stage.done(await stage.request());
+      const { lastReport, lastWork } = await stage.done(await stage.request());
+      expect([lastReport?.done, lastWork?.done]).toEqual([[], ['update attributes of cp-1: a label is missing']]);
+    });
+  });
+
   test('carries everything over continue-as-new', async () => {
     const performance = perform({
       look: (look) => (look <= 45 ? toDo(attributes(look === 1 ? ['cp-1', 'cp-2'] : ['cp-1'], `reason ${look}`)) : {}),
