@@ -104,6 +104,6 @@ const managed = (name: string): Finding => ({
 
 const forbidden = (name: string): Finding => ({
   code: 'forbidden-flag',
-  want: `no such --${name}`,
-  hint: `--${name} puts the cluster’s data or its safety at risk: forbidden flag`,
+  want: `extra_args without this --${name}`,
+  hint: `remove this forbidden flag: --${name} puts the cluster’s data or its safety at risk`,
 });
