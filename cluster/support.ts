@@ -23,7 +23,7 @@ export interface Support {
   warning?: SupportWarning;
 }
 
-/** `fix` is the change to the declaration that helps, if there is one. */
+/** `fix`, if present, is a line to put into the declaration, or the advice to upgrade the manager. */
 export interface SupportWarning {
   because: string;
   fix?: string;

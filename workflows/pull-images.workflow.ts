@@ -17,8 +17,8 @@ export type PullImagesInput = PullImages & { carried?: ImagesProgress };
 
 /**
  * Pulls images on nodes before an upgrade, so that the upgrade need not wait for registries. This workflow changes nothing that runs, so
- * it needs no lock and no epoch. Started by `cke-client images pull`, id `cluster/<name>/images/<digest of their names>`; ends when each
- * node was tried.
+ * it needs no lock and no epoch. `cke-client images pull` starts it with the id `cluster/<name>/images/<digest of the image names>`.
+ * It ends when every node has been tried.
  */
 export async function pullImages({ carried, ...input }: PullImagesInput): Promise<ImagesProgress> {
   const { cluster, revision, nodes, images } = input;

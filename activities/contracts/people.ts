@@ -6,7 +6,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
  */
 export interface PeopleActivities {
   setInventoryTemplate(input: { cluster: string; text: string; replaces: number; by: string }): Promise<void>;
-  /** Deletes definitions of users' objects. */
+  /** Deletes the stored definitions of user-defined Kubernetes objects. */
   deleteDefinitions(input: { cluster: string; keys: ResourceKey[]; by: string }): Promise<void>;
   /** Deletes the entry of a repair that is over. */
   deleteRepair(input: { cluster: string; address: string }): Promise<void>;

@@ -21,7 +21,7 @@ export interface ApiServer {
   send: SendRequest;
   /** API path of a kind, from the API server's discovery. */
   discover: Discovery;
-  /** API path of a kind: as discovered, or else as declared. */
+  /** API path of a kind, from discovery or else from the declaration's `trusted_rest_mappings`. */
   locate: Discovery;
 }
 
@@ -37,7 +37,7 @@ export interface ServerPool {
 
 const nobodyKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
 
-/** Milliseconds within which a healthy API server answers any one request of an observation. */
+/** Milliseconds to wait before also asking the next API server. A healthy one answers each request of an observation in this time. */
 const readPatience = 700;
 
 /** Keeps one client per API server while the credentials stay the same. */

@@ -86,7 +86,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
 /**
  * Whether the node may have files of ours to remove. It has none if another cluster has taken the machine over, or if the node was never
- * prepared and lacks the image.
+ * prepared and lacks the rivers image.
  */
 export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);
@@ -95,7 +95,7 @@ export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours
   return (await docker.hasImage(declaration.images.rivers)) ? 'ours' : 'none of ours';
 }
 
-/** W-08: while a membership is recorded, there may be a member or its data. */
+/** W-08: refuses to clean a node whose etcd membership is still recorded, because the member or its data may still exist. */
 async function demandNoMember({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
   const { record } = await store.records.getEtcdRecord(cluster);
   if (record.state === 'never' || record.memberships[node] === undefined) return;

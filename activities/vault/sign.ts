@@ -49,7 +49,7 @@ async function sign({ client, token, asked }: { client: VaultClient; token: stri
   const mount = authorityMount(cluster, 'kubernetes');
   const role = roleParameters(asked);
   const name = `${signingRolePrefix}${createHash('sha256').update(canonicalJson(role)).digest('hex').slice(0, 16)}`;
-  // Sent as a string, because the policy can find administrator groups in `organization` only in a string, not in a list.
+  // `organization` is sent as one string, because the Vault policy can't detect administrator groups in a list.
   const written = { ...role, organization: request.organizations.join(',') };
   await client.write({ path: `${mount}/roles/${name}`, token, body: written, shape: z.unknown() });
   const body = { csr, exclude_cn_from_sans: true, ttl: `${seconds}s` };
@@ -65,7 +65,10 @@ async function sign({ client, token, asked }: { client: VaultClient; token: stri
   return `${data.certificate.trim()}\n`;
 }
 
-/** The role's name is a digest of its content, so that nobody can change the role of another request, and equal requests share one. */
+/**
+ * Parameters of the Vault PKI role for a request. The role is named after a digest of these parameters, so one request can't change the
+ * role that another request uses, and equal requests share a role.
+ */
 function roleParameters({ request, seconds, issuer }: SignRequest) {
   const usage = usageOf(request);
   return {

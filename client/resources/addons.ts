@@ -70,8 +70,9 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 }
 
 /**
- * Keys of the stored definitions whose add-ons are no longer declared. Definitions of `kept` add-ons are left out.
- * @throws CkeError InvalidRequest when an object of `wishes` was set by a person, or belongs to a kept add-on
+ * Keys of the stored add-on objects that no declared add-on contains any more. `wishes` holds the objects of the add-ons just fetched.
+ * `kept` names the add-ons that are already stored as declared; their objects are never returned.
+ * @throws CkeError InvalidRequest when an object in `wishes` is already stored, and was set by a person or belongs to a `kept` add-on
  */
 export function undeclaredAddonKeys(
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>,

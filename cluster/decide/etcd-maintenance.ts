@@ -14,9 +14,9 @@ import { runningIn, whyTooFar } from './version-skew.ts';
 type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
- * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart is an outage, which such a
- * declaration implicitly accepts. If the policy requires an approval for an outage, decide() waits for that approval. decide() and the
- * activity both call this.
+ * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart causes an outage;
+ * declaring so few counts as accepting that outage. If the policy requires an approval for an outage, decide() waits for that approval.
+ * Both decide() and the activity that restarts the member call this function.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')
@@ -52,7 +52,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   return { ...nothing, steps: [restart(etcd, next)] };
 }
 
-/** S-05: no running member may end up too many minors behind. */
+/** S-05: why the declared etcd version must wait: a running member would be too many minor versions behind it. */
 function whyTooNew({ declaration, observation, readImage }: Facts): string | undefined {
   const to = versionOfImage(declaration.images.etcd);
   return to && whyTooFar(to, runningIn(observation, readImage));
@@ -75,9 +75,9 @@ function rank(etcd: Observed, one: Placement): number {
 
 /**
  * A member is restarted only while all others are in sync, and only if no restart has failed: otherwise a bad flag would reach one member
- * after the other. This is stricter than table T1, which allows two of five members to be down: if we stopped a second member, the next
- * failure of a machine would stop writes. A learner, or a member that is known to be out of sync, may always be restarted. A member that
- * can't be observed gets no such exception, since it may be in sync.
+ * after the other. Table T1 allows two of five members to be down. This rule is stricter, because with a second member stopped, one more
+ * machine failure would stop writes. A learner, or a member that is known to be out of sync, waits only while the new spec is unproven
+ * (`whyUnproven`). A member that can't be observed gets no such exception, since it may be in sync.
  */
 function whyNotNow(etcd: Observed, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);

@@ -36,7 +36,7 @@ export const leaderElected = (component: 'kube-controller-manager' | 'kube-sched
     rollOut(placements(facts, component, controlPlanes(facts.declaration)), { atOnce: 1, ...limitsOf(facts, blocks) }),
   );
 
-/** One instance holds the leader lease, so a running instance is replaced only while all others run (A-04). */
+/** A-04: a running instance is replaced only while all others run, so that one of them can take over the leader lease. */
 export const untilOthersRun: Block =
   (facts) =>
   ({ component, node: { name } }) => {
@@ -71,7 +71,7 @@ export const kubeProxies = (blocks: Blocks): PhaseRule =>
     return rollOutByPool(declaration, placements(facts, 'kube-proxy', nodes), { atOnce, ...limitsOf(facts, blocks) });
   });
 
-/** Without `in_place_update` a running kubelet keeps its spec, as under CKE. */
+/** Without `in_place_update`, a healthy kubelet is not updated to a new spec. CKE behaves the same way. */
 function mayUpdate({ declaration }: Facts): (one: Placement) => boolean {
   return (one) =>
     optionsOf(declaration, one.node).kubelet.in_place_update || one.drift === undefined || !isHealthy(one);

@@ -19,7 +19,7 @@ export function versionProblems({ kubernetes_version: named, untested_version: u
   return [problemAt(['kubernetes_version'], named, { code: 'unsupported-version', want, hint })];
 }
 
-/** Warns that a minor newer than this release is built by the rules of the newest known one. */
+/** Warns if the declared Kubernetes minor is too new for this release. Such a cluster is built like one of the newest known minor. */
 export function untestedVersion({ kubernetes_version: declared }: Pick<Declaration, 'kubernetes_version'>): Problem[] {
   const version = parseVersion(declared);
   if (version === undefined || !isNotYetKnown(version)) return [];

@@ -2,14 +2,14 @@ import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable, Rotation } from '../../cluster/certificates/trust.ts';
 import type { RotationActivities, RotationLook, RotationPlace } from '../../activities/contracts/campaigns.ts';
 
-/** Ports of the campaign that rotates a CA. The simulator replaces them. */
+/** The outside calls that a CA rotation makes. The simulator replaces them. */
 export interface RotationCampaign {
   activities: RotationActivities;
-  /** Wakes the entity, because the wanted state has changed. */
+  /** Wakes the cluster's workflow, because the wanted state has changed. */
   wake: (because: string) => Promise<void>;
 }
 
-/** Checks the present stage, and enters the next one if it is complete. */
+/** Checks the rotation's current stage. If that stage is complete, advances to the next one. */
 export async function lookAtRotation(
   place: RotationPlace,
   { activities, wake }: RotationCampaign,
