@@ -73,7 +73,7 @@ export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): P
     },
     async startWorkers(wanted) {
       count = wanted;
-      await startWorkers(lab, paths, { from: 1, count });
+      await Promise.all(Array.from({ length: count }, (_, index) => startWorkers(lab, paths, { from: index + 1 })));
     },
     endWorkers: () => endWorkers(paths, 'stop'),
     workers: () =>
