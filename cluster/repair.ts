@@ -1,6 +1,6 @@
 import type { Declaration } from './declaration/declaration.ts';
 import type { RepairOperation, RepairStep } from './declaration/maintenance.ts';
-import { nodeNamed } from './declaration/nodes.ts';
+import { nodeAt, nodeNamed } from './declaration/nodes.ts';
 import { drainSentence } from './drain.ts';
 import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
@@ -17,8 +17,8 @@ interface Known {
 }
 
 /** Name of the node with this address, or the address itself for a machine outside of the cluster. */
-export function machineName({ nodes }: Pick<Declaration, 'nodes'>, address: string): string {
-  return nodes.find((node) => node.address === address)?.name ?? address;
+export function machineName(declaration: Pick<Declaration, 'nodes'>, address: string): string {
+  return nodeAt(declaration, address)?.name ?? address;
 }
 
 /** The address of a machine that is given by node name or by address. */
