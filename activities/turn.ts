@@ -1,14 +1,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * Milliseconds without a heartbeat after which an attempt counts as frozen. By the time it resumes, Temporal may have started the next
- * attempt (E-04).
+ * An activity attempt counts as frozen after this many milliseconds without a heartbeat. By the time a frozen attempt resumes, Temporal
+ * may have started the next attempt (E-04).
  */
 const longestSilenceMs = 7_000;
 
-/** Whether one attempt of an activity may still act, judged by a monotonic clock. */
+/** A turn is the right of one activity attempt to act. The attempt loses its turn if it freezes, as measured by a monotonic clock. */
 export interface Turn {
-  /** Sends a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
+  /** Records a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
   beat(): 'kept' | 'lost';
 }
 
@@ -31,7 +31,7 @@ export function takingTurn<T>(turn: Turn, attempt: () => Promise<T>): Promise<T>
   return turns.run(turn, attempt);
 }
 
-/** Whether the calling attempt was frozen for so long that another one may have replaced it. */
+/** Whether the calling attempt was frozen for so long that another attempt may have replaced it. */
 export function hasLostTurn(): boolean {
   return turns.getStore()?.beat() === 'lost';
 }

@@ -3,8 +3,8 @@ import { isAbsolute, join } from 'node:path';
 import { env } from 'node:process';
 
 /**
- * The folder for one kind of a user's files: the value of the variable, or `folder` in the user's home. As the XDG standard demands, a
- * relative path is ignored.
+ * Returns the user's cache or configuration folder. This is the value of the environment variable if that value is an absolute path, and
+ * otherwise `folder` in the user's home directory. The XDG standard requires relative paths to be ignored.
  */
 export function userFolder(variable: 'XDG_CACHE_HOME' | 'XDG_CONFIG_HOME', folder: string): string {
   const named = env[variable] ?? '';

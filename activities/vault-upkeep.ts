@@ -14,7 +14,7 @@ interface UpkeepPorts {
 export function vaultUpkeepActivities({ vault, store }: UpkeepPorts): VaultUpkeepActivities {
   return {
     async tidyAuthority({ cluster, authority }) {
-      // If Vault does not wrap the keys for Secrets, the mount of the plugin's CA may not exist.
+      // The mount of the KMS plugin's CA may not exist unless the cluster uses Vault to wrap the encryption keys of Secrets.
       if (authority === pluginAuthority && !(await hasPlugins(store, cluster))) return;
       await vault.tidy({ cluster, authority });
     },

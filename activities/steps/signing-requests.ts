@@ -24,8 +24,8 @@ interface SigningPorts {
 const lanes = 8;
 
 /**
- * Completes approved CertificateSigningRequests with a certificate, or with the condition Failed and the rule that the request violates.
- * Completed ones are left as they are.
+ * Completes approved CertificateSigningRequests. Each request gets either a certificate, or a Failed condition that names the violated
+ * rule. Requests that are already complete are skipped.
  */
 export function signingActivities({
   declarations,
@@ -79,7 +79,7 @@ async function answerTo(
     };
     return { certificate: await vault.sign(wanted) };
   } catch (error) {
-    // Vault refuses some requests for good, for example because the key is too short. Then the request has failed.
+    // Vault refuses some requests permanently, for example if the key is too short. The request is then marked as Failed.
     if (!(error instanceof CkeError) || error.complaint.code !== 'VaultFailed' || error.complaint.remedy !== 'never')
       throw error;
     const { message, got } = error.complaint;

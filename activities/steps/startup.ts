@@ -11,47 +11,47 @@ export function startupOf(container: InspectedContainer | undefined): Startup {
   return container?.state === 'running' || container?.state === 'restarting' ? 'starting' : 'not running';
 }
 
-interface Failed {
+interface FailedComponent {
   docker: Pick<NodeDocker, 'logs'>;
   node: string;
   component: Component;
   container: InspectedContainer | undefined;
 }
 
-/** The error for a component that keeps crashing, with its last log lines. */
-export function crashLoopError(failed: Failed): Promise<CkeError> {
-  return complaint(failed, {
+/** The error for a component that keeps crashing. It includes the last log lines of the container. */
+export function crashLoopError(failed: FailedComponent): Promise<CkeError> {
+  return errorWithLogs(failed, {
     code: 'CrashLoop',
     what: `keeps crashing (exit code ${failed.container?.exitCode})`,
     fix: 'correct the declaration, then: cke-client apply',
   });
 }
 
-/** The error for a component whose container does not run, and was not seen crashing. */
-export function notRunning(failed: Failed, because: string): Promise<CkeError> {
+/** The error for a component whose container is not running and was not seen crashing. */
+export function notRunning(failed: FailedComponent, because: string): Promise<CkeError> {
   const { component, node } = failed;
-  return complaint(failed, {
+  return errorWithLogs(failed, {
     code: 'NotHealthy',
-    what: `does not serve: ${because}`,
-    fix: `see why, on ${node}: docker inspect ${component}; then: cke-client reconcile --wait`,
+    what: `is not healthy: ${because}`,
+    fix: `to find the cause, run on ${node}: docker inspect ${component}; then: cke-client reconcile --wait`,
   });
 }
 
-interface Verdict {
+interface Diagnosis {
   code: 'CrashLoop' | 'NotHealthy';
   what: string;
   fix: string;
 }
 
-async function complaint(
-  { docker, node, component, container }: Failed,
-  { code, what, fix }: Verdict,
+async function errorWithLogs(
+  { docker, node, component, container }: FailedComponent,
+  { code, what, fix }: Diagnosis,
 ): Promise<CkeError> {
   const lines = container === undefined ? [] : await docker.logs(container.id, 3);
-  const said = lines.at(-1);
+  const lastLine = lines.at(-1);
   return new CkeError({
     code,
-    message: `${component} on ${node} ${what}${said === undefined ? '' : `; its last log line: ${said.slice(0, 300)}`}`,
+    message: `${component} on ${node} ${what}${lastLine === undefined ? '' : `; its last log line: ${lastLine.slice(0, 300)}`}`,
     node,
     ...(lines.length > 0 && { got: lines.join(' | ').slice(0, 600) }),
     fix,

@@ -11,7 +11,10 @@ interface StopAndRemove {
   seconds: number;
 }
 
-/** Checks the fence before each of the two calls, since another operation may have begun while the container was stopping (E-02). */
+/**
+ * Stops and removes a container. Before each of the two calls, checks that no newer operation has taken over, because an operation may
+ * begin while the container is stopping (E-02).
+ */
 export async function stopAndRemove({ docker, fence, mandate, containerId, seconds }: StopAndRemove): Promise<void> {
   await fence.mayAct(mandate);
   await docker.stop(containerId, seconds);

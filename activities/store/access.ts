@@ -7,35 +7,35 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys, clusterOfKey, root } from './keys.ts';
 import { newUser, personOf } from './people.ts';
 
-/** Rights of people in the management etcd. Its users log in by the common name of their certificate. */
+/** Manages people's permissions in the management etcd. etcd identifies a user by the common name of the client certificate. */
 export interface Access {
   /**
-   * Creates the manager's own users: `manager` has all rights, and the worker has the rights that it needs for clusters. Updates people's
-   * roles to the rights that this release defines. Idempotent.
+   * Creates the etcd users that this program itself needs. The user named by `manager` gets all permissions, and the worker's user gets
+   * access to the keys of all clusters. Also updates people's roles to the permissions that this release defines. Idempotent.
    */
   setUp(manager: string): Promise<void>;
   /**
-   * While authentication is `off`, every certificate of the manager's CA has all rights. `no roles` means that nobody called `setUp` for
-   * this etcd, so authentication is up to the etcd's owner.
+   * Returns the state of etcd's authentication. While it is `off`, every certificate signed by the manager's CA has all permissions. `no
+   * roles` means that `setUp` was never called for this etcd, so the etcd's owner is responsible for authentication.
    */
   state(): Promise<Authentication>;
   switchOn(): Promise<void>;
   /**
-   * Gives a person the rights of one role, replacing any other role. `clusters` are those that operators and administrators may change.
-   * Returns the common name for the person's certificates. An etcd that has no such roles, because nobody called `setUp`, stays as it is.
-   * @throws CkeError InvalidRequest for the name of one of the manager's own certificates
+   * Grants a role to a person, and revokes the person's other roles. `clusters` lists the clusters that operators and administrators may
+   * change. Returns the common name to use in the person's certificates. Changes nothing if `setUp` was never called for this etcd.
+   * @throws CkeError InvalidRequest if `person` is the name of one of the manager's own certificates
    */
   admit(person: string, role: PersonRole, clusters: readonly string[]): Promise<string>;
   /**
-   * The role of the person whose certificate has this common name; undefined if no such login exists, or it was revoked. The manager
-   * itself is an administrator.
+   * Returns the role of the person whose certificate has this common name, or undefined if the login does not exist or was revoked. The
+   * manager itself counts as an administrator.
    */
   roleOf(user: string): Promise<PersonRole | undefined>;
-  /** The keys that the person with this common name may read and write; none if no such login exists, or it was revoked. */
+  /** Returns the etcd permissions of the user with this common name. The list is empty if the login does not exist or was revoked. */
   rightsOf(user: string): Promise<IPermission[]>;
   /**
-   * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person, and `open` while
-   * authentication is off.
+   * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person. Returns `open` if
+   * authentication is off, because the certificates still work in that case.
    */
   end(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }
@@ -57,12 +57,13 @@ const formerManager = 'client';
 const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: root }];
 
 /** Whether these roles belong to one of the manager's own users. */
-const isOwn = (roles: readonly string[]): boolean => roles.includes('root') || roles.includes(etcdRole('worker'));
+const isManagerUser = (roles: readonly string[]): boolean =>
+  roles.includes('root') || roles.includes(etcdRole('worker'));
 
 /**
- * The management etcd holds no secrets, so everybody may read all of it, as `status`, `plan` and `history` do. Only the worker writes the
- * records that approvals depend on, such as declarations and answers: the worker takes names from certificates, whereas a person could
- * write any name.
+ * The management etcd holds no secrets, so every role may read all keys; `status`, `plan` and `history` rely on that. Only the worker may
+ * write the records that approvals depend on, such as declarations and approval answers. The worker takes the author's name from a
+ * certificate, whereas a person with write access could record any name.
  */
 function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
   switch (role) {
@@ -83,19 +84,19 @@ function operatorGrants(cluster: string): Grant[] {
   return prefixes.map((prefix) => ({ may: 'Readwrite', prefix }));
 }
 
-/** Records of rotations of the SSH key, which only administrators can do. */
+/** Write access to the records of SSH key rotations. Only administrators can rotate the key. */
 const loginKeysGrant = (cluster: string): Grant => ({ may: 'Readwrite', prefix: clusterKeys(cluster).loginKeys });
 
 export function storeAccess(connection: StoreConnection): Access {
   const auth: EtcdGateway['auth'] = (call) => connection.write((client) => call(client.auth));
-  /** Tries the next member when one does not answer. */
+  /** Like `auth`, but tries the next etcd member if a member does not answer. */
   const read: EtcdGateway['auth'] = (call) => connection.read((client) => call(client.auth));
   const users = async () => (await read((client) => client.userList())).users;
   const usersOf = async (person: string) => (await users()).filter((user) => personOf(user) === person);
   const rolesOf = async (user: string) =>
     (await users()).includes(user) ? (await read((client) => client.userGet({ name: user }))).roles : [];
 
-  /** The clusters that a role may change already: they existed when the role was last granted. */
+  /** The clusters that a role currently may change, which are the clusters that existed when the role was last granted. */
   const clustersOf = async (role: PersonRole) => {
     const { perm } = await auth((client) => client.roleGet({ role: etcdRole(role) }));
     return [...new Set(perm.flatMap(({ key }) => clusterOfKey(key.toString()) ?? []))];
@@ -119,13 +120,13 @@ export function storeAccess(connection: StoreConnection): Access {
           await ensureRole({ auth }, etcdRole(role), grantsOf(role, await clustersOf(role)));
       for (const user of ['root', manager]) await ensureUser({ auth }, user, ['root']);
       await ensureUser({ auth }, workerUser, [etcdRole('worker')]);
-      if (manager !== formerManager && isOwn(await rolesOf(formerManager)))
+      if (manager !== formerManager && isManagerUser(await rolesOf(formerManager)))
         await auth((client) => client.userDelete({ name: formerManager }));
     },
     async admit(person, role, clusters) {
       if (!(await hasOurRoles(auth))) return person;
       const [user = newUser(person)] = await usersOf(person);
-      if (isOwn(await rolesOf(user))) throw managersOwn(person);
+      if (isManagerUser(await rolesOf(user))) throw reservedName(person);
       const name = etcdRole(role);
       await ensureRole({ auth }, name, grantsOf(role, clusters));
       const before = await ensureUser({ auth }, user, [name]);
@@ -147,7 +148,7 @@ export function storeAccess(connection: StoreConnection): Access {
       const ended = await usersOf(person);
       if (ended.length === 0) return 'unknown';
       for (const name of ended) {
-        if (isOwn(await rolesOf(name))) throw managersOwn(person);
+        if (isManagerUser(await rolesOf(name))) throw reservedName(person);
         await auth((client) => client.userDelete({ name }));
       }
       return (await state()) === 'on' ? 'ended' : 'open';
@@ -155,7 +156,7 @@ export function storeAccess(connection: StoreConnection): Access {
   };
 }
 
-/** Whether `setUp` was called for this etcd. An etcd with authentication of its own may refuse to list its roles. */
+/** Whether `setUp` was called for this etcd. If the etcd's owner has set up authentication, listing the roles may be refused. */
 async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   try {
     return (await auth((client) => client.roleList())).roles.includes(etcdRole('viewer'));
@@ -166,7 +167,7 @@ async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   }
 }
 
-function managersOwn(name: string): CkeError {
+function reservedName(name: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${name} is the name of a certificate of the manager itself`,

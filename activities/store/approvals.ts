@@ -16,14 +16,14 @@ export interface ApprovalAnswer {
   reason?: string;
 }
 
-/** A question for approval with its answer. It expires at `expiresAt`, answered or not. */
+/** An approval request (a "question") and its answer. The record expires at `expiresAt`, even if the question was answered. */
 export interface ApprovalRecord extends Omit<PendingApproval, 'requestedBy' | 'expiresAt'> {
   requestedBy: string;
   /** RFC 3339. */
   requestedAt: string;
   expiresAt: string;
   answer?: ApprovalAnswer;
-  /** When the approved step was done, RFC 3339. After that the approval allows nothing. */
+  /** When the approved step was done, RFC 3339. From then on the approval can't be used again. */
   spentAt?: string;
 }
 
@@ -35,18 +35,19 @@ export interface AnswerInput {
   reason?: string;
 }
 
-/** Questions for approval and their answers (D-17). */
+/** Stores approval requests ("questions") and their answers (D-17). */
 export interface ApprovalRecords {
   /** All records, the oldest question first. */
   list(cluster: string): Promise<ApprovalRecord[]>;
   /**
-   * Records the questions that are not open yet. A question that has expired, or whose answer was used, is asked again.
+   * Creates a record for each question that has no valid record yet. An expired or used record is replaced, so the question needs a new
+   * answer.
    * @returns the records of all `questions`
    */
   request(cluster: string, questions: PendingApproval[], asked: AskedBy): Promise<ApprovalRecord[]>;
-  /** @throws CkeError ApprovalRefused with the reason */
+  /** Records a person's answer. @throws CkeError ApprovalRefused, which explains why the answer is not accepted */
   answer(cluster: string, input: AnswerInput): Promise<ApprovalRecord>;
-  /** The recorded approval policy; undefined if no policy ever demanded another person. */
+  /** The recorded approval policy; undefined if no policy of this cluster has ever required approval by a second person. */
   policy(cluster: string): Promise<ApprovalPolicy | undefined>;
   /** Replaces the recorded policy. @throws CkeError Fenced when the epoch is not the current one */
   putPolicy(cluster: string, policy: ApprovalPolicy, guard: { epoch: number }): Promise<void>;
@@ -57,7 +58,7 @@ export interface ApprovalRecords {
 export interface AskedBy {
   by: string;
   expireAfterHours: number;
-  /** Epoch of the operation that requests approval; absent if a campaign requests it. */
+  /** Epoch of the operation that requests approval. Absent for workflows that have no epoch, such as a CA rotation. */
   epoch?: number;
 }
 
@@ -72,7 +73,7 @@ const answerSchema = z.object({
   at: z.iso.datetime(),
   reason: text.exactOptional(),
 });
-/** The fields of a question, in its record and in the reports of the history. */
+/** Schema fields of a question, shared by approval records and by the operation reports in the history. */
 export const questionShape = {
   kind: text,
   target: text,
@@ -148,7 +149,8 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
     async answer(cluster, input) {
       const found = await read(cluster, input.fingerprint);
       const complaint = whyNoAnswer(found, input, now());
-      if (found === undefined || complaint !== undefined) throw refused(input, complaint ?? 'nobody asked for it');
+      if (found === undefined || complaint !== undefined)
+        throw refused(input, complaint ?? 'no approval was requested');
       const record = withAnswer(found.value, input, now());
       const key = clusterKeys(cluster).approval(input.fingerprint);
       const done = await connection.commit((client) =>
@@ -172,12 +174,12 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
   };
 }
 
-/** Whether a question is valid: neither used nor expired, answered or not. */
+/** Whether a record is still valid, which means neither used nor expired. An answered question can still be valid. */
 export function isOpen({ expiresAt, spentAt }: ApprovalRecord, now: Date): boolean {
   return spentAt === undefined && Date.parse(expiresAt) > now.getTime();
 }
 
-/** The existing record of a question if it is still valid, or else a new record. Pure. */
+/** Returns the existing record of a question if that record is still valid, and a new record otherwise. Has no side effects. */
 export function approvalRecordOf(
   question: PendingApproval,
   found: ApprovalRecord | undefined,
@@ -188,7 +190,7 @@ export function approvalRecordOf(
   return { ...question, requestedBy: question.askedBy ?? by, requestedAt: now.toISOString(), expiresAt };
 }
 
-/** Pure. */
+/** Returns a copy of the record with the answer added. Has no side effects. */
 export function withAnswer(
   record: ApprovalRecord,
   { fingerprint: _fingerprint, ...given }: AnswerInput,
@@ -197,21 +199,21 @@ export function withAnswer(
   return { ...record, answer: { ...given, at: now.toISOString() } };
 }
 
-/** The record of an approval that is now used; undefined if it was not approved, or was used before. Pure. */
+/** Returns a copy of the record marked as used, or undefined if it is not approved or already used. Has no side effects. */
 export function asSpent(record: ApprovalRecord, now: Date): ApprovalRecord | undefined {
   if (record.answer?.answer !== 'approved' || record.spentAt !== undefined) return undefined;
   return { ...record, spentAt: now.toISOString() };
 }
 
-/** Why the question can't be answered; undefined when it can. Pure. */
+/** Returns the reason why the question can't be answered, or undefined if it can be answered. Has no side effects. */
 export function whyNoAnswer(
   found: { value: ApprovalRecord } | undefined,
   { by }: AnswerInput,
   now: Date,
 ): string | undefined {
-  if (found === undefined) return 'nobody asked for it: no step has this fingerprint';
+  if (found === undefined) return 'no approval was requested for a step with this fingerprint';
   const { answer, spentAt, expiresAt } = found.value;
-  if (spentAt !== undefined) return `it was used at ${spentAt}: an approval holds for one time`;
+  if (spentAt !== undefined) return `it was used at ${spentAt}: an approval can be used only once`;
   if (Date.parse(expiresAt) <= now.getTime()) return `it expired at ${expiresAt}`;
   if (answer === undefined) return undefined;
   return `${answer.by === by ? 'you have' : `${answer.by} has`} ${answer.answer} it already, at ${answer.at}`;
@@ -221,8 +223,8 @@ function refused({ fingerprint, answer }: AnswerInput, because: string): CkeErro
   return new CkeError({
     code: 'ApprovalRefused',
     message: `${fingerprint} can't be ${answer}: ${because}`,
-    want: 'a fingerprint that waits for an answer now',
-    fix: 'cke-client status lists them',
+    want: 'the fingerprint of a pending approval request',
+    fix: 'cke-client status lists the pending requests',
     remedy: 'never',
   });
 }

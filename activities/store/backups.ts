@@ -5,11 +5,11 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** Records of a cluster's snapshots, and of the latest attempt. */
+/** Records of a cluster's etcd snapshots, and of the latest backup attempt. */
 export interface BackupRecords {
-  /** An empty list if there never was a snapshot. */
+  /** Returns the record. Its `kept` list is empty if no snapshot was ever taken. */
   get(cluster: string): Promise<BackupRecord>;
-  /** Updates the record. @throws CkeError StoreConflict when others keep changing it */
+  /** Updates the record. @throws CkeError StoreConflict if every attempt conflicts with a concurrent update */
   change(cluster: string, change: (record: BackupRecord) => BackupRecord): Promise<void>;
 }
 
@@ -47,7 +47,7 @@ export function storeBackups(connection: StoreConnection): BackupRecords {
       }
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: the list of its backups was changed by others ${tries} times in a row`,
+        message: `${cluster}: updating the list of backups conflicted with another update ${tries} times in a row`,
         want: 'one change at a time; the next attempt reads the record again',
         remedy: 'retry',
       });

@@ -13,7 +13,7 @@ export interface StoreOptions {
   credentials: EtcdCredentials;
   /** The person who owns the client certificate; absent for the manager's own certificate. */
   person?: Person | undefined;
-  /** Paths of the credentials, for the command that an error recommends. */
+  /** Paths of the credential files. Error messages use them to suggest an etcdctl command. */
   files?: Omit<ManagementEtcdSettings, 'endpoints'> | undefined;
   /** Deadline of each call, in milliseconds; 3000 by default. */
   timeoutMs?: number;
@@ -22,19 +22,19 @@ export interface StoreOptions {
 /** Connection to the management etcd. Reads are retried with the next endpoint, writes are sent once. */
 export interface StoreConnection {
   /**
-   * Makes a call that may be repeated.
+   * Runs a call that is safe to repeat, and tries each endpoint until one answers.
    * @throws CkeError StoreUnavailable when no endpoint answers; InvalidRequest when the person has no rights in this etcd
    */
   read<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
   /**
    * Sends a write once, to the endpoint that answered last.
-   * @throws CkeError StoreUnavailable when its outcome is not known: read before trying again; InvalidRequest when the person's role does
-   * not allow the write
+   * @throws CkeError StoreUnavailable when the outcome of the write is unknown. Read the key before trying again.
+   * @throws CkeError InvalidRequest when the person's role does not allow the write
    */
   write<T>(call: (client: Etcd3) => Promise<T>): Promise<T>;
-  /** Sends a transaction once, to the endpoint that answered last. Returns whether its comparisons held. */
+  /** Sends a transaction once, to the endpoint that answered last. Returns whether all its comparisons succeeded. */
   commit(transaction: (client: Etcd3) => ComparatorBuilder): Promise<boolean>;
-  /** A separate client for a long stream, connected to the endpoint that answered last. The caller closes it. */
+  /** Opens a separate client for a long-lived stream, on the endpoint that answered last. The caller must close the client. */
   openStreamClient(): { client: Etcd3; endpoint: string };
   /** Reports that a stream on an endpoint has failed, so that the next endpoint is tried. */
   giveUp(endpoint: string): void;
@@ -44,7 +44,7 @@ export interface StoreConnection {
 export function connectStore(options: StoreOptions): StoreConnection {
   const { endpoints, credentials, files, person, timeoutMs = 3_000 } = options;
   const unavailable = (because: string): never => {
-    throw unanswered({ endpoints, files, because });
+    throw unavailableError({ endpoints, files, because });
   };
   const clients = new Map<string, Etcd3>();
   const order = [...endpoints];
@@ -64,7 +64,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
     try {
       return await call(client(endpoint));
     } catch (error) {
-      if (error instanceof EtcdPermissionDeniedError) throw person ? beyondRole(person) : managerRefused();
+      if (error instanceof EtcdPermissionDeniedError) throw person ? writeDenied(person) : managerRefused();
       giveUp(endpoint);
       return unavailable(classifyEtcdError(error).because);
     }
@@ -79,7 +79,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
           return await call(client(endpoint));
         } catch (error) {
           if (error instanceof CkeError) throw error;
-          if (error instanceof EtcdPermissionDeniedError) throw person ? withoutUser(person) : managerRefused();
+          if (error instanceof EtcdPermissionDeniedError) throw person ? unknownUser(person) : managerRefused();
           because = classifyEtcdError(error).because;
           giveUp(endpoint);
         }
@@ -97,53 +97,57 @@ export function connectStore(options: StoreOptions): StoreConnection {
   };
 }
 
-function unanswered({ endpoints, files, because }: Pick<StoreOptions, 'endpoints' | 'files'> & { because: string }) {
+function unavailableError({
+  endpoints,
+  files,
+  because,
+}: Pick<StoreOptions, 'endpoints' | 'files'> & { because: string }) {
   const health = 'etcdctl endpoint health';
   const flags = `--endpoints ${endpoints.join(',')}`;
-  const elsewhere = files
+  const withoutCompose = files
     ? `; without docker compose: ${health} ${flags} --cacert ${files.ca_file} --cert ${files.cert_file} --key ${files.key_file}`
     : '';
   return new CkeError({
     code: 'StoreUnavailable',
     message: `the management etcd (${endpoints.join(', ')}) does not answer`,
     got: because,
-    want: 'a majority of its members running, and the client certificate of the settings accepted',
-    fix: `start etcd (docker compose up --detach etcd); check its health: docker compose exec etcd ${health}${elsewhere}`,
+    want: 'a running majority of etcd members that accept the client certificate in the settings',
+    fix: `start etcd (docker compose up --detach etcd); check its health: docker compose exec etcd ${health}${withoutCompose}`,
     remedy: 'retry',
   });
 }
 
-/** The error for a refused read. Every role may read everything, so etcd has no user for this person. */
-function withoutUser(person: Person): CkeError {
+/** The error for a refused read. Every role may read all keys, so a refusal means that etcd has no user for this person. */
+function unknownUser(person: Person): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the management etcd does not know ${person.name}`,
-    got: 'a login that somebody has ended, or that is older than the roles of the management etcd',
+    got: 'a login that was revoked, or was issued before roles were set up in the management etcd',
     fix: newLoginText(person),
     remedy: 'never',
   });
 }
 
-function beyondRole({ name, role = 'administrator' }: Person): CkeError {
+function writeDenied({ name, role = 'administrator' }: Person): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the management etcd does not let ${name} change this`,
     got: `a login for the role ${role}`,
-    ...wayOut(name, role),
+    ...adviceForRole(name, role),
     remedy: 'never',
   });
 }
 
-function wayOut(name: string, role: string): { want: string; fix: string } {
+function adviceForRole(name: string, role: string): { want: string; fix: string } {
   switch (role) {
     case 'administrator':
       return {
-        want: 'the manager itself, or a new login if the cluster is newer than the login',
+        want: 'the manager itself, or a new login if the cluster was created after this login',
         fix: 'run the same command on the manager',
       };
     case 'operator':
       return {
-        want: 'a login for the role administrator, or a new one if the cluster is newer than the login',
+        want: 'a login for the role administrator, or a new login if the cluster was created after this login',
         fix: newLoginText({ name, role: 'administrator' }),
       };
     default:
@@ -155,7 +159,7 @@ function managerRefused(): CkeError {
   return new CkeError({
     code: 'StoreUnavailable',
     message: "the management etcd refuses the manager's own certificate",
-    want: 'an etcd user with the role root, named as the common name of etcd.cert_file in the settings',
+    want: 'an etcd user that has the role root and whose name is the common name of etcd.cert_file in the settings',
     fix: 'docker compose exec etcd etcdctl user list',
     remedy: 'never',
   });

@@ -15,17 +15,26 @@ export interface StoredDeclaration {
   revision: number;
   /** The YAML as the user wrote it. */
   text: string;
-  /** Exact version of Kubernetes with which the text was accepted. Applies if the text names none. Release 0.1.0 stored none. */
+  /**
+   * Exact Kubernetes version with which the text was accepted. Used if the text specifies no version. Absent in revisions that release
+   * 0.1.0 stored.
+   */
   kubernetesVersion?: string;
-  /** Tag of the etcd image that belonged to that version, e.g. `v3.7.4`. Release 0.1.0 stored none. */
+  /** Tag of the etcd image for `kubernetesVersion`, e.g. `v3.7.4`. Absent in revisions that release 0.1.0 stored. */
   etcd?: string;
-  /** Generation of defaults with which the text was accepted. Applies if the text names none. If absent, the first generation applies. */
+  /**
+   * Generation (version number) of the default values with which the text was accepted. Used if the text specifies no generation. If this
+   * field is absent too, the first generation is used.
+   */
   defaults?: number;
   /** Who created this revision, by applying a text or by rotating a CA, e.g. `alice@bastion`. */
   by: string;
-  /** Who applied the text, if this revision was stored by the rotation of a CA. */
+  /** Who originally applied the text. Set only if a CA rotation stored this revision. */
   appliedBy?: string;
-  /** Who set the template that the text was generated from. Absent for other texts, and in revisions that older releases stored. */
+  /**
+   * Who set the inventory template from which the text was generated. Absent if the text was not generated, or if an older release stored
+   * the revision.
+   */
   templateBy?: string;
   /** RFC 3339. */
   at: string;
@@ -35,13 +44,13 @@ export interface StoredDeclaration {
 
 export interface PutDeclaration {
   by: string;
-  /** Who set the template that the text was generated from. */
+  /** Who set the inventory template from which the text was generated. */
   templateBy?: string;
   /** Exact version of Kubernetes with which the text was validated. */
   kubernetesVersion: string;
-  /** Generation of defaults with which the text was validated. */
+  /** Generation (version number) of the default values with which the text was validated. */
   defaults: number;
-  /** Revision from which the change was made, 0 for the first one. Without it the last writer wins. */
+  /** Revision on which the change is based, or 0 for the first declaration. If absent, the last writer wins. */
   expectedRevision?: number;
 }
 
@@ -50,29 +59,30 @@ export type PutTrust = Required<Pick<PutDeclaration, 'by' | 'expectedRevision'>>
 /** The declarations of each cluster. The last 50 revisions are kept. */
 export interface Declarations {
   /**
-   * Stores a declaration as the next revision. If the text equals the latest revision's, returns that revision, so that a repeated call
-   * does no harm. For a destroyed cluster the call begins a new cluster, whose revision numbers continue; `expectedRevision` is 0 then.
+   * Stores a declaration as the next revision. If the latest revision has the same text, returns that revision, so the call is idempotent.
+   * If the cluster was destroyed, the call creates a new cluster under the same name. In that case `expectedRevision` must be 0, and
+   * revision numbers continue from those of the destroyed cluster.
    * @throws CkeError StoreConflict when `expectedRevision` is not the latest, or someone else wrote at the same time; ClusterDestroyed
    * while the cluster is being destroyed
    */
   put(cluster: string, text: string, options: PutDeclaration): Promise<number>;
   /**
-   * Stores the latest text with other trusted CAs, as the next revision.
+   * Stores a new revision that has the text of the latest revision and the given trusted CAs.
    * @throws CkeError StoreConflict when `expectedRevision` is not the latest
    */
   putTrust(cluster: string, trust: ClusterTrust, options: PutTrust): Promise<number>;
-  /** Undefined when there is none, or when it was deleted. A destroyed cluster has no latest revision. */
+  /** Returns undefined if the revision never existed or was deleted. A destroyed cluster has no latest revision. */
   get(cluster: string, revision: number | 'latest'): Promise<StoredDeclaration | undefined>;
-  /** Names of all clusters, sorted, without destroyed ones. */
+  /** Names of all clusters, sorted. Destroyed clusters are omitted. */
   clusters(): Promise<string[]>;
 }
 
 const kept = 50;
-/** etcd refuses requests above 1.5 MiB. */
-const longestValue = 1_400_000;
+/** Maximum size of a value in bytes. etcd refuses requests above 1.5 MiB. */
+const maxValueBytes = 1_400_000;
 
 const pointerSchema = z.object({ revision: z.int().positive(), destroyed: z.literal(true).exactOptional() });
-/** A text that would not fit is stored as `{ gzip }`, in base64. Older releases accepted no text of that length. */
+/** A text that is too long for one etcd value is stored as `{ gzip }`, in base64. Older releases refused texts of that length. */
 const textSchema = z.union([
   z.string(),
   z.object({ gzip: z.base64() }).transform(({ gzip }) => gunzipSync(Buffer.from(gzip, 'base64')).toString()),
@@ -98,13 +108,13 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
         throw beingDestroyed(cluster, destruction.value);
       const pointer = await latestRevision(connection, cluster);
       const latest = pointer?.value.revision ?? 0;
-      const standing = latest > 0 ? await readRevision(connection, cluster, latest) : undefined;
+      const previous = latest > 0 ? await readRevision(connection, cluster, latest) : undefined;
       const current = pointer?.value.destroyed ? 0 : latest;
-      if (current > 0 && standing?.text === text) return current;
+      if (current > 0 && previous?.text === text) return current;
       if (expectedRevision !== undefined && expectedRevision !== current)
         throw conflict(cluster, current, expectedRevision);
-      const trust = standing?.trust === undefined ? {} : { trust: standing.trust };
-      const etcd = etcdOf(kubernetesVersion, current > 0 ? standing : undefined);
+      const trust = previous?.trust === undefined ? {} : { trust: previous.trust };
+      const etcd = etcdOf(kubernetesVersion, current > 0 ? previous : undefined);
       const inForce = { kubernetesVersion, etcd, defaults };
       const author = { by, ...(templateBy !== undefined && { templateBy }) };
       const next = { revision: latest + 1, text, ...inForce, ...author, at: now().toISOString(), ...trust };
@@ -118,10 +128,10 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       const pointer = await latestRevision(connection, cluster);
       const latest = pointer?.value.revision ?? 0;
       if (expectedRevision !== latest) throw conflict(cluster, latest, expectedRevision);
-      const standing = await readRevision(connection, cluster, latest);
-      if (pointer === undefined || standing === undefined) throw conflict(cluster, latest, expectedRevision);
-      const appliedBy = standing.appliedBy ?? standing.by;
-      const next = { ...standing, revision: latest + 1, by, appliedBy, at: now().toISOString(), trust };
+      const previous = await readRevision(connection, cluster, latest);
+      if (pointer === undefined || previous === undefined) throw conflict(cluster, latest, expectedRevision);
+      const appliedBy = previous.appliedBy ?? previous.by;
+      const next = { ...previous, revision: latest + 1, by, appliedBy, at: now().toISOString(), trust };
       return commitRevision(connection, cluster, { next, version: pointer.version, destruction: '0' });
     },
     async get(cluster, revision) {
@@ -135,21 +145,21 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
   };
 }
 
-/** etcd keeps its version until the Kubernetes version changes. */
-function etcdOf(kubernetesVersion: string, standing: StoredDeclaration | undefined): string {
-  const inForce = standing?.kubernetesVersion === kubernetesVersion ? standing.etcd : undefined;
+/** Returns the etcd image tag for a new revision. The tag changes only when the Kubernetes version changes. */
+function etcdOf(kubernetesVersion: string, previous: StoredDeclaration | undefined): string {
+  const inForce = previous?.kubernetesVersion === kubernetesVersion ? previous.etcd : undefined;
   return inForce ?? rulesOf(kubernetesVersion).etcd;
 }
 
 interface Commit {
   next: StoredDeclaration;
-  /** Version of the key that names the latest revision, as it was read. */
+  /** Mod revision that the key `latestDeclaration` had when it was read. */
   version: string;
-  /** Version of the order to destroy the cluster, `0` if there is none. Creating a new cluster deletes a finished order. */
+  /** Mod revision of the cluster's destruction record, or `0` if there is no record. Recreating the cluster deletes the record. */
   destruction: string;
 }
 
-/** Makes `next` the latest revision, unless somebody else was faster. */
+/** Makes `next` the latest revision, or throws StoreConflict if another writer committed first. */
 async function commitRevision(
   connection: StoreConnection,
   cluster: string,
@@ -157,7 +167,7 @@ async function commitRevision(
 ): Promise<number> {
   const { revision } = next;
   const value = valueOf(next);
-  if (Buffer.byteLength(value) > longestValue) throw tooLong(cluster, Buffer.byteLength(value));
+  if (Buffer.byteLength(value) > maxValueBytes) throw tooLong(cluster, Buffer.byteLength(value));
   const keys = clusterKeys(cluster);
   const done = await connection.commit((client) =>
     client
@@ -179,7 +189,7 @@ async function commitRevision(
 
 function valueOf(stored: StoredDeclaration): string {
   const plain = JSON.stringify(stored);
-  if (Buffer.byteLength(plain) <= longestValue) return plain;
+  if (Buffer.byteLength(plain) <= maxValueBytes) return plain;
   return JSON.stringify({ ...stored, text: { gzip: gzipSync(stored.text).toString('base64') } });
 }
 
@@ -198,7 +208,7 @@ async function readRevision(
   return (await readValue(connection, clusterKeys(cluster).declaration(revision), declarationSchema))?.value;
 }
 
-/** Jumps from one cluster's first key to the next cluster's: one small request per cluster, however many keys it has. */
+/** Skips from the first key of one cluster to the first key of the next, so the cost does not depend on how many keys a cluster has. */
 async function listClusters(connection: StoreConnection): Promise<string[]> {
   const clusters: string[] = [];
   let start = root;
@@ -227,7 +237,7 @@ function conflict(cluster: string, found: number, expected: number): CkeError {
     code: 'StoreConflict',
     message: `the declaration of ${cluster} was changed by someone else in the meantime`,
     got: `revision ${found}`,
-    want: `revision ${expected}, which this change was made from`,
+    want: `revision ${expected}, on which this change is based`,
     fix: 'cke-client plan cluster.yaml shows what would change now; then apply again',
     remedy: 'never',
   });
@@ -238,7 +248,7 @@ function tooLong(cluster: string, bytes: number): CkeError {
     code: 'DeclarationRefused',
     message: `the declaration of ${cluster} is too long to be stored`,
     got: `${bytes} bytes`,
-    want: `at most ${longestValue} bytes`,
+    want: `at most ${maxValueBytes} bytes`,
     remedy: 'never',
   });
 }

@@ -6,19 +6,19 @@ import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
 import { readValue, type Stored } from './value.ts';
 
-/** Orders to destroy whole clusters. During a destruction no operation gets an epoch, and no declaration is accepted. */
+/** Stores orders to destroy a cluster. While a cluster is being destroyed, no operation can start and no declaration is accepted. */
 export interface Destructions {
-  /** The order; undefined if the cluster was not destroyed, or was created again. */
+  /** Returns the destruction order, or undefined if no destruction was ordered or the cluster has been recreated since. */
   get(cluster: string): Promise<Destruction | undefined>;
   /**
-   * Records the order with a new epoch, in one transaction. An unfinished destruction is continued, and nodes that an earlier destruction
-   * could not clean are tried again.
+   * Records the order and acquires a new fencing epoch, in one transaction. If an unfinished order exists, returns that order instead. If
+   * an earlier destruction could not clean some nodes, the new order lists these nodes so that they are retried.
    * @throws CkeError DeclarationMissing, StoreConflict
    */
   begin(cluster: string, order: { by: string; data: DataFate }): Promise<Destruction>;
   /**
-   * Ends the destruction: deletes the declaration, the pause, open questions, and the records of all nodes except those that could not be
-   * cleaned.
+   * Marks the destruction as finished. Deletes the declaration, the pause and the unanswered approval requests. Also deletes the cluster's
+   * records, unless `left` lists nodes that could not be cleaned.
    * @throws CkeError Fenced when the stored order has another epoch
    */
   conclude(cluster: string, end: { left: LeftNode[]; epoch: number }): Promise<Destruction>;
@@ -54,20 +54,20 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
     async begin(cluster, { by, data }) {
       const keys = clusterKeys(cluster);
       for (let attempt = 0; attempt < attempts; attempt++) {
-        const standing = await readDestruction(connection, cluster);
-        if (standing !== undefined && standing.value.finishedAt === undefined) return standing.value;
+        const existing = await readDestruction(connection, cluster);
+        if (existing !== undefined && existing.value.finishedAt === undefined) return existing.value;
         const pointer = await readValue(connection, keys.latestDeclaration, pointerSchema);
         if (pointer === undefined) throw neverDeclared(cluster);
         const epoch = await readValue(connection, keys.epoch, z.int().nonnegative());
         const { revision } = pointer.value;
-        const left = standing?.value.left;
+        const left = existing?.value.left;
         const at = now();
         const next = nextEpoch(epoch?.value, at);
         const order: Destruction = { by, at: at.toISOString(), data, revision, epoch: next, ...(left && { left }) };
         const done = await connection.commit((client) =>
           client
             .if(keys.epoch, 'Mod', '==', epoch?.version ?? 0)
-            .and(keys.destruction, 'Mod', '==', standing?.version ?? 0)
+            .and(keys.destruction, 'Mod', '==', existing?.version ?? 0)
             .and(keys.latestDeclaration, 'Mod', '==', pointer.version)
             .then(
               client.put(keys.destruction).value(JSON.stringify(order)),
@@ -78,21 +78,21 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
       }
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: others keep changing this cluster at the same moment`,
+        message: `${cluster}: every attempt to start the destruction conflicted with a concurrent change to the cluster`,
         remedy: 'retry',
       });
     },
 
     async conclude(cluster, { left, epoch }) {
       const keys = clusterKeys(cluster);
-      const standing = await readDestruction(connection, cluster);
-      if (standing?.value.epoch !== epoch) throw notThisOne(cluster, epoch);
-      if (standing.value.finishedAt !== undefined) return standing.value;
-      const ended = { ...standing.value, finishedAt: now().toISOString(), left };
+      const existing = await readDestruction(connection, cluster);
+      if (existing?.value.epoch !== epoch) throw superseded(cluster, epoch);
+      if (existing.value.finishedAt !== undefined) return existing.value;
+      const ended = { ...existing.value, finishedAt: now().toISOString(), left };
       const questions = await openQuestions(connection, cluster);
       const done = await connection.commit((client) =>
         client
-          .if(keys.destruction, 'Mod', '==', standing.version)
+          .if(keys.destruction, 'Mod', '==', existing.version)
           .then(
             client.put(keys.destruction).value(JSON.stringify(ended)),
             client.put(keys.latestDeclaration).value(JSON.stringify({ revision: ended.revision, destroyed: true })),
@@ -105,13 +105,16 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
             ...(left.length === 0 ? [client.delete().prefix(keys.records)] : []),
           ),
       );
-      if (!done) throw notThisOne(cluster, epoch);
+      if (!done) throw superseded(cluster, epoch);
       return ended;
     },
   };
 }
 
-/** Keys of the unanswered questions. Answered questions are kept for the history: each answer is valid for its own revision only. */
+/**
+ * Returns the keys of the unanswered approval requests. Answered requests are kept for the history. That is safe, because an answer is
+ * valid only for the revision for which it was given.
+ */
 async function openQuestions(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());
   const open = kvs.filter(
@@ -120,7 +123,10 @@ async function openQuestions(connection: StoreConnection, cluster: string): Prom
   return open.slice(0, mostQuestions).map(({ key }) => key.toString());
 }
 
-/** While a cluster is being destroyed no operation and no declaration is accepted; afterwards only a new declaration is accepted. */
+/**
+ * The error for a cluster that is being destroyed or was destroyed. During the destruction, all operations and declarations are refused.
+ * Afterwards, only a new declaration is accepted.
+ */
 export function beingDestroyed(cluster: string, { by, at, finishedAt }: Destruction): CkeError {
   return new CkeError({
     code: 'ClusterDestroyed',
@@ -130,16 +136,16 @@ export function beingDestroyed(cluster: string, { by, at, finishedAt }: Destruct
         : `${cluster} was destroyed by ${by}, at ${finishedAt}`,
     fix:
       finishedAt === undefined
-        ? `cke-client destroy --cluster ${cluster} goes on with it and shows how far it is; after it the name is free again`
-        : 'cke-client apply cluster.yaml builds a new one',
+        ? `cke-client destroy --cluster ${cluster} continues the destruction and shows its progress; afterwards the name can be reused`
+        : 'cke-client apply cluster.yaml builds a new cluster',
     remedy: 'never',
   });
 }
 
-function notThisOne(cluster: string, epoch: number): CkeError {
+function superseded(cluster: string, epoch: number): CkeError {
   return new CkeError({
     code: 'Fenced',
-    message: `${cluster}: another order to destroy it has taken the place of this one`,
+    message: `${cluster}: this destruction was superseded by another order to destroy the cluster`,
     got: `epoch ${epoch}`,
     remedy: 'never',
   });

@@ -6,12 +6,12 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue, type Stored } from './value.ts';
 
-/** How each cluster's Secrets are encrypted, and the stage of a change. Holds names of keys, never keys. */
+/** Records how each cluster's Secrets are encrypted, and how far a key change has progressed. Stores key names, never key material. */
 export interface EncryptionRecords {
   get(cluster: string): Promise<Stored<EncryptionRecord> | undefined>;
   /**
-   * Replaces the record if it still has `version` (`0` if there was no record). Returns the new record. Not fenced by an epoch: concurrent
-   * changes are detected by the version.
+   * Replaces the record if it still has `version` (`0` if there was no record). Returns the new record. The write checks no fencing epoch,
+   * because the version check detects concurrent changes.
    * @throws CkeError StoreConflict when the record has changed since it was read
    */
   put(cluster: string, record: EncryptionRecord, guard: { version: string }): Promise<Stored<EncryptionRecord>>;
@@ -47,7 +47,7 @@ export function storeEncryption(connection: StoreConnection): EncryptionRecords 
       if (found !== undefined && (done || JSON.stringify(found.value) === text)) return found;
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: the record of its encryption was changed by somebody else in the meantime`,
+        message: `${cluster}: the encryption record was changed by somebody else in the meantime`,
         want: 'one change at a time; the next attempt reads the record again',
         remedy: 'retry',
       });

@@ -43,8 +43,8 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
       }
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: others keep taking over this cluster at the same moment`,
-        got: `${attempts} attempts, each overtaken`,
+        message: `${cluster}: other operations keep taking over this cluster concurrently`,
+        got: `${attempts} attempts, all of which conflicted with another operation`,
         remedy: 'retry',
       });
     },
@@ -59,7 +59,7 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
 export function fenced(cluster: string, epoch: number, found: number): CkeError {
   return new CkeError({
     code: 'Fenced',
-    message: `${cluster}: a newer operation has taken over, this one does nothing more`,
+    message: `${cluster}: a newer operation has taken over, so this operation stops`,
     got: `epoch ${epoch}`,
     want: `epoch ${found}`,
     remedy: 'never',

@@ -7,11 +7,11 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue } from './value.ts';
 
-/** An operation that has ended. Its epoch identifies it, so that a repeated write adds nothing. */
+/** An operation that has ended. The entry's key is the operation's epoch, so a repeated write creates no duplicate. */
 export interface HistoryEntry {
-  /** When it ended, RFC 3339. */
+  /** When the operation ended, RFC 3339. */
   at: string;
-  /** Why it was started. */
+  /** Why the operation was started. */
   because: string;
   requestedBy: string;
   report: OperationReport;
@@ -20,7 +20,7 @@ export interface HistoryEntry {
 /** The latest 1000 operations of each cluster. */
 export interface History {
   append(cluster: string, entry: HistoryEntry): Promise<void>;
-  /** The latest first. */
+  /** Returns up to `limit` entries, newest first. */
   list(cluster: string, limit: number): Promise<HistoryEntry[]>;
 }
 
@@ -87,8 +87,8 @@ export function storeHistory(connection: StoreConnection): History {
 }
 
 /**
- * Drops every value of `until` except `approval`, the only value that older workers can read. They may run beside this worker, or after a
- * rollback.
+ * Removes `until` from each wait unless its value is `approval`, because older workers can't parse other values. An older worker may run
+ * alongside this worker, or after a rollback.
  */
 function storedForm(entry: HistoryEntry): HistoryEntry {
   const waits = entry.report.waits.map(({ until, ...wait }) => (until === 'approval' ? { ...wait, until } : wait));

@@ -3,10 +3,10 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** SSH host keys pinned on first contact or accepted by a person, by node address. */
+/** Stores the SSH host key of each node address. A key is either pinned on first contact or accepted by a person. */
 export interface HostKeys {
   get(cluster: string, address: string): Promise<string | undefined>;
-  /** Pins a key, unless one is pinned. Returns the pinned key, which the caller must compare with the server's key. */
+  /** Pins a key if the address has none yet. Returns the pinned key, which the caller must compare with the server's key. */
   pin(cluster: string, address: string, key: string): Promise<string>;
   /** Replaces the pinned key, at a person's request. Returns the former key. */
   accept(cluster: string, address: string, accepted: { key: string; by: string }): Promise<string | undefined>;

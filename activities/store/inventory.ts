@@ -9,8 +9,8 @@ export interface StoredTemplate {
   /** The YAML as the user wrote it. */
   text: string;
   /**
-   * Latest revision of the declaration when the template was set, 0 for none. The template replaces changes that people made up to this
-   * revision.
+   * Latest revision of the declaration when the template was set, or 0 if there was no declaration. The template may overwrite manual
+   * changes made up to this revision, but not later changes.
    */
   replaces: number;
   by: string;
@@ -18,7 +18,7 @@ export interface StoredTemplate {
   at: string;
 }
 
-/** The templates of clusters whose machines come from an inventory, and the result of the last run. */
+/** For each cluster whose machines come from an inventory, stores the declaration template and the result of the last inventory run. */
 export interface InventoryRecords {
   template(cluster: string): Promise<StoredTemplate | undefined>;
   setTemplate(cluster: string, template: Omit<StoredTemplate, 'at'>): Promise<void>;
@@ -30,7 +30,7 @@ export function withoutTemplate(cluster: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${cluster} has no inventory`,
-    fix: 'cke-client inventory set template.yaml; cke-client inventory plan -f template.yaml shows before what it would do',
+    fix: 'cke-client inventory set template.yaml; to preview the result first: cke-client inventory plan -f template.yaml',
     remedy: 'never',
   });
 }

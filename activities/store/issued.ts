@@ -3,7 +3,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue } from './value.ts';
 
-/** A client certificate that was issued to a person. Nobody else has its key. */
+/** A client certificate that was issued to a person. Only that person has the private key. */
 export interface IssuedRecord {
   /** When the certificate was issued, RFC 3339. */
   at: string;
@@ -12,7 +12,7 @@ export interface IssuedRecord {
   /** The user and the groups in the certificate. */
   user: string;
   groups: string[];
-  /** The service that the certificate logs in to. If absent, the certificate is for the API servers. */
+  /** The service that accepts the certificate. If absent, the certificate is for the API servers. */
   opens?: 'etcd';
   serial: string;
   /** RFC 3339. */
@@ -22,7 +22,7 @@ export interface IssuedRecord {
 /** Records of issued client certificates. Each is kept for a year, which is longer than any certificate is valid. */
 export interface Issued {
   append(cluster: string, record: IssuedRecord): Promise<void>;
-  /** The latest first. */
+  /** Returns up to `limit` records, newest first. */
   list(cluster: string, limit: number): Promise<IssuedRecord[]>;
 }
 

@@ -3,7 +3,7 @@ import { CkeError } from '../../cluster/errors.ts';
 /** Prefix of all keys in the management etcd. */
 export const root = 'cke/';
 
-/** The keys of one cluster. Those below `intent/` record what people request, and the worker watches them. */
+/** The etcd keys of one cluster. The keys below `intent/` record what people request, and the worker watches these keys. */
 export function clusterKeys(cluster: string) {
   const prefix = `${root}${segment(cluster)}/`;
   return {
@@ -53,19 +53,19 @@ export function clusterKeys(cluster: string) {
   };
 }
 
-/** The cluster to which a key belongs; undefined for `root` itself, and for keys elsewhere. */
+/** The cluster to which a key belongs; undefined for `root` itself, and for keys outside `root`. */
 export const clusterOfKey = (key: string): string | undefined =>
   key.startsWith(root) ? key.slice(root.length).split('/')[0] || undefined : undefined;
 
-/** Ten digits, so that the order of keys is the order of numbers. */
+/** Pads to ten digits, so that keys sort in numeric order. */
 const padded = (number: number): string => String(number).padStart(10, '0');
 
-/** A name with a slash could reach another cluster's keys. */
+/** Validates one segment of a key. Slashes are refused, because a name with a slash could address another cluster's keys. */
 function segment(name: string): string {
   if (name !== '' && !name.includes('/')) return name;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `"${name}" cannot be a name in the management etcd`,
+    message: `"${name}" cannot be used as part of a key in the management etcd`,
     want: 'a name that is not empty and has no slash',
     remedy: 'never',
   });

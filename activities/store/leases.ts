@@ -9,10 +9,10 @@ import { readValue } from './value.ts';
 export interface Leases {
   get(cluster: string, node: string): Promise<NodeLease | undefined>;
   /**
-   * Takes the lease of a node, by compare and swap. Idempotent for its holder.
-   * @throws CkeError StoreConflict, which names the holder
+   * Takes the lease of a node, by compare-and-swap. Succeeds if the same holder already has the lease.
+   * @throws CkeError StoreConflict if somebody else holds the lease; the error names the holder
    */
-  grant(cluster: string, node: string, wish: { holder: string; because: string }): Promise<NodeLease>;
+  grant(cluster: string, node: string, request: { holder: string; because: string }): Promise<NodeLease>;
   /** Returns the lease that was deleted; undefined if there was none. */
   release(cluster: string, node: string): Promise<NodeLease | undefined>;
 }
@@ -28,22 +28,22 @@ export function storeLeases(connection: StoreConnection, now: () => Date): Lease
       const key = clusterKeys(cluster).lease(node);
       const value = JSON.stringify({ holder, because, at: now().toISOString() });
       await connection.commit((client) => client.if(key, 'Create', '==', 0).then(client.put(key).value(value)));
-      const standing = await get(cluster, node);
-      if (standing?.holder === holder) return standing;
+      const existing = await get(cluster, node);
+      if (existing?.holder === holder) return existing;
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${node} is paused by ${standing?.holder ?? 'somebody else'}`,
+        message: `${node} is paused by ${existing?.holder ?? 'somebody else'}`,
         node,
-        ...(standing && { got: `since ${standing.at}: ${standing.because}` }),
+        ...(existing && { got: `since ${existing.at}: ${existing.because}` }),
         fix: `cke-client resume --node ${node}, once the work on the node is finished`,
         remedy: 'never',
       });
     },
     async release(cluster, node) {
       const key = clusterKeys(cluster).lease(node);
-      const standing = await get(cluster, node);
+      const existing = await get(cluster, node);
       await connection.commit((client) => client.if(key, 'Create', '!=', 0).then(client.delete().key(key)));
-      return standing;
+      return existing;
     },
   };
 }

@@ -3,13 +3,13 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue } from './value.ts';
 
-/** One step of a rotation of the SSH key that logs in to the nodes. */
+/** One stage in the rotation of the SSH key that is used to log in to the nodes. */
 export interface LoginKeyRecord {
-  /** Time of the step, RFC 3339. */
+  /** When the stage was reached, RFC 3339. */
   at: string;
   /** Who requested the rotation, e.g. `alice@bastion`. */
   by: string;
-  /** `used`: logins use the new key from now on; `alone`: the old key was removed from all servers. */
+  /** `used` means that logins now use the new key. `alone` means that the old key has been removed from all servers. */
   change: 'used' | 'alone';
   /** Fingerprint of the new key, as `ssh-keygen -l` prints it. */
   fingerprint: string;

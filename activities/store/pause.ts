@@ -9,7 +9,7 @@ export interface Pause {
   at: string;
 }
 
-/** A person's order to change nothing on a cluster, or to begin no reboots there (E-07). */
+/** Stores pauses. With a pause, a person stops all changes to a cluster, or only new reboots or new repairs (E-07). */
 export interface Pauses {
   get(cluster: string): Promise<Pause | undefined>;
   /** Records a pause, unless one exists. Returns the pause that is in force. */

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 
 /**
- * Generates a user name in the management etcd, such as `bob.3f9c2a71`, for a person who has no user yet. It is also the common name of
- * the person's certificates. After the person's logins were revoked, the person's next user gets a different name, so that the old
- * certificates are still refused.
+ * Generates a user name for the management etcd, such as `bob.3f9c2a71`, for a person who has no user yet. The name is also the common
+ * name of the person's certificates. Because of the random suffix, a person whose logins were revoked gets a different name next time, so
+ * the old certificates remain invalid.
  */
 export function newUser(person: string): string {
   return `${person}.${randomBytes(4).toString('hex')}`;

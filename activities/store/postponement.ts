@@ -10,8 +10,8 @@ export const postponementSchema = z.object({
 });
 
 /**
- * Ends the postponement of a request that a person has repeated, so that the next attempt may begin now. Facts about earlier attempts are
- * kept, such as the time of the reboot command. Returns the same record if the request is not postponed.
+ * Ends the postponement of a reboot or repair, so that the next attempt may begin now. Called when a person repeats the request. Details
+ * of earlier attempts, such as the time of the reboot command, are kept. Returns the same record if it is not postponed.
  */
 export function withoutDelay<R extends { postponed?: Postponement }>(record: R, now: Date): R {
   const { postponed } = record;

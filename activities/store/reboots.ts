@@ -14,7 +14,10 @@ export interface Reboots {
   ask(cluster: string, node: string, by: string): Promise<RebootRecord>;
   /** Removes an entry, and returns it; undefined if there was none. */
   cancel(cluster: string, node: string): Promise<RebootRecord | undefined>;
-  /** @throws CkeError Fenced when the epoch is not the current one */
+  /**
+   * Replaces an entry. Returns `taken back`, and writes nothing, if the reboot was cancelled.
+   * @throws CkeError Fenced when the epoch is not the current one
+   */
   update(
     cluster: string,
     node: string,
@@ -28,19 +31,19 @@ export interface Reboots {
   resume(cluster: string): Promise<void>;
 }
 
-const toldSchema = z.object({ at: z.iso.datetime(), bootId: z.string() });
+const bootAtTimeSchema = z.object({ at: z.iso.datetime(), bootId: z.string() });
 
 export const storedRebootSchema = z.object({
   by: z.string(),
   at: z.iso.datetime(),
-  begun: toldSchema.extend({ askedAt: z.iso.datetime().exactOptional() }).exactOptional(),
-  postponed: postponementSchema.extend({ told: toldSchema.exactOptional() }).exactOptional(),
+  begun: bootAtTimeSchema.extend({ askedAt: z.iso.datetime().exactOptional() }).exactOptional(),
+  postponed: postponementSchema.extend({ told: bootAtTimeSchema.exactOptional() }).exactOptional(),
 });
 
 export function storeReboots(connection: StoreConnection, epochs: Epochs, now: () => Date): Reboots {
   const get = async (cluster: string, node: string) =>
     (await readValue(connection, clusterKeys(cluster).reboot(node), storedRebootSchema))?.value;
-  /** Does nothing if the reboot was cancelled. */
+  /** Writes the node's entry, or deletes the entry if `record` is undefined. Returns `taken back` if the reboot was cancelled. */
   const write = async (
     cluster: string,
     node: string,
@@ -75,10 +78,10 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
       }
     },
     async cancel(cluster, node) {
-      const standing = await get(cluster, node);
+      const existing = await get(cluster, node);
       const key = clusterKeys(cluster).reboot(node);
       await connection.commit((client) => client.if(key, 'Create', '!=', 0).then(client.delete().key(key)));
-      return standing;
+      return existing;
     },
     update: (cluster, node, record, { epoch }) => write(cluster, node, epoch, record),
     conclude: async (cluster, node, { epoch }) => void (await write(cluster, node, epoch, undefined)),

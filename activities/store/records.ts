@@ -28,17 +28,18 @@ export interface VersionedEtcdRecord {
   version: string;
 }
 
-/** The records of one node; undefined where there is none. */
+/** The records of one node. A field is undefined if that record does not exist. */
 export interface NodeRecords {
   enrolled: EnrolledNode | undefined;
   owned: OwnedAttributes | undefined;
   drain: DrainRecord | undefined;
 }
 
-/** Facts that can't be observed on any server. Every write carries the fencing epoch (E-03). */
+/** Stores facts about a cluster that can't be observed on any server. Every write checks the fencing epoch (E-03). */
 export interface Records {
   /**
-   * All records of a cluster, in one call. That is megabytes for a large cluster, so steps that run on many nodes call `ofNode` instead.
+   * Reads all records of a cluster in one call. A large cluster has megabytes of records, so steps that run on many nodes call `ofNode`
+   * instead.
    */
   all(cluster: string): Promise<ClusterRecords>;
   ofNode(cluster: string, node: string): Promise<NodeRecords>;
@@ -48,7 +49,10 @@ export interface Records {
    * @returns the new version
    */
   putEtcdRecord(cluster: string, record: EtcdRecord, guard: { version: string; epoch: number }): Promise<string>;
-  /** Records which attributes of a Node object are ours. @throws CkeError Fenced when the epoch is not the current one */
+  /**
+   * Records which labels, annotations and taints of a Node object this program manages.
+   * @throws CkeError Fenced when the epoch is not the current one
+   */
   putOwnedAttributes(cluster: string, node: string, owned: OwnedAttributes, guard: { epoch: number }): Promise<void>;
   /** Records the CNI configuration that was installed on a node. @throws CkeError Fenced when the epoch is not the current one */
   putCniConfiguration(cluster: string, node: string, text: string, guard: { epoch: number }): Promise<void>;
@@ -62,7 +66,7 @@ export interface Records {
   /** Records the certificates that a running container has reloaded. @throws CkeError Fenced when the epoch is not the current one */
   putTakenUp(
     cluster: string,
-    place: { node: string; component: Component },
+    target: { node: string; component: Component },
     taken: TakenUp,
     guard: { epoch: number },
   ): Promise<void>;
@@ -219,8 +223,8 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
 function recordConflict(cluster: string): CkeError {
   return new CkeError({
     code: 'StoreConflict',
-    message: `${cluster}: its etcd record was changed by another operation in the meantime`,
-    want: 'one operation per cluster at a time; the next round reads it again',
+    message: `${cluster}: the record of the etcd members was changed by another operation in the meantime`,
+    want: 'one operation per cluster at a time; the next round reads the record again',
     remedy: 'retry',
   });
 }

@@ -12,18 +12,18 @@ import { readValue, readValues } from './value.ts';
 export interface Repairs {
   get(cluster: string, address: string): Promise<RepairRecord | undefined>;
   /**
-   * Adds an entry. If the machine has an unfinished entry, keeps that entry, and ends its postponement if it is for the same repair.
-   * Returns the recorded entry.
+   * Adds an entry. If the machine already has an unfinished entry, that entry is kept instead. If the kept entry is for the same repair,
+   * its postponement ends. Returns the stored entry.
    */
-  ask(cluster: string, wish: RepairWish): Promise<RepairRecord>;
+  ask(cluster: string, request: RepairWish): Promise<RepairRecord>;
   /**
-   * Adds entries for an inventory. Skips machines that have an entry, even if their repair is over. Adds nothing if the queue would then
-   * have more than `most` entries (`constraints.maximum_repair_queue_entries`).
-   * @returns addresses of the machines that were added, and by how many entries the limit would have been exceeded
+   * Adds the repairs that an inventory requests. Skips machines that already have an entry, even a finished one. Adds nothing if the queue
+   * would then have more than `most` entries (`constraints.maximum_repair_queue_entries`).
+   * @returns the addresses of the added machines, and the number of entries by which the limit would have been exceeded
    */
   askForInventory(
     cluster: string,
-    wishes: (RepairWish & { source: 'inventory' })[],
+    requests: (RepairWish & { source: 'inventory' })[],
     limit: { most: number },
   ): Promise<{ added: string[]; tooMany: number }>;
   /** Cancels an unfinished repair. Returns its entry; undefined if there was none. */
@@ -31,9 +31,9 @@ export interface Repairs {
   /** Deletes the entry of a finished repair, and returns it; undefined if there was none. */
   delete(cluster: string, address: string): Promise<RepairRecord | undefined>;
   /**
-   * Updates an entry with the result of `change`, unless the repair is over or `change` returns undefined. Retried on conflicts, so that no
-   * other change is lost.
-   * @returns what was written; undefined when nothing was
+   * Updates an entry with the result of `change`, unless the repair is over or `change` returns undefined. Retries on conflicts, so that
+   * no other change is lost.
+   * @returns the written entry, or undefined if nothing was written
    */
   change(
     cluster: string,
@@ -71,10 +71,10 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
     readValue(connection, clusterKeys(cluster).repair(address), storedRepairSchema);
   const get = async (cluster: string, address: string) => (await read(cluster, address))?.value;
 
-  /** Compare and swap, retried on conflicts. Writes by people and inventories pass no epoch. */
+  /** Updates an entry by compare-and-swap, and retries on conflicts. `epoch` is absent if a person or an inventory makes the change. */
   const swap = async (
     { cluster, address, epoch }: { cluster: string; address: string; epoch?: number },
-    next: (standing: RepairRecord | undefined) => RepairRecord | 'delete' | undefined,
+    next: (existing: RepairRecord | undefined) => RepairRecord | 'delete' | undefined,
   ): Promise<RepairRecord | undefined> => {
     const keys = clusterKeys(cluster);
     const key = keys.repair(address);
@@ -94,41 +94,41 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
     }
   };
 
-  const fresh = (wish: RepairWish): RepairRecord => ({ ...wish, at: now().toISOString(), step: 0 });
+  const newEntry = (request: RepairWish): RepairRecord => ({ ...request, at: now().toISOString(), step: 0 });
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).repairPause);
   return {
     get,
-    async ask(cluster, wish) {
-      const place = { cluster, address: wish.address };
-      const written = await swap(place, (standing) => {
-        if (standing === undefined || standing.over) return fresh(wish);
-        return isSameRepair(standing, wish) ? withoutDelay(standing, now()) : undefined;
+    async ask(cluster, request) {
+      const target = { cluster, address: request.address };
+      const written = await swap(target, (existing) => {
+        if (existing === undefined || existing.over) return newEntry(request);
+        return isSameRepair(existing, request) ? withoutDelay(existing, now()) : undefined;
       });
-      return written ?? (await get(cluster, wish.address)) ?? fresh(wish);
+      return written ?? (await get(cluster, request.address)) ?? newEntry(request);
     },
-    async askForInventory(cluster, wishes, { most }) {
-      const standing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), storedRepairSchema);
-      const missing = wishes.filter(({ address }) => !standing.has(address));
-      const tooMany = Math.max(0, standing.size + missing.length - most);
+    async askForInventory(cluster, requests, { most }) {
+      const existing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), storedRepairSchema);
+      const missing = requests.filter(({ address }) => !existing.has(address));
+      const tooMany = Math.max(0, existing.size + missing.length - most);
       if (missing.length === 0 || tooMany > 0) return { added: [], tooMany: missing.length === 0 ? 0 : tooMany };
       const added: string[] = [];
-      for (const wish of missing) {
-        const place = { cluster, address: wish.address };
-        const written = await swap(place, (known) => (known === undefined ? fresh(wish) : undefined));
-        if (written) added.push(wish.address);
+      for (const request of missing) {
+        const target = { cluster, address: request.address };
+        const written = await swap(target, (known) => (known === undefined ? newEntry(request) : undefined));
+        if (written) added.push(request.address);
       }
       return { added, tooMany: 0 };
     },
     cancel: (cluster, address, by) =>
-      swap({ cluster, address }, (standing) => {
-        if (standing === undefined || standing.over) return undefined;
-        return { ...standing, over: { result: 'cancelled', at: now().toISOString(), because: `${by} cancelled it` } };
+      swap({ cluster, address }, (existing) => {
+        if (existing === undefined || existing.over) return undefined;
+        return { ...existing, over: { result: 'cancelled', at: now().toISOString(), because: `${by} cancelled it` } };
       }),
     delete: (cluster, address) =>
-      swap({ cluster, address }, (standing) => (standing?.over === undefined ? undefined : 'delete')),
+      swap({ cluster, address }, (existing) => (existing?.over === undefined ? undefined : 'delete')),
     change: (cluster, address, change, { epoch }) =>
-      swap({ cluster, address, epoch }, (standing) =>
-        standing === undefined || standing.over ? undefined : change(standing),
+      swap({ cluster, address, epoch }, (existing) =>
+        existing === undefined || existing.over ? undefined : change(existing),
       ),
     pause: (cluster, pause) => pauses.set(cluster, pause),
     resume: (cluster) => pauses.clear(cluster),

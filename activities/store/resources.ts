@@ -11,12 +11,12 @@ import { fenced, type Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue, readValues } from './value.ts';
 
-/** The definition of an object. The data of a Secret are in Vault. */
+/** A user's definition of a Kubernetes object. The data of a Secret is stored in Vault, not here. */
 export interface StoredResource {
   object: KubernetesObject;
-  /** Version in Vault of a Secret's data; absent for other objects. */
+  /** Version of the Secret's data in Vault. Absent if the object is not a Secret. */
   secretVersion?: number;
-  /** Who defined it, e.g. `alice@bastion`. */
+  /** Who defined the object, e.g. `alice@bastion`. */
   by: string;
   /** RFC 3339. */
   at: string;
@@ -29,17 +29,18 @@ export interface ResourceChange {
   by?: string;
 }
 
-/** Definitions of users' objects, and records of what was applied. */
+/** Stores users' definitions of Kubernetes objects, and the results of applying them to the cluster. */
 export interface Resources {
   /** Revisions of all definitions, without their content. */
   revisions(cluster: string): Promise<Map<ResourceKey, string>>;
-  /** Definitions with their revisions; by default all of them. */
+  /** Returns the definitions named in `keys` with their revisions, or all definitions if `keys` is omitted. */
   definitions(
     cluster: string,
     keys?: readonly ResourceKey[],
   ): Promise<Map<ResourceKey, { resource: StoredResource; revision: string }>>;
   /**
-   * Stores a person's change and notifies the watch. A large change is written in several transactions, each of which can be repeated.
+   * Stores a person's change and notifies the worker, which watches the key `resourcesChanged`. A large change is split into several
+   * transactions, each of which is safe to repeat.
    * @throws CkeError ClusterDestroyed for a cluster that is being destroyed or was destroyed
    */
   change(cluster: string, change: ResourceChange): Promise<void>;
@@ -52,8 +53,8 @@ export interface Resources {
   ): Promise<void>;
 }
 
-/** etcd refuses transactions of more than 128 parts, and requests above 1.5 MiB. */
-const [largestPart, longestPart] = [100, 1_000_000];
+/** Limits for one transaction. etcd refuses more than 128 operations in a transaction, and requests above 1.5 MiB. */
+const [maxBatchWrites, maxBatchBytes] = [100, 1_000_000];
 
 const text = z.string();
 const objectSchema = z.custom<KubernetesObject>((value) => typeof value === 'object' && value !== null);
@@ -95,7 +96,7 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
     },
     async definitions(cluster, keys) {
       const prefix = clusterKeys(cluster).resources;
-      if (keys === undefined) return named(await readValues(connection, prefix, storedSchema));
+      if (keys === undefined) return toDefinitions(await readValues(connection, prefix, storedSchema));
       const found = await Promise.all(
         keys.map(async (key) => {
           const { kvs } = await connection.read((client) => client.get(prefix + key).exec());
@@ -113,15 +114,15 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
       const removals = remove.map((key) => ({ key: keys.resources + key, value: undefined }));
       const names =
         by === undefined ? [] : remove.map((key) => ({ key: keys.deletions + key, value: JSON.stringify({ by }) }));
-      for (const part of inParts([...puts, ...names, ...removals])) {
+      for (const part of inBatches([...puts, ...names, ...removals])) {
         const done = await connection.commit((client) =>
           client
             .if(keys.destruction, 'Create', '==', 0)
-            .then(...part.map(written(client)), client.put(keys.resourcesChanged).value('changed')),
+            .then(...part.map(toEtcdOperation(client)), client.put(keys.resourcesChanged).value('changed')),
         );
         if (done) continue;
         const destruction = await readDestruction(connection, cluster);
-        throw destruction === undefined ? overtaken(cluster) : beingDestroyed(cluster, destruction.value);
+        throw destruction === undefined ? recreatedConflict(cluster) : beingDestroyed(cluster, destruction.value);
       }
     },
     async applied(cluster) {
@@ -132,7 +133,7 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
       ]);
       const deletedBy = (key: ResourceKey, { revision = '0' }: AppliedResource) => {
         const deletion = deletions.get(key);
-        // An older deletion belongs to a former definition of the object.
+        // A deletion that is older than the applied revision refers to an earlier definition of the object.
         return deletion && BigInt(deletion.version) > BigInt(revision) ? { deletedBy: deletion.value.by } : {};
       };
       return new Map([...found].map(([key, { value }]) => [key, { ...value, ...deletedBy(key, value) }]));
@@ -143,9 +144,9 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
         if (record !== 'forget') return [{ key: keys.applied + key, value: JSON.stringify(record) }];
         return [keys.applied, keys.deletions].map((prefix) => ({ key: prefix + key, value: undefined }));
       });
-      for (const part of inParts(parts)) {
+      for (const part of inBatches(parts)) {
         const done = await connection.commit((client) =>
-          client.if(keys.epoch, 'Value', '==', String(epoch)).then(...part.map(written(client))),
+          client.if(keys.epoch, 'Value', '==', String(epoch)).then(...part.map(toEtcdOperation(client))),
         );
         if (!done) throw fenced(cluster, epoch, await epochs.current(cluster));
       }
@@ -153,7 +154,7 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
   };
 }
 
-function overtaken(cluster: string): CkeError {
+function recreatedConflict(cluster: string): CkeError {
   return new CkeError({
     code: 'StoreConflict',
     message: `${cluster}: the cluster was recreated while its resources were being stored`,
@@ -161,7 +162,7 @@ function overtaken(cluster: string): CkeError {
   });
 }
 
-function named(found: Awaited<ReturnType<typeof readValues<StoredResource>>>) {
+function toDefinitions(found: Awaited<ReturnType<typeof readValues<StoredResource>>>) {
   return new Map([...found].map(([key, { value: resource, version: revision }]) => [key, { resource, revision }]));
 }
 
@@ -171,18 +172,18 @@ interface Write {
   value: string | undefined;
 }
 
-const written =
+const toEtcdOperation =
   (client: Etcd3) =>
   ({ key, value }: Write) =>
     value === undefined ? client.delete().key(key) : client.put(key).value(value);
 
-function inParts(all: readonly Write[]): Write[][] {
+function inBatches(all: readonly Write[]): Write[][] {
   const parts: Write[][] = [];
   let length = Infinity;
   for (const one of all) {
     const bytes = Buffer.byteLength(one.value ?? '') + one.key.length;
     const last = parts.at(-1);
-    if (last === undefined || last.length === largestPart || length + bytes > longestPart) {
+    if (last === undefined || last.length === maxBatchWrites || length + bytes > maxBatchBytes) {
       parts.push([one]);
       length = bytes;
     } else {

@@ -6,15 +6,15 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** People's orders to renew certificates. An order stays recorded after it was carried out, but has no further effect. */
+/** Stores people's orders to renew certificates. A completed order stays recorded, but has no further effect. */
 export interface Rotations {
   /** All recorded orders. */
   list(cluster: string): Promise<ReissueOrder[]>;
   /**
-   * Records an order. Idempotent by id. Earlier orders that the new one covers are deleted.
+   * Records an order, unless an order with the same id exists. Deletes earlier orders whose certificates are all covered by the new order.
    * @returns the generation of the certificates that this order renews
    */
-  ask(cluster: string, wish: Omit<ReissueOrder, 'generation'>): Promise<number>;
+  ask(cluster: string, order: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }
 
 const attempts = 10;
@@ -23,15 +23,15 @@ export function storeRotations(connection: StoreConnection): Rotations {
   const read = (cluster: string) => readValue(connection, clusterKeys(cluster).rotations, z.array(rotationSchema));
   return {
     list: async (cluster) => (await read(cluster))?.value ?? [],
-    async ask(cluster, wish) {
+    async ask(cluster, order) {
       const key = clusterKeys(cluster).rotations;
       for (let attempt = 1; attempt <= attempts; attempt += 1) {
         const found = await read(cluster);
-        const standing = found?.value ?? [];
-        const mine = standing.find(({ id }) => id === wish.id);
-        if (mine) return mine.generation;
-        const generation = Math.max(1, ...standing.map((one) => one.generation)) + 1;
-        const next = [...standing.filter((one) => !covers(wish, one)), { ...wish, generation }];
+        const orders = found?.value ?? [];
+        const sameOrder = orders.find(({ id }) => id === order.id);
+        if (sameOrder) return sameOrder.generation;
+        const generation = Math.max(1, ...orders.map((one) => one.generation)) + 1;
+        const next = [...orders.filter((one) => !covers(order, one)), { ...order, generation }];
         const done = await connection.commit((client) =>
           client.if(key, 'Mod', '==', found?.version ?? '0').then(client.put(key).value(JSON.stringify(next))),
         );

@@ -39,8 +39,8 @@ import { watchIntent } from './watch.ts';
 import type { WatchIntent } from './watch.ts';
 
 /**
- * The management etcd: it holds each cluster's desired state and our records, below `cke/<cluster>/`. Every call ends within its deadline,
- * or throws CkeError StoreUnavailable, which names the endpoints.
+ * Access to the management etcd, which holds each cluster's desired state and this program's records below `cke/<cluster>/`. Every call
+ * either ends within its deadline or throws CkeError StoreUnavailable, which names the endpoints.
  */
 export interface Store {
   access: Access;
@@ -62,12 +62,12 @@ export interface Store {
   loginKeys: LoginKeys;
   approvals: ApprovalRecords;
   hostKeys: HostKeys;
-  /** Resolves when the signal is aborted. Never throws. */
+  /** Watches a cluster for changes that people request. Resolves when the signal is aborted. Never throws. */
   watch(watch: WatchIntent): Promise<void>;
   close(): void;
 }
 
-/** Opens no connection before the first call. */
+/** Creates the store. The connection to etcd is not opened until the first call. */
 export function createStore(options: StoreOptions & { now?: () => Date }): Store {
   const { now = () => new Date() } = options;
   const connection = connectStore(options);

@@ -2,13 +2,13 @@ import type { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 
-/** A value with its version for compare-and-swap: etcd's mod revision, `0` if there is no value. */
+/** A value and its version for compare-and-swap. The version is etcd's mod revision, which is `0` for a missing key. */
 export interface Stored<T> {
   value: T;
   version: string;
 }
 
-/** Reads one key. @throws CkeError StoreUnavailable, also when the value was not written by this program */
+/** Reads one key. @throws CkeError StoreUnavailable if etcd does not answer, or if the value does not match the schema */
 export async function readValue<T>(
   connection: StoreConnection,
   key: string,
@@ -43,9 +43,9 @@ export function parseValue<T>(key: string, text: string, schema: z.ZodType<T>): 
   throw new CkeError({
     code: 'StoreUnavailable',
     message: `${key} in the management etcd has an unexpected format`,
-    got: issue ? `${issue.path.join('.') || 'value'}: ${issue.message}` : 'nothing that can be read',
+    got: issue ? `${issue.path.join('.') || 'value'}: ${issue.message}` : 'an unreadable value',
     want: 'a value written by this version of the program or an older one',
-    fix: `look at it: docker compose exec etcd etcdctl get ${key}`,
+    fix: `inspect the value: docker compose exec etcd etcdctl get ${key}`,
     remedy: 'never',
   });
 }

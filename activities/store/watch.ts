@@ -4,7 +4,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 
 export interface IntentChange {
-  /** `unknown` after an interruption, when anything may have changed. */
+  /** What changed. `unknown` means that the watch was interrupted, so anything may have changed. */
   what: 'declaration' | 'pause' | 'resources' | 'unknown';
   /** The reason as shown to people, e.g. `the declaration changed`. */
   because: string;
@@ -13,13 +13,13 @@ export interface IntentChange {
 export interface WatchIntent {
   cluster: string;
   onChange: (change: IntentChange) => void;
-  /** Aborting it ends the watch. */
+  /** Aborting this signal ends the watch. */
   signal: AbortSignal;
 }
 
 /**
- * Watches what people order for a cluster: its declaration, its pause and its resources. Survives failures of the management etcd by trying
- * all endpoints in turn; resolves when `signal` is aborted.
+ * Watches a cluster's declaration, pause and resource definitions for changes. If an endpoint of the management etcd fails, the watch
+ * moves to the next endpoint. Resolves when `signal` is aborted.
  */
 export async function watchIntent(
   connection: StoreConnection,
@@ -69,7 +69,7 @@ async function followOnce(
   watcher.on('delete', ({ key }) => onKey(key.toString()));
   const why = await ended;
   if (why === 'broken') connection.giveUp(endpoint);
-  // The watcher is cancelled first, because the library would try to reconnect a closed client for ever.
+  // The watcher is cancelled first, because otherwise the library would keep trying to reconnect the closed client.
   await Promise.race([watcher.cancel().catch(() => undefined), sleep(1_000)]);
   client.close();
 }

@@ -12,7 +12,7 @@ const roleAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 const secretIdAnswer = z.object({ data: z.object({ secret_id: z.string() }) });
 
-/** Creates or updates the cluster's policy and AppRole. Returns what was changed. */
+/** Creates or updates the cluster's policy and AppRole. Returns a description of each change. */
 export async function ensureAppRole(
   call: OperatorCall,
   { namespace, ...bound }: BoundLogin & { namespace: string },
@@ -39,7 +39,7 @@ export const workerToken = {
   token_explicit_max_ttl: 86_400,
 };
 
-/** The worker replaces its secret-id long before it expires. */
+/** Settings of the worker's AppRole. The secret-id has a TTL, and the worker replaces the secret-id long before it expires. */
 function appRole(policy: string) {
   return {
     ...workerToken,
@@ -52,7 +52,7 @@ function appRole(policy: string) {
 }
 
 export interface BoundLogin {
-  /** Networks (CIDRs) from which the manager may log in to Vault. If the list is empty, the networks are not changed. */
+  /** Networks (CIDRs) from which the manager may log in to Vault. An empty list leaves Vault's current setting unchanged. */
   boundCidrs: readonly string[];
 }
 
@@ -70,7 +70,10 @@ function boundAppRole({ boundCidrs }: BoundLogin) {
 
 const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
 
-/** Unlocks the AppRole after refused logins. Without the right to do that, an operator has to wait 15 minutes. */
+/**
+ * Unlocks the AppRole, which Vault locks after repeated failed logins. If the token is not allowed to unlock it, the operator has to wait
+ * 15 minutes for the lock to expire.
+ */
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {
   const accessor = (await client.read({ path: 'sys/auth', token, shape: methods }))?.data['approle/'].accessor ?? '';
   const path = `sys/locked-users/${accessor}/unlock/${roleId}`;
@@ -81,11 +84,11 @@ export async function unlockAppRole({ client, token }: OperatorCall, roleId: str
 
 export interface AppRoleAccess {
   credentials: AppRoleCredentials;
-  /** `kept`: the given credentials are still valid; `new`: `credentials` has a new secret-id. */
+  /** `kept` means that the given credentials are still valid. `new` means that `credentials` has a new secret-id. */
   secretId: 'kept' | 'new';
 }
 
-/** Credentials for the cluster's AppRole: the present ones if Vault still accepts them, or else a new secret-id. */
+/** Returns credentials for the cluster's AppRole. Reuses `present` if Vault still accepts it, and otherwise creates a new secret-id. */
 export async function ensureCredentials(
   { client, token, cluster }: OperatorCall,
   present: AppRoleCredentials | undefined,

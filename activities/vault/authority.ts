@@ -19,7 +19,10 @@ const issuerList = z.object({
 });
 const issuer = z.object({ data: z.object({ certificate: z.string() }) });
 
-/** Names of an authority's CA certificates (ids for unnamed ones), the default issuer first; empty before `cke-client init`. */
+/**
+ * Returns the names of the issuers (CA certificates) in an authority's PKI mount, with the default issuer first. An issuer without a name
+ * is listed by its id. The list is empty until `cke-client init` has run.
+ */
 export async function listIssuers({ client, token, cluster, authority }: AuthorityCall): Promise<string[]> {
   const path = `${authorityMount(cluster, authority)}/issuers`;
   const list = await client.list({ path, token, shape: issuerList });
@@ -34,8 +37,8 @@ export async function listIssuers({ client, token, cluster, authority }: Authori
 }
 
 /**
- * PEM of the CA certificates named in `issuers`. Without `issuers`, returns all of the authority's, the default issuer first. Throws
- * CkeError NotInitialised when a certificate is missing.
+ * Returns the CA certificates named in `issuers`, as PEM. If `issuers` is omitted, returns all CA certificates of the authority, with the
+ * default issuer first. Throws CkeError NotInitialised when a certificate is missing.
  */
 export async function readAuthorityBundle(call: AuthorityCall, issuers?: readonly string[]): Promise<string> {
   const { cluster, authority } = call;

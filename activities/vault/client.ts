@@ -15,14 +15,14 @@ export interface VaultClientOptions {
   addresses: readonly string[];
   /** PEM file of the CA that signed Vault's certificate. If absent, the system's CAs are used. */
   caFile?: string | undefined;
-  /** PEM files of a client certificate, signed by the CA of `caFile`, and of its key. */
+  /** PEM files of a client certificate and its key. The certificate is signed by the CA in `caFile`. */
   certFile?: string | undefined;
   keyFile?: string | undefined;
   /** Timeout of one request in milliseconds; 10,000 by default. */
   deadline?: number;
 }
 
-/** Milliseconds for which a call waits while the Vault servers elect a new active one. */
+/** Maximum number of milliseconds that a call waits for Vault to elect a new active server. */
 const electionMilliseconds = 20_000;
 
 interface Call<T> {
@@ -36,11 +36,11 @@ interface Call<T> {
 }
 
 /**
- * A client for Vault's HTTP API. The only module that uses node-vault, whose errors contain the token and the request. All methods throw
- * CkeError VaultSealed, VaultUnreachable, VaultDenied or VaultFailed.
+ * A client for Vault's HTTP API. No other module uses node-vault, because node-vault's errors contain the token and the request. All
+ * methods throw CkeError VaultSealed, VaultUnreachable, VaultDenied or VaultFailed.
  */
 export interface VaultClient {
-  /** Returns undefined for a missing path. A deleted version still has metadata, which the schema has to allow. */
+  /** Returns undefined for a missing path. For a deleted version of a secret, Vault still returns metadata, so `shape` must accept it. */
   read<T>(call: Call<T>): Promise<T | undefined>;
   list<T>(call: Call<T>): Promise<T | undefined>;
   write<T>(call: Call<T> & { body: Record<string, unknown> }): Promise<T>;
@@ -48,18 +48,18 @@ export interface VaultClient {
   remove(call: Omit<Call<unknown>, 'shape'>): Promise<void>;
 }
 
-/** Vault's addresses and certificates in the settings. */
+/** Converts the Vault settings (addresses and certificate files) to client options. */
 export function vaultServers({ addresses, ca_file, cert_file, key_file }: VaultSettings): VaultClientOptions {
   return { addresses, caFile: ca_file, certFile: cert_file, keyFile: key_file };
 }
 
-/** Throws CkeError SettingsInvalid when an address is no https URL, or the CA or the client certificate cannot be read. */
+/** Throws CkeError SettingsInvalid when an address is not an https URL, or when the CA or client certificate cannot be read. */
 export function createVaultClient(options: VaultClientOptions): VaultClient {
   const { addresses, caFile, certFile, keyFile, deadline = 10_000 } = options;
   const tls = {
     ...(caFile !== undefined && { ca: readAuthority(caFile) }),
-    ...(certFile !== undefined && { cert: readOwn('cert_file', certFile) }),
-    ...(keyFile !== undefined && { key: readOwn('key_file', keyFile) }),
+    ...(certFile !== undefined && { cert: readClientFile('cert_file', certFile) }),
+    ...(keyFile !== undefined && { key: readClientFile('key_file', keyFile) }),
   };
   const transport = createTransport({ tls, deadline, connectDeadline: Math.min(3_000, deadline) });
   const servers = addresses.map((address) => serverAt(demandHttps(address), transport));
@@ -69,7 +69,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     demandPath(attempt.path);
     const end = performance.now() + electionMilliseconds;
     for (;;) {
-      const outcome = await askEach(method, attempt);
+      const outcome = await tryEachServer(method, attempt);
       if ('answer' in outcome) return outcome.answer;
       if (!outcome.election || performance.now() > end) throw outcome.error;
       await sleep(500);
@@ -77,14 +77,14 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
   }
 
   /**
-   * Tries the servers in turn, unless that could execute the request twice. `election` is true if a standby is waiting for a new active
-   * server.
+   * Tries the servers in turn, but stops if trying another server could execute the request twice. `election` is true if a standby is
+   * waiting for a new active server.
    */
-  async function askEach(
+  async function tryEachServer(
     method: Method,
     { path, token, body }: Attempt,
   ): Promise<{ answer: unknown } | { error: CkeError; election: boolean }> {
-    let gravest: CkeError | undefined;
+    let worstError: CkeError | undefined;
     let election = false;
     for (const server of servers.toSorted((a, b) => Number(b === preferred) - Number(a === preferred))) {
       try {
@@ -94,14 +94,14 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
       } catch (error) {
         const failure = failureOf(error);
         if (failure.failed === 'refusal' && failure.status === 404 && method !== 'POST')
-          return { answer: new Missing({ data: failure.data }) };
+          return { answer: new NotFoundAnswer({ data: failure.data }) };
         const complaint = vaultError(failure, { address: server.address, path, caFile });
-        gravest = gravest?.complaint.code === 'VaultSealed' ? gravest : complaint;
-        if (mayAskAnother(failure, method) === 'no') return { error: gravest, election: false };
+        worstError = worstError?.complaint.code === 'VaultSealed' ? worstError : complaint;
+        if (mayAskAnother(failure, method) === 'no') return { error: worstError, election: false };
         election ||= servers.length > 1 && isWithoutActive(failure);
       }
     }
-    return { error: gravest ?? noServers(), election };
+    return { error: worstError ?? noServers(), election };
   }
 
   async function call<T>(
@@ -109,32 +109,32 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     { shape, whenRefused, ...attempt }: Call<T> & Attempt,
   ): Promise<T | undefined> {
     const answer = await answerOf(method, attempt).catch((error: unknown) => {
-      if (whenRefused !== undefined && isFinal(error)) throw new CkeError(whenRefused);
+      if (whenRefused !== undefined && isPermanentRefusal(error)) throw new CkeError(whenRefused);
       throw error;
     });
-    if (answer instanceof Missing && answer.rest.data === undefined) return undefined;
-    const parsed = shape.safeParse(answer instanceof Missing ? answer.rest : answer);
+    if (answer instanceof NotFoundAnswer && answer.rest.data === undefined) return undefined;
+    const parsed = shape.safeParse(answer instanceof NotFoundAnswer ? answer.rest : answer);
     if (parsed.success) return parsed.data;
-    if (answer instanceof Missing) return undefined;
+    if (answer instanceof NotFoundAnswer) return undefined;
     throw unexpected(attempt.path);
   }
 
   return {
-    read: (asked) => call('GET', { ...asked, body: undefined }),
-    list: (asked) => call('LIST', { ...asked, body: undefined }),
-    async write(asked) {
-      const answer = await call('POST', asked);
-      if (answer === undefined) throw unexpected(asked.path);
+    read: (args) => call('GET', { ...args, body: undefined }),
+    list: (args) => call('LIST', { ...args, body: undefined }),
+    async write(args) {
+      const answer = await call('POST', args);
+      if (answer === undefined) throw unexpected(args.path);
       return answer;
     },
-    async remove(asked) {
-      await call('DELETE', { ...asked, shape: z.unknown(), body: undefined });
+    async remove(args) {
+      await call('DELETE', { ...args, shape: z.unknown(), body: undefined });
     },
   };
 }
 
 /** The data in a 404 answer, such as the metadata of a deleted version. */
-class Missing {
+class NotFoundAnswer {
   readonly rest: { data?: unknown };
   constructor(rest: { data?: unknown }) {
     this.rest = rest;
@@ -153,7 +153,7 @@ type Transport = ReturnType<typeof createTransport>;
 
 interface Server {
   address: string;
-  request(asked: Attempt & { method: Method }): Promise<unknown>;
+  request(args: Attempt & { method: Method }): Promise<unknown>;
 }
 
 function serverAt(address: string, transport: Transport): Server {
@@ -178,7 +178,7 @@ function serverAt(address: string, transport: Transport): Server {
   };
 }
 
-function isFinal(error: unknown): boolean {
+function isPermanentRefusal(error: unknown): boolean {
   if (!(error instanceof CkeError)) return false;
   const { code, remedy } = error.complaint;
   return (code === 'VaultFailed' || code === 'VaultDenied') && remedy === 'never';
@@ -226,13 +226,13 @@ function readAuthority(caFile: string): string {
   }
 }
 
-function readOwn(field: 'cert_file' | 'key_file', path: string): string {
+function readClientFile(field: 'cert_file' | 'key_file', path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
     throw new CkeError({
       code: 'SettingsInvalid',
-      message: `${path}: vault.${field} of the settings cannot be read`,
+      message: `${path}: cannot read this file, which is vault.${field} in the settings`,
       got: fileTrouble(error, 'read'),
       fix: `correct vault.${field} in the settings, or run as the user who may read the file`,
       remedy: 'never',
@@ -246,12 +246,13 @@ class NotAnAuthority extends Error {}
 function demandAuthorities(text: string, now: number): void {
   const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const whole = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  if (begun.length === 0) throw new NotAnAuthority('there is no certificate in it');
-  if (whole.length < begun.length) throw new NotAnAuthority('a certificate in it is truncated');
+  if (begun.length === 0) throw new NotAnAuthority('there is no certificate in the file');
+  if (whole.length < begun.length) throw new NotAnAuthority('a certificate in the file is truncated');
   for (const pem of whole) {
     const certificate = readCertificate(pem);
-    if (!certificate.ca) throw new NotAnAuthority('a certificate in it is not one of a CA');
-    if (certificate.validToDate.getTime() < now) throw new NotAnAuthority(`a CA in it expired ${certificate.validTo}`);
+    if (!certificate.ca) throw new NotAnAuthority('a certificate in the file is not a CA certificate');
+    if (certificate.validToDate.getTime() < now)
+      throw new NotAnAuthority(`a CA certificate in the file expired on ${certificate.validTo}`);
   }
 }
 
@@ -259,7 +260,7 @@ function readCertificate(pem: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch {
-    throw new NotAnAuthority('a certificate in it is damaged');
+    throw new NotAnAuthority('a certificate in the file is damaged');
   }
 }
 
@@ -275,7 +276,7 @@ function noServers(): CkeError {
 function unexpected(path: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `Vault answered ${path} in a form that is not known`,
+    message: `Vault's answer for ${path} has an unexpected format`,
     want: 'Vault 1.17 or newer, or OpenBao 2',
     remedy: 'never',
   });

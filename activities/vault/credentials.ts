@@ -11,7 +11,7 @@ export interface AppRoleCredentials {
   secretId: string;
 }
 
-interface CredentialsOf {
+interface CredentialsLocation {
   /** `credentials_directory` of the settings. */
   directory: string;
   cluster: string;
@@ -19,9 +19,9 @@ interface CredentialsOf {
 
 /**
  * Reads `<directory>/<cluster>/role-id` and `secret-id`.
- * @throws CkeError NotInitialised when they are missing, SettingsInvalid when anybody but the owner may read the secret-id
+ * @throws CkeError NotInitialised when a file is missing; SettingsInvalid when anybody but the owner may read the secret-id
  */
-export async function readAppRoleCredentials({ directory, cluster }: CredentialsOf): Promise<AppRoleCredentials> {
+export async function readAppRoleCredentials({ directory, cluster }: CredentialsLocation): Promise<AppRoleCredentials> {
   const own = clusterDirectory({ directory, cluster });
   return {
     roleId: await readValue({ path: join(own, 'role-id'), cluster, mode: 'any' }),
@@ -29,9 +29,9 @@ export async function readAppRoleCredentials({ directory, cluster }: Credentials
   };
 }
 
-/** Writes both files atomically, with mode 0600 in a directory with 0700. */
+/** Writes both files atomically, with mode 0600 in a directory with mode 0700. */
 export async function writeAppRoleCredentials(
-  { directory, cluster }: CredentialsOf,
+  { directory, cluster }: CredentialsLocation,
   { roleId, secretId }: AppRoleCredentials,
 ): Promise<void> {
   const own = clusterDirectory({ directory, cluster });
@@ -40,7 +40,7 @@ export async function writeAppRoleCredentials(
   await writeValue(join(own, 'secret-id'), secretId);
 }
 
-function clusterDirectory({ directory, cluster }: CredentialsOf): string {
+function clusterDirectory({ directory, cluster }: CredentialsLocation): string {
   if (isDnsLabel(cluster)) return join(directory, cluster);
   throw new CkeError({
     code: 'InvalidRequest',
@@ -58,7 +58,7 @@ async function readValue({ path, cluster, mode }: { path: string; cluster: strin
   const bits = (await file.stat()).mode & 0o777;
   if (mode === 'owner-only' && (bits & 0o177) !== 0) throw tooOpen(path, bits);
   const value = (await file.readFile('utf8')).trim();
-  if (!/^[\x21-\x7e]{8,200}$/.test(value)) throw notInitialised(cluster, `${path} does not hold an id`);
+  if (!/^[\x21-\x7e]{8,200}$/.test(value)) throw notInitialised(cluster, `${path} does not contain a valid id`);
   return value;
 }
 
