@@ -4,10 +4,10 @@ import type { Mandate } from './contracts/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
 import { hasLostTurn } from './turn.ts';
 
-/** An attempt stops acting this long before its timeout, after which Temporal starts the next one (E-04). */
+/** An activity attempt stops making changes this long before its timeout, because Temporal then starts the next attempt (E-04). */
 const marginMilliseconds = 5_000;
 
-/** Called right before each effect on the outside world. */
+/** Keeps an outdated activity attempt from making changes. Call `mayAct` right before each side effect. */
 export interface Fence {
   /** @throws CkeError Fenced when a newer operation has taken over, or this attempt is too old to act */
   mayAct(mandate: Pick<Mandate, 'cluster' | 'epoch'>): Promise<void>;
@@ -30,8 +30,8 @@ function stopWhenOutdated(cluster: string): void {
   throw new CkeError({
     code: 'Fenced',
     message: `${cluster}: this attempt is outdated and stops without further changes`,
-    got: `it is ${Math.round(age / 1000)} s old`,
-    want: `at most ${Math.round((info.startToCloseTimeoutMs - marginMilliseconds) / 1000)} s, not cancelled, and never frozen`,
+    got: `the attempt is ${Math.round(age / 1000)} s old`,
+    want: `at most ${Math.round((info.startToCloseTimeoutMs - marginMilliseconds) / 1000)} s old, not cancelled, and never stalled`,
     remedy: 'retry',
   });
 }

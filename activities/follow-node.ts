@@ -15,11 +15,14 @@ export interface FollowNode {
   signal: AbortSignal;
   /** Resolves when the node answers any other caller, such as an observation or a step. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
-  /** Called before any alarm: at each event, and when the stream opens or breaks. */
+  /** Called on each event, and when the event stream opens or breaks. It runs before the resulting alarm is raised. */
   onChange?: (stream: EventStream) => void;
 }
 
-/** Raises an alarm when a container of ours on a node ends or is removed, and when the node stops answering or answers again. */
+/**
+ * Watches a node's Docker events. Raises an alarm, which triggers a reconcile, when one of our containers exits or is removed. Also raises
+ * an alarm when the node stops answering, and when it answers again.
+ */
 export async function followNode(input: FollowNode): Promise<void> {
   const { node, docker, alarms, begun, signal, nextLogin, onChange } = input;
   let last: 'not asked yet' | 'answers' | 'silent' = 'not asked yet';
@@ -37,8 +40,9 @@ export async function followNode(input: FollowNode): Promise<void> {
         },
         onEvent: (event) => {
           onChange?.('open');
-          if (event.container !== fileContainerName || event.action !== 'die') return tell({ node, alarms, event });
-          // The file container ends whenever files were published or checked. That is an alarm only when files have become damaged.
+          if (event.container !== fileContainerName || event.action !== 'die')
+            return reportEvent({ node, alarms, event });
+          // The helper container that installs and checks files exits after every run. Raise an alarm only if it reports new damage.
           const areDamaged = event.exitCode === damagedCode;
           if (areDamaged && !wereDamaged)
             alarms.raise({ key: `${fileContainerName} on ${node}`, because: `files on ${node} are damaged` });
@@ -62,15 +66,15 @@ const shortestPause = 1_000;
 const longestPause = 60_000;
 
 /**
- * Longest pause after a refused login, in milliseconds. The pause can be short: the connection remembers the refusal, so a retry causes no
- * further login. A new key from Vault is still tried at once.
+ * Longest pause after a refused login, in milliseconds. A short pause is harmless: the connection caches the refusal, so a retry does not
+ * attempt another login. Only a new key from Vault is tried at once.
  */
 const longestPauseWhenRefused = 10_000;
 
 /**
- * Milliseconds until a silent node is tried again: an eighth of the time it has been silent, a minute at most, so that a reboot of two
- * minutes is noticed within 15 s. The pause is shortened by up to a third at random, so that nodes which failed together are not contacted
- * together.
+ * Returns the milliseconds to wait before reconnecting to an unreachable node: an eighth of its downtime so far, and at most a minute. A
+ * node that takes two minutes to reboot is therefore noticed within 15 s. Random jitter shortens the pause by up to a third, so that nodes
+ * that failed together are not all retried at once.
  */
 export function reconnectPause(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
   const longest = isRefusal(error) ? longestPauseWhenRefused : longestPause;
@@ -78,13 +82,13 @@ export function reconnectPause(error: unknown, silentMilliseconds: number, chanc
   return Math.round(pause * (1 - chance / 3));
 }
 
-interface Tell {
+interface NodeEvent {
   node: string;
   alarms: Alarms;
   event: ContainerEvent;
 }
 
-function tell({ node, alarms, event: { action, container, exitCode } }: Tell): void {
+function reportEvent({ node, alarms, event: { action, container, exitCode } }: NodeEvent): void {
   const key = `${container} on ${node}`;
   if (action === 'start') alarms.started(key);
   if (action !== 'die' && action !== 'destroy') return;

@@ -1,7 +1,7 @@
 import { Etcd3 } from 'etcd3';
 import type { IOptions } from 'etcd3';
 
-/** PEM texts. The common name of the certificate is the etcd user. */
+/** All fields are in PEM format. The certificate's common name is the etcd user name. */
 export interface EtcdCredentials {
   ca: string;
   certificate: string;
@@ -27,14 +27,14 @@ const nothingHappens = () => ({ dispose: () => undefined });
  */
 const once: Policy = {
   get _altReturn(): never {
-    throw new TypeError('a type for the compiler, never a value');
+    throw new TypeError('_altReturn exists only for the type checker and must not be read');
   },
   onSuccess: nothingHappens,
   onFailure: nothingHappens,
   execute: async (call, signal) => call({ signal: signal ?? new AbortController().signal }),
 };
 
-/** Keepalive: without it a connection to a machine without power looks alive for many minutes. */
+/** Without keepalive pings, a connection to a machine that has lost power looks alive for many minutes. */
 const keepalive = {
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 3_000,
@@ -44,7 +44,10 @@ const keepalive = {
   'grpc.max_receive_message_length': 64 * 1024 * 1024,
 };
 
-/** A client of one etcd member: no retries, no circuit breaker, a deadline on every call. The caller must close the client. */
+/**
+ * Opens a client for one etcd member. It has no retries and no circuit breaker, and every call except a stream has a deadline. The caller
+ * must close the client.
+ */
 export function openEtcdClient({ endpoint, credentials, timeoutMs }: EtcdClientOptions): Etcd3 {
   return new Etcd3({
     hosts: endpoint,

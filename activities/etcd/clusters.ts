@@ -22,22 +22,22 @@ import type { ObserveEtcd } from './observe.ts';
 
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
 export interface EtcdClusters extends Memberships {
-  /** Costs two calls per member while nothing changes. Never throws for an unhealthy cluster: the result is then `unobservable`. */
+  /** Observes the members, normally with two calls per member. If the cluster is down, returns `unobservable` instead of throwing. */
   observe(reach: ObserveEtcd): Promise<EtcdObservation>;
-  /** Each member's own status, also without a quorum; absent for a member that does not answer. */
+  /** Returns each member's own status, even without a quorum. `status` is absent if the member does not answer. */
   statuses(reach: EtcdReach): Promise<{ node: string; status?: MemberStatus }[]>;
-  /** Adds to an observation the version of each member's data, where the member reports it. */
+  /** Adds each member's storage version to the observation, if the member reports one. */
   withDataVersions(reach: EtcdReach, seen: EtcdObservation): Promise<EtcdObservation>;
-  /** Idempotent, also after an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused */
+  /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused */
   enableAuthentication(reach: EtcdReach): Promise<void>;
-  /** Idempotent, also after an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused, InvalidRequest */
+  /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused, InvalidRequest */
   ensureUser(asked: EtcdReach & { wanted: EtcdUser }): Promise<void>;
   /** Moves leadership to the member with this id, unless it leads already. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
   moveLeader(move: EtcdReach & { to: string }): Promise<void>;
-  /** Streams a snapshot of a voter in sync into a file below the directory, and verifies it (W-10). */
+  /** Streams a snapshot from an in-sync voter into a file under `order.directory`, and verifies the file (W-10). */
   snapshot(order: ObserveEtcd & SnapshotOrder): Promise<Snapshot>;
   /**
-   * Reads a page of keys below a prefix from a voter in sync. Each key comes with `query.mark(value)` instead of its value.
+   * Reads one page of the keys under a prefix from an in-sync voter. Returns `query.mark(value)` in place of each value.
    * @throws CkeError EtcdUnavailable, EtcdRefused
    */
   page(query: ObserveEtcd & { query: PageQuery }): Promise<Page>;
@@ -49,15 +49,15 @@ export interface EtcdClustersOptions {
   timeoutMs?: number;
 }
 
-/** After a move of leadership: how often the members are asked for their leader, and the milliseconds between two checks. */
-const [looks, pauseMs] = [10, 100];
+/** After a leadership transfer, the leader is checked up to `leaderChecks` times, `pauseMs` milliseconds apart. */
+const [leaderChecks, pauseMs] = [10, 100];
 
-/** How long "authentication is enabled" is remembered: each query of that status writes to etcd's log. */
+/** How long to cache that authentication is enabled. Every query of the authentication status adds an entry to etcd's log. */
 const authenticationMemoryMs = 300_000;
 
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
   const gateways = createEtcdGateways({ timeoutMs });
-  const looking = { gateways, prober: createProber() };
+  const observer = { gateways, prober: createProber() };
   const seenEnabled = new Map<string, number>();
   const steadiness = createSteadiness();
 
@@ -78,7 +78,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     return gateways.at(reach, endpoint);
   };
   const observe = async (reach: ObserveEtcd): Promise<EtcdObservation> => {
-    const etcd = await observeMembers(looking, reach);
+    const etcd = await observeMembers(observer, reach);
     const noted = steadiness.note(reach.cluster, etcd);
     if (
       noted.state === 'unobservable' ||
@@ -89,7 +89,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
   };
   /** Observes the members again, right before a call that changes them. */
   const facts = async (reach: ObserveEtcd): Promise<ObservedEtcd> => {
-    const etcd = await observeMembers(looking, reach);
+    const etcd = await observeMembers(observer, reach);
     if (etcd.state === 'unobservable') throw unavailable(reach.cluster, etcd.because);
     return etcd;
   };
@@ -130,13 +130,13 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       if (leader?.id === to) return;
       demand(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${reach.cluster}`);
       const endpoint = leader && clientUrlOf(leader);
-      if (endpoint === undefined) throw unavailable(reach.cluster, 'it has no leader that can be asked');
+      if (endpoint === undefined) throw unavailable(reach.cluster, 'it has no reachable leader');
       await asCkeError(reach.cluster, 'move its leadership', gateways.at(reach, endpoint).moveLeader(to));
-      for (let look = 0; look < looks; look++) {
+      for (let check = 0; check < leaderChecks; check++) {
         if (leaderOf(await facts(reach))?.id === to) return;
         await sleep(pauseMs);
       }
-      throw unavailable(reach.cluster, `member ${to} does not lead after its leadership was moved there`);
+      throw unavailable(reach.cluster, `member ${to} did not become the leader after the leadership transfer`);
     },
     async snapshot(input) {
       const etcd = await facts(input);

@@ -3,26 +3,26 @@ import { text } from 'node:stream/consumers';
 import type { EtcdCredentials } from './client.ts';
 
 interface Member {
-  /** `https://10.0.0.11:2379`. */
+  /** Client URL, such as `https://10.0.0.11:2379`. */
   endpoint: string;
   credentials: EtcdCredentials;
   timeoutMs: number;
 }
 
 /**
- * The oldest version of etcd that can read the member's data, `3.7.0`; undefined when the member does not report it. Read from `/version`,
- * because the etcd library drops this field from a member's status.
+ * Returns the member's storage version, such as `3.7.0`: the oldest etcd version that can read its data. Returns undefined if the member
+ * reports none. The value comes from `/version`, because the etcd library drops this field from a member's status.
  */
 export async function dataVersionOf({ endpoint, credentials, timeoutMs }: Member): Promise<string | undefined> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   try {
-    const said = await new Promise<string>((resolve, reject) => {
+    const body = await new Promise<string>((resolve, reject) => {
       const signal = AbortSignal.timeout(timeoutMs);
       get(`${endpoint}/version`, { ca, cert, key, agent: false, signal }, (answer) => {
         text(answer).then(resolve, reject);
       }).on('error', reject);
     });
-    return /"storage":"(\d+\.\d+\.\d+)"/u.exec(said)?.[1];
+    return /"storage":"(\d+\.\d+\.\d+)"/u.exec(body)?.[1];
   } catch {
     return undefined;
   }

@@ -1,7 +1,7 @@
 import { CkeError } from '../../cluster/errors.ts';
 import { EtcdCallError } from './gateway.ts';
 
-/** Awaits a call to a cluster's etcd, and turns its error into a CkeError. @param act e.g. `add a learner` */
+/** Awaits a call to a cluster's etcd, and turns its error into a CkeError. @param act the action, e.g. `add a learner` */
 export async function asCkeError<T>(cluster: string, act: string, call: Promise<T>): Promise<T> {
   try {
     return await call;
@@ -19,15 +19,18 @@ export function etcdError(cluster: string, act: string, { endpoint, failure }: E
     code: refused ? 'EtcdRefused' : 'EtcdUnavailable',
     message: `etcd of ${cluster} (${endpoint}) did not ${act}`,
     got: failure.because,
-    ...(cures[failure.kind] !== undefined && { fix: cures[failure.kind] }),
+    ...(fixes[failure.kind] !== undefined && { fix: fixes[failure.kind] }),
     remedy: final.includes(failure.kind) ? 'never' : 'retry',
   });
 }
 
-const cures: Partial<Record<EtcdCallError['failure']['kind'], string>> = {
-  stop: 'its data are corrupt or belong to another cluster: compare the members with etcdctl endpoint hashkv, with the certificate of cke-client etcd root-cert, before anything else',
+const fixes: Partial<Record<EtcdCallError['failure']['kind'], string>> = {
+  stop:
+    'the member’s data are corrupt or belong to another cluster. Before anything else, ' +
+    'get a certificate with cke-client etcd root-cert and compare the members with etcdctl endpoint hashkv',
   'no-space':
-    'with the certificate of cke-client etcd root-cert: etcdctl compact REVISION, etcdctl defrag of one member at a time, then etcdctl alarm disarm',
+    'get a certificate with cke-client etcd root-cert, then run etcdctl compact REVISION, ' +
+    'then etcdctl defrag on one member at a time, then etcdctl alarm disarm',
 };
 
 export function unavailable(cluster: string, because: string): CkeError {

@@ -2,11 +2,11 @@
  * What an etcd error means for the caller. The library loses the status codes, so errors are classified by their text.
  * - `unavailable`: the member was not reached, and did nothing
  * - `unknown`: the call may have taken effect; read the state before anything else
- * - `maybe-applied`: the change seems to be applied already; read the state, and adopt the change
- * - `wait`: refused now, may be accepted later
- * - `refused`: refused for good
+ * - `maybe-applied`: the change seems to be applied already; read the state, and treat the call as successful if it is
+ * - `wait`: the call was refused, but may be accepted later
+ * - `refused`: the call was refused permanently
  * - `no-space`: the database is full; clear the NOSPACE alarm, then proceed as for `unknown`
- * - `stop`: corruption or a foreign cluster: a person has to look
+ * - `stop`: the member is corrupt or belongs to another cluster; an operator must investigate
  */
 export type EtcdFailureKind = 'unavailable' | 'unknown' | 'maybe-applied' | 'wait' | 'refused' | 'no-space' | 'stop';
 
@@ -56,14 +56,17 @@ const texts: readonly (readonly [text: string, kind: EtcdFailureKind])[] = [
   ['CANCELLED', 'unknown'],
 ];
 
-/** Classifies an error of the etcd library. Unknown messages are `unknown`: the caller has to read before it repeats the call. */
+/**
+ * Classifies an error from the etcd library. An unrecognized message counts as `unknown`, so the caller must read the state before it
+ * retries.
+ */
 export function classifyEtcdError(error: unknown): EtcdFailure {
   const message = error instanceof Error ? error.message : String(error);
   const kind = texts.find(([text]) => message.toLowerCase().includes(text.toLowerCase()))?.[1] ?? 'unknown';
   return { kind, because: oneLine(message) };
 }
 
-/** `GRPCUnavailableError: 14 UNAVAILABLE: No connection established` without its technical prefix. */
+/** Returns the first line of an error message, without gRPC and TLS details such as the prefix `14 UNAVAILABLE: `. */
 function oneLine(message: string): string {
   const line = message.split('\n')[0] ?? '';
   return line

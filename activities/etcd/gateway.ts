@@ -32,7 +32,7 @@ export interface MemberList {
   members: ListedMember[];
 }
 
-/** A failed call, with its meaning for the caller. */
+/** A failed call to etcd. `failure` classifies the error, so that the caller can decide whether to retry. */
 export class EtcdCallError extends Error {
   readonly failure: EtcdFailure;
   readonly endpoint: string;
@@ -49,7 +49,7 @@ export class EtcdCallError extends Error {
 export interface EtcdGateway {
   readonly endpoint: string;
   status(): Promise<MemberStatus>;
-  /** Linearizable read: succeeds only when this member has caught up with the quorum. */
+  /** Lists the members with a linearizable read, which succeeds only if this member has caught up with the quorum. */
   members(): Promise<MemberList>;
   addLearner(peerUrl: string): Promise<ListedMember>;
   promote(id: string): Promise<void>;
@@ -57,9 +57,9 @@ export interface EtcdGateway {
   moveLeader(to: string): Promise<void>;
   /** Manages users and roles, and enables authentication. */
   auth<T>(call: (client: Etcd3['auth']) => Promise<T>): Promise<T>;
-  /** A page of keys below a prefix, in order; linearizable. */
+  /** Reads one page of the keys under a prefix, in key order. The read is linearizable. */
   page(query: PageQuery): Promise<Page>;
-  /** Number of keys by prefix at a revision (decimal) that this member has. */
+  /** Counts the keys under each prefix at a revision (a decimal string). This member must have that revision. */
   countKeys(revision: string): Promise<KeyCounts>;
   close(): void;
 }
@@ -69,7 +69,7 @@ export interface PageQuery {
   /** The last key of the previous page. */
   after?: string;
   limit: number;
-  /** What to keep of each value; the value itself is dropped. */
+  /** Reduces a value to the string that is returned for its key. The value itself is discarded. */
   mark: (value: Uint8Array) => string;
 }
 
@@ -113,7 +113,7 @@ export function openEtcdGateway(options: EtcdClientOptions): EtcdGateway {
 type RangeResponse = Awaited<ReturnType<typeof rangeOf>>;
 
 function rangeOf(client: Etcd3, { prefix, after, limit }: PageQuery) {
-  // The first key after all keys with that prefix, which has to end with a slash.
+  // The range ends at the first key after the prefix. The prefix must end with "/", and "0" is the next character in ASCII.
   const end = `${prefix.slice(0, -1)}0`;
   const start = after === undefined ? prefix : `${after}\0`;
   return client.getAll().inRange({ start, end }).limit(limit).exec();

@@ -15,20 +15,20 @@ export interface EtcdReach {
 /** Connections to etcd members. They stay open, because a TLS handshake costs more than the rest of an observation. */
 export interface EtcdGateways {
   at(reach: Pick<EtcdReach, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
-  /** Closes the connections of a cluster to all but these `endpoints`. */
+  /** Closes all connections to a cluster's members, except the connections to `endpoints`. */
   keepOnly(cluster: string, endpoints: readonly string[]): void;
   close(): void;
 }
 
-interface Open {
+interface OpenConnection {
   cluster: string;
   credentials: EtcdCredentials;
   gateway: EtcdGateway;
 }
 
 export function createEtcdGateways({ timeoutMs }: { timeoutMs: number }): EtcdGateways {
-  const open = new Map<string, Open>();
-  const drop = (key: string, { gateway }: Open): void => {
+  const open = new Map<string, OpenConnection>();
+  const drop = (key: string, { gateway }: OpenConnection): void => {
     open.delete(key);
     gateway.close();
   };
@@ -56,7 +56,7 @@ function sameCredentials(a: EtcdCredentials, b: EtcdCredentials): boolean {
   return a.certificate === b.certificate && a.privateKey === b.privateKey && a.ca === b.ca;
 }
 
-/** `https://10.0.0.11:2379`, with brackets around an IPv6 address. */
+/** Returns the client URL for an address, such as `https://10.0.0.11:2379`. An IPv6 address is put in brackets. */
 export function clientUrl(address: string): string {
   return `https://${endpoint(address, ports.etcdClient)}`;
 }

@@ -1,6 +1,6 @@
 import type { EtcdGateway } from './gateway.ts';
 
-/** Rights of a role for all keys that begin with `prefix`. */
+/** A role's permission for all keys that begin with `prefix`. */
 export interface Grant {
   may: 'Read' | 'Readwrite';
   prefix: string;
@@ -9,8 +9,8 @@ export interface Grant {
 type Authentication = Pick<EtcdGateway, 'auth'>;
 
 /**
- * Creates a role with `grants`, and revokes its other rights below the same prefixes: an older release may have granted more. Rights below
- * other prefixes stay, since an application can have several prefixes. Idempotent.
+ * Creates a role with `grants`. Revokes the role's other permissions under the same prefixes, because an older release may have granted
+ * more. Keeps permissions under other prefixes, because an application can have several prefixes. Idempotent.
  */
 export async function ensureRole({ auth }: Authentication, name: string, grants: readonly Grant[]): Promise<void> {
   const { roles } = await auth((client) => client.roleList());
@@ -45,14 +45,14 @@ const isSameRange = (one: Range, other: Range): boolean =>
 /** Whether a range lies entirely within `outer`, which must have a `range_end`. */
 export function isWithin({ key, range_end }: Range, outer: Range): boolean {
   const begins = key.compare(outer.key) >= 0 && key.compare(outer.range_end) < 0;
-  // A `range_end` of one zero byte means: up to the last key of all.
+  // In etcd, a `range_end` of one zero byte means that the range has no upper limit.
   const ends = range_end.length === 0 || (range_end.compare(key) > 0 && range_end.compare(outer.range_end) <= 0);
   return begins && ends;
 }
 
 /**
- * Creates a user who logs in by the common name of a certificate, without a password, and gives the user missing roles. Returns the roles
- * that the user had before.
+ * Creates a user without a password, who authenticates by the common name of a certificate. Grants the user any of `roles` that are
+ * missing. Returns the roles that the user had before.
  */
 export async function ensureUser({ auth }: Authentication, user: string, roles: readonly string[]): Promise<string[]> {
   const { users } = await auth((client) => client.userList());
@@ -62,7 +62,7 @@ export async function ensureUser({ auth }: Authentication, user: string, roles: 
   return before;
 }
 
-/** The first key after all keys with this prefix: the prefix with its last byte incremented. UTF-8 has no byte 255. */
+/** Returns the first key after all keys with this prefix, by incrementing the last byte. That can't overflow: UTF-8 has no byte 255. */
 function endOf(prefix: string): Buffer {
   const end = Buffer.from(prefix);
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;

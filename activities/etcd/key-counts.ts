@@ -3,7 +3,7 @@ import type { Etcd3 } from 'etcd3';
 /** Number of keys below each prefix, e.g. `/registry/pods/`: 112. */
 export type KeyCounts = Record<string, number>;
 
-/** Keys beyond this many prefixes are counted together, so that the record of a backup stays small. */
+/** At most this many prefixes get their own count, so that a backup's record stays small. All remaining keys share one count. */
 const mostPrefixes = 200;
 const theRest = 'all others';
 
@@ -15,8 +15,8 @@ export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Pr
   let key = everyKey;
   let before: { prefix: string; left: number } | undefined;
   for (;;) {
-    const asked = { key, range_end: everyKey, revision, limit: 1, keys_only: true, serializable: true };
-    const { kvs, count } = await kv.range(asked);
+    const request = { key, range_end: everyKey, revision, limit: 1, keys_only: true, serializable: true };
+    const { kvs, count } = await kv.range(request);
     const [first] = kvs;
     const left = Number(count);
     if (before !== undefined) counts[before.prefix] = before.left - left;
@@ -29,14 +29,14 @@ export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Pr
 }
 
 /**
- * The key up to its third slash (`/registry/pods/` for `/registry/pods/default/a`), or up to its last slash if it has fewer. A key without
- * a slash is its own prefix.
+ * Returns the key up to its third slash: `/registry/pods/` for `/registry/pods/default/a`. A key with fewer slashes is cut after its last
+ * slash. A key without a slash is its own prefix.
  */
 function prefixOf(key: string): string {
   return /^(?:[^/]*\/){1,3}/u.exec(key)?.[0] ?? key;
 }
 
-/** The first key that is not below the prefix. */
+/** Returns the first key that sorts after all keys under the prefix. */
 function firstAfter(prefix: string): string {
   return prefix.endsWith('/') ? `${prefix.slice(0, -1)}0` : `${prefix}\0`;
 }

@@ -15,12 +15,12 @@ import type { EtcdReach } from './gateways.ts';
 import type { ObserveEtcd } from './observe.ts';
 
 /**
- * Changes the members of a cluster, with one irreversible call each. Each method reads, checks the rules against the current state, acts
- * once, and verifies; a retry adopts the work of an earlier attempt. They throw CkeError QuorumAtRisk (a rule), EtcdRefused,
- * EtcdUnavailable.
+ * Changes the membership of an etcd cluster. Each method reads the current state, checks the safety rules, sends one irreversible call,
+ * and verifies the result. A retry succeeds if an earlier attempt has already made the change.
+ * @throws CkeError QuorumAtRisk if a safety rule refuses the change, EtcdRefused, EtcdUnavailable
  */
 export interface Memberships {
-  /** Adds a learner, never a voter (I-05). An unstarted learner with this peer URL is adopted. Returns its id. */
+  /** Adds a learner, never a voter (I-05), and returns its id. If an unstarted learner already has this peer URL, returns that id. */
   addLearner(add: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string>;
   /** Promotes a learner, through the leader (I-17). Does nothing for a voter. */
   promote(promotion: ObserveEtcd & Omit<PromoteLearner, 'etcd'>): Promise<void>;
@@ -61,13 +61,13 @@ async function addLearner(ports: MembershipPorts, add: ObserveEtcd & Omit<AddLea
   return adopted(add.cluster, added);
 }
 
-/** Only an unstarted learner can come from an interrupted attempt of ours. */
+/** Returns the id of an unstarted learner, which an interrupted attempt may have added. Throws for any other member. */
 function adopted(cluster: string, member: EtcdMember): string {
   if (member.role === 'learner' && member.name === '') return member.id;
   throw new CkeError({
     code: 'QuorumAtRisk',
     message: `etcd of ${cluster} has a member with the peer URL ${member.peerUrls.join(', ')} already`,
-    got: `member ${member.id}, a ${member.role} named ${member.name || 'nothing yet'}`,
+    got: `member ${member.id}, a ${member.role} ${member.name ? `named ${member.name}` : 'that has no name yet'}`,
     want: 'no member, or a learner that was never started (W-04, W-05)',
     fix: 'if that member’s data are lost, remove the member first',
     remedy: 'never',
@@ -84,7 +84,7 @@ async function promote(ports: MembershipPorts, promotion: ObserveEtcd & Omit<Pro
   await sentOnce(promotion.cluster, act, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
   const after = memberById(await ports.facts(promotion), promotion.memberId);
   if (after?.role !== 'voter')
-    throw unavailable(promotion.cluster, `member ${promotion.memberId} is no voter after its promotion`);
+    throw unavailable(promotion.cluster, `member ${promotion.memberId} is still not a voter after its promotion`);
 }
 
 async function remove(
@@ -104,8 +104,8 @@ async function remove(
 }
 
 /**
- * If the response is lost, or reports that the change already exists, the caller's next read shows the outcome. The call is never
- * repeated.
+ * Awaits a membership call, and never repeats it. Does not throw if the response is lost or reports that the change already exists: the
+ * caller reads the member list afterwards to learn the outcome.
  */
 async function sentOnce(cluster: string, act: string, call: Promise<unknown>): Promise<void> {
   try {

@@ -10,13 +10,13 @@ import type { Probe, Prober } from './probe.ts';
 
 export interface ObserveEtcd extends EtcdReach {
   /**
-   * Recorded ids of members. A cluster with none of these members is not ours: a wiped member that was started by hand founds a healthy,
-   * empty cluster of its own.
+   * The member ids in our records. A cluster that has none of these members is not ours. Such a cluster appears when someone starts a
+   * wiped member by hand: the member bootstraps a new, empty cluster that looks healthy.
    */
   knownMembers?: readonly string[] | undefined;
 }
 
-/** The ids on record, for `knownMembers`; undefined while the record names none. */
+/** Returns the recorded member ids, for use as `knownMembers`. Returns undefined if no ids are recorded yet. */
 export function knownMembersOf(record: EtcdRecord): readonly string[] | undefined {
   if (record.state !== 'done') return undefined;
   const ids = Object.values(record.memberships).flatMap(({ memberId, state }) =>
@@ -28,27 +28,27 @@ export function knownMembersOf(record: EtcdRecord): readonly string[] | undefine
 /** Probes by endpoint. */
 export type Probes = ReadonlyMap<string, Probe>;
 
-interface Looking {
+interface Observer {
   gateways: EtcdGateways;
   prober: Prober;
 }
 
 /**
- * Asks all members at the same time, and combines their answers. Never throws for an unhealthy cluster: the result is `unobservable` when
- * no member can read through a quorum, or when the members disagree (I-14).
+ * Probes all members in parallel and combines their answers. Never throws for an unhealthy cluster. The result is `unobservable` if no
+ * member can read through a quorum, or if the members disagree (I-14).
  */
-export async function observeMembers(looking: Looking, reach: ObserveEtcd): Promise<EtcdObservation> {
-  const first = await lookOnce(looking, reach);
+export async function observeMembers(observer: Observer, reach: ObserveEtcd): Promise<EtcdObservation> {
+  const first = await observeOnce(observer, reach);
   // Retry once: member lists that were read a moment apart differ when a change was committed in between.
-  return (first.lists === 'differ' ? await lookOnce(looking, reach) : first).etcd;
+  return (first.lists === 'differ' ? await observeOnce(observer, reach) : first).etcd;
 }
 
-interface Look {
+interface ObservationAttempt {
   etcd: EtcdObservation;
   lists: 'agree' | 'differ' | 'none';
 }
 
-async function lookOnce({ gateways, prober }: Looking, reach: ObserveEtcd): Promise<Look> {
+async function observeOnce({ gateways, prober }: Observer, reach: ObserveEtcd): Promise<ObservationAttempt> {
   const probe = async (endpoint: string) => [endpoint, await prober.probe(gateways.at(reach, endpoint))] as const;
   const declared = reach.nodes.map(({ address }) => clientUrl(address));
   const probes = new Map(await Promise.all(declared.map(probe)));
@@ -76,8 +76,8 @@ async function lookOnce({ gateways, prober }: Looking, reach: ObserveEtcd): Prom
 type View = { state: 'read'; list: MemberList } | { state: 'none'; because: string };
 
 /**
- * Picks our cluster's member list. It must be read through a quorum and contain a recorded member; of such lists, the one whose cluster id
- * most members report wins. A wiped member that founded its own cluster is outvoted.
+ * Picks our cluster's member list. A list qualifies if it was read through a quorum and contains a recorded member. If these lists have
+ * different cluster ids, the id that most members report wins. This outvotes a wiped member that bootstrapped its own cluster.
  */
 function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes): View {
   const lists = [...probes.values()].flatMap((probe) =>
@@ -122,7 +122,7 @@ function nodeOf({ nodes }: ObserveEtcd, { peerUrls }: ListedMember): string | un
   return nodes.find(({ address }) => peerUrls.includes(peerUrl(address)))?.name;
 }
 
-/** The client URL of a member: built from its node's address, or else the URL that the member advertises. */
+/** Builds a member's client URL from its node's address. If no node matches, returns the URL that the member advertises. */
 function endpointOf({ nodes }: ObserveEtcd, { peerUrls, clientUrls }: ListedMember): string | undefined {
   const node = nodes.find(({ address }) => peerUrls.includes(peerUrl(address)));
   return node ? clientUrl(node.address) : clientUrls[0];

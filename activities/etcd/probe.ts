@@ -7,20 +7,23 @@ export type Probe =
   | {
       state: 'answered';
       status: MemberStatus;
-      /** Its linearizable member list, or why it has none: no leader, no quorum, a learner. */
+      /** The member's linearizable member list, or why the read failed: there is no leader or no quorum, or the member is a learner. */
       view: { state: 'read'; list: MemberList } | { state: 'failed'; because: string };
     }
   /** The machine refused the connection: nothing listens there. */
   | { state: 'refused'; because: string }
-  /** No answer, or an implausible one. */
+  /** The member did not answer, or its answer was implausible. */
   | { state: 'silent'; because: string };
 
-/** Connect timeout in milliseconds for a machine that did not answer last time. It avoids waiting for a call's whole deadline. */
+/**
+ * A machine that did not answer the last probe first gets a TCP connection test with this timeout, in milliseconds. If the machine is
+ * still down, the test fails much sooner than an etcd call would.
+ */
 const connectMs = 500;
 
 /** Probes members, and remembers which ones did not answer. Never throws. */
 export interface Prober {
-  /** Asks for the status, and for a linearizable member list, which only a member in sync can give. */
+  /** Requests the member's status and a linearizable member list. Only a member that is in sync can return that list. */
   probe(gateway: EtcdGateway): Promise<Probe>;
 }
 
@@ -48,7 +51,7 @@ function connects(endpoint: string): Promise<boolean> {
       socket.destroy();
       resolve(answer);
     };
-    // Gives this process time to read answers that have already arrived.
+    // If this process was busy, a reply may be waiting unread. setImmediate lets the reply be handled before the timeout counts.
     socket.setTimeout(connectMs, () => setImmediate(() => end(false)));
     socket.on('connect', () => end(true)).on('error', () => end(true));
   });

@@ -14,13 +14,13 @@ import type { KeyCounts } from './key-counts.ts';
 
 /** How to take a snapshot. */
 export interface SnapshotOrder {
-  /** Directory on this machine. Each cluster has a directory below it. */
+  /** Directory on the worker's machine. Each cluster has its own subdirectory. */
   directory: string;
   /** How many snapshots are kept; at least one. */
   keep: number;
   /** Time limit of the transfer. */
   withinMs: number;
-  /** The consequence of having no snapshot. Ends an error message: "…, and without one <otherwise>". */
+  /** What happens if there is no snapshot. Error messages include this text after "and without a snapshot". */
   otherwise: string;
   /** The previous snapshot. The new snapshot must not have an older revision. */
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
@@ -31,7 +31,7 @@ export interface TakeSnapshot extends Pick<EtcdReach, 'cluster' | 'credentials'>
   clusterId: string;
   /** Revision of the member before the snapshot, decimal. */
   revision: string;
-  /** Keys at this revision; absent when they could not be counted. */
+  /** Key counts at this revision. Absent if counting failed. */
   keys?: KeyCounts;
   alarms: string[];
 }
@@ -48,7 +48,7 @@ export interface Snapshot {
   dropped: string[];
 }
 
-/** Partial and downloaded files older than this belong to crashed attempts. */
+/** A partial snapshot or a downloaded copy that is older than this (one day) was left behind by a crashed attempt. */
 const partialMs = 86_400_000;
 
 /**
@@ -127,7 +127,7 @@ async function download(input: TakeSnapshot, path: string): Promise<'matches' | 
   } catch (error) {
     throw new CkeError({
       code: 'EtcdUnavailable',
-      message: `etcd of ${cluster} (${endpoint}) did not give a snapshot, and without one ${otherwise}`,
+      message: `etcd of ${cluster} (${endpoint}) did not deliver a snapshot, and without a snapshot ${otherwise}`,
       got: classifyEtcdError(error).because,
       remedy: 'retry',
     });
@@ -140,7 +140,7 @@ async function download(input: TakeSnapshot, path: string): Promise<'matches' | 
 function unreliable({ cluster, otherwise }: TakeSnapshot, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
-    message: `the snapshot of etcd of ${cluster} can't be relied on, and without one ${otherwise}: ${because}`,
+    message: `the snapshot of etcd of ${cluster} can't be relied on (${because}), and without a snapshot ${otherwise}`,
     remedy: 'retry',
   });
 }
@@ -148,7 +148,7 @@ function unreliable({ cluster, otherwise }: TakeSnapshot, because: string): CkeE
 function unwritable({ otherwise }: TakeSnapshot, home: string, error: unknown): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${home}: snapshots of etcd can't be written there, and without one ${otherwise}`,
+    message: `${home}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,
     got: error instanceof Error ? error.message.slice(0, 200) : 'unknown error',
     fix: 'let the worker write there, or declare etcd_backup.directory',
     remedy: 'retry',

@@ -1,41 +1,43 @@
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 
-/** After a longer gap between two observations, the time in sync restarts at 0: too much may have happened unseen. */
+/** If two observations are further apart than this, each member's time in sync restarts at 0: it may have fallen behind in between. */
 const longestGapMilliseconds = 90_000;
 
-interface Seen {
+interface SyncHistory {
   /** Ids and roles of the members. */
   list: string;
   at: number;
-  /** For each member id: whether it was in sync, and since when without a break. */
+  /** For each member id: whether the member was in sync, and when it entered that state. */
   members: Map<string, { sync: 'synced' | 'not'; since: number }>;
 }
 
 /**
- * Remembers since when each member has been in sync or out of sync. Any change of the member list resets the time of all members in sync
- * (I-04), so that no peer URL is reused soon after its member was removed (I-12).
+ * Tracks how long each member has been in sync or out of sync. Any change to the member list resets the timers of all in-sync members
+ * (I-04). The reset also keeps a peer URL from being reused soon after its member was removed (I-12).
  */
 export interface Steadiness {
   /** Returns the observation with `sinceSeconds` filled in. */
   note(cluster: string, etcd: EtcdObservation): EtcdObservation;
 }
 
-/** The times are kept in this worker's memory. After a restart, or on another worker, they start at 0, which only delays changes. */
+/**
+ * The timers live in this worker's memory. After a restart, or on another worker, they start at 0. That is safe: it only delays changes.
+ */
 export function createSteadiness(now: () => number = Date.now): Steadiness {
-  const known = new Map<string, Seen>();
+  const known = new Map<string, SyncHistory>();
   return {
     note(cluster, etcd) {
       const before = known.get(cluster);
       if (etcd.state === 'unobservable') {
-        // At the next observation, the time of members in sync restarts at 0, and members out of sync keep their time.
+        // The next observation resets the timers of in-sync members. The timers of out-of-sync members keep running.
         if (before) known.set(cluster, { ...before, list: 'not observed' });
         return etcd;
       }
       const at = now();
       const list = signature(etcd);
       const steady = before && before.list === list && at - before.at <= longestGapMilliseconds ? before : undefined;
-      const members: Seen['members'] = new Map();
+      const members: SyncHistory['members'] = new Map();
       const noted = etcd.members.map((member) => {
         const sync = member.sync === 'synced' ? ('synced' as const) : ('not' as const);
         const last = (steady ?? (sync === 'not' ? before : undefined))?.members.get(member.id);

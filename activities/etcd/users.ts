@@ -3,9 +3,10 @@ import type { EtcdGateway } from './gateway.ts';
 import { ensureRole, ensureUser } from './grants.ts';
 
 /**
- * Creates a user who logs in by the common name of a certificate, without a password, and a role that may read and write the keys below
- * the prefix. Idempotent: completes an interrupted attempt. A call with another prefix adds that prefix to the role.
- * @throws EtcdCallError, and CkeError InvalidRequest for a prefix that would expose Kubernetes' keys, or for one of our own roles
+ * Creates a user and a role that may read and write the keys under the prefix. The user has no password and authenticates by the common
+ * name of a certificate. Idempotent: a retry completes an interrupted attempt. A call with another prefix adds that prefix to the role.
+ * @throws EtcdCallError
+ * @throws CkeError InvalidRequest if the prefix would expose Kubernetes' keys, or if the role is one of our own
  */
 export async function ensureEtcdUser(gateway: EtcdGateway, wanted: EtcdUser): Promise<void> {
   demandHarmless(wanted);

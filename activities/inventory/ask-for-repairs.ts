@@ -5,8 +5,8 @@ import type { RepairOrder } from '../contracts/campaigns.ts';
 import type { Store } from '../store/store.ts';
 
 /**
- * Adds broken machines to the repair queue, while the queue has room. Returns the added machines as `orders`, by node name; undefined when
- * there is nothing to repair.
+ * Adds broken machines to the repair queue until the queue is full. `orders` has one repair order per added machine, which is identified
+ * by its node name if it has one. Returns undefined if no machine needs to be added.
  */
 export async function queueRepairs(
   store: Pick<Store, 'records' | 'repairs'>,
@@ -17,7 +17,7 @@ export async function queueRepairs(
   if (most === 0) return undefined;
   const { nodes = {}, reboots = {} } = await store.records.all(cluster);
   const names = new Map(Object.entries(nodes).map(([name, { address }]) => [address, name]));
-  const wishes = wantedRepairs({
+  const wanted = wantedRepairs({
     machines,
     declaration,
     nodes: new Set(names.keys()),
@@ -25,9 +25,9 @@ export async function queueRepairs(
       Object.entries(reboots).flatMap(([node, { begun }]) => (begun ? (nodes[node]?.address ?? []) : [])),
     ),
   });
-  const asked = await store.repairs.askForInventory(cluster, wishes, { most });
+  const asked = await store.repairs.askForInventory(cluster, wanted, { most });
   if (asked.added.length + asked.tooMany === 0) return undefined;
-  const orders = wishes
+  const orders = wanted
     .filter(({ address }) => asked.added.includes(address))
     .map(({ address, operation, machineType, by }) => {
       const machine = names.get(address) ?? address;

@@ -2,7 +2,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import { collect } from '../collect.ts';
 
 const deadlineSeconds = 30;
-/** 5,000 machines with a few labels are about 5 MiB. */
+/** Size limit of a response. A list of 5,000 machines with a few labels each takes about 5 MiB. */
 export const mostAnswerBytes = 16 * 1024 * 1024;
 
 /**
@@ -25,7 +25,7 @@ export async function fetchAnswer(url: string, request: { query?: object } = {})
     return (await collect(response.body ?? [], { mostBytes: mostAnswerBytes, tooLong })).toString();
   } catch (error) {
     if (error instanceof CkeError) throw error;
-    throw failed(host, signal.aborted ? `no whole answer within ${deadlineSeconds} s` : reasonOf(error));
+    throw failed(host, signal.aborted ? `no complete answer within ${deadlineSeconds} s` : reasonOf(error));
   }
 }
 
@@ -40,7 +40,7 @@ function failed(host: string, got: string): CkeError {
     code: 'InventoryFailed',
     message: `the inventory ${host} did not answer as expected`,
     got,
-    fix: 'call the address of the template with curl, on the manager',
+    fix: 'on the manager, use curl to test the inventory URL that the template sets',
     remedy: 'retry',
   });
 }

@@ -5,8 +5,8 @@ import { shortHashOf } from '../approvals.ts';
 const heading = /^# Generated from an inventory \(([0-9a-f]+)\).*\n/;
 
 /**
- * Generates the cluster.yaml of a template with these nodes. Its first line has a digest of the rest, so that later manual edits can be
- * detected.
+ * Generates a cluster.yaml from a template and these nodes. The first line holds a digest of the remaining text, so that manual edits can
+ * be detected later.
  */
 export function generatedDeclaration(template: string, nodes: readonly NodeEntry[]): string {
   const text = generatedText(template, nodes);

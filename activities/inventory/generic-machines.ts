@@ -4,13 +4,13 @@ import type { ListedMachine } from './host-keys.ts';
 import { parseAnswer } from './parse-answer.ts';
 
 const word = z.string('want a text').min(1, 'want a text that is not empty');
-const whole = z.int('want a whole number').min(0, 'want a whole number from 0');
+const whole = z.int('want a whole number').min(0, 'want a whole number, 0 or greater');
 const time = z.union(
   [z.iso.datetime({ offset: true }), z.iso.date()],
   'want a date, such as 2027-03-31 or 2027-03-31T00:00:00Z',
 );
 
-/** One machine in the answer of a `url` or a `command`: docs/inventory.md describes the fields. */
+/** One machine in the JSON that `inventory.url` or `inventory.command` returns. docs/inventory.md describes the fields. */
 const machineSchema = z.strictObject({
   serial: word,
   address: z.union([z.ipv4(), z.ipv6()], 'want an IP address, such as 10.20.1.11'),

@@ -12,14 +12,14 @@ export interface ListedMachine extends Machine {
   hostKey?: string;
 }
 
-interface Known {
+interface HostKeySources {
   machines: readonly ListedMachine[];
-  /** `nodes` of the declaration in force. */
+  /** The `nodes` of the current declaration. */
   nodes: readonly NodeEntry[];
 }
 
 /** Gives each node its host key from the inventory. If the inventory lists none, the node keeps its currently declared key. Pure. */
-export function withHostKeys(next: readonly NodeEntry[], { machines, nodes }: Known): NodeEntry[] {
+export function withHostKeys(next: readonly NodeEntry[], { machines, nodes }: HostKeySources): NodeEntry[] {
   const listed = new Map(machines.map(({ address, hostKey }) => [address, hostKey]));
   const declared = new Map(nodes.map((node) => [node.address, sshOf(node)['host_key']]));
   return next.map((node) => {
@@ -30,25 +30,25 @@ export function withHostKeys(next: readonly NodeEntry[], { machines, nodes }: Kn
 
 const sshOf = ({ ssh }: NodeEntry): Mapping => (isMapping(ssh) ? ssh : {});
 
-interface Wish {
+interface DeclarationChange {
   accepted: Declaration | undefined;
   wished: Declaration;
   inventory: InventorySettings;
 }
 
 /**
- * Refuses new control planes without a host key if the template sets `ssh.require_host_keys`, because nobody compares host keys during an
- * inventory run. Returns undefined when all have a host key. Pure.
+ * Refuses new control planes that have no host key, if the template sets `ssh.require_host_keys`. No operator is present to verify host
+ * keys during an inventory run. Returns undefined if there is nothing to refuse. Pure.
  */
-export function hostKeysMissing({ inventory, ...change }: Wish): InventoryRefusal | undefined {
+export function hostKeysMissing({ inventory, ...change }: DeclarationChange): InventoryRefusal | undefined {
   const nodes = change.wished.ssh.require_host_keys ? withoutHostKey(change) : [];
   if (nodes.length === 0) return undefined;
   return {
     message: 'new control planes have no host key, and ssh.require_host_keys is true in the template',
-    got: `no host_key of ${nodes.map(({ address }) => address).join(', ')}`,
+    got: `no host_key for ${nodes.map(({ address }) => address).join(', ')}`,
     want: 'a host_key for each of them in the inventory',
     fix: inventory.sabakan
-      ? 'sabakan lists no host keys: have inventory.command list the machines, or set ssh.require_host_keys to false'
-      : `add "host_key": "SHA256:…" to each of these machines, as its console prints it: ${fingerprintCommand}`,
+      ? 'sabakan lists no host keys: list the machines with inventory.command instead, or set ssh.require_host_keys to false'
+      : `add "host_key": "SHA256:…" to each of these machines. This command prints the value on their consoles: ${fingerprintCommand}`,
   };
 }

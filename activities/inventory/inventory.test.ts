@@ -95,7 +95,7 @@ test('removals beyond the limit wait for a person, who is notified once', async 
   });
   expect((await activities.applyInventory({ cluster })).stories).toEqual([]);
   await expect(activities.applyInventory({ ...person, approved: '3f9c2a71d04be85c6a10' })).rejects.toThrow(
-    'no removal with the fingerprint 3f9c2a71d04be85c6a10 waits',
+    'no removal with the fingerprint 3f9c2a71d04be85c6a10 is waiting',
   );
   const done = await activities.applyInventory({ ...person, approved });
   expect(done.run).toMatchObject({ outcome: 'changed', revision: 2 });
@@ -193,7 +193,7 @@ test('a worker with a taint of others does not become a control plane; none does
   };
   expect(await promoted()).not.toContain('10.0.0.4 ');
   state.kubernetes = () => ({ state: 'unobservable', because: 'no API server answers' });
-  await expect(promoted()).rejects.toThrow('no control plane is chosen while the taints of nodes can’t be read');
+  await expect(promoted()).rejects.toThrow('can’t choose control planes, because the node taints can’t be read');
 });
 
 test('where host keys are required, only machines with one become control planes', async () => {
@@ -204,7 +204,7 @@ test('where host keys are required, only machines with one become control planes
   state.machines = withKeys(2);
   expect((await activities.applyInventory(person)).run).toMatchObject({
     outcome: 'refused',
-    refusal: { got: 'no host_key of 10.0.0.3', fix: expect.stringContaining('"host_key": "SHA256:…"') },
+    refusal: { got: 'no host_key for 10.0.0.3', fix: expect.stringContaining('"host_key": "SHA256:…"') },
   });
   state.machines = withKeys(3);
   expect((await activities.applyInventory(person)).run).toMatchObject({ outcome: 'changed', revision: 1 });

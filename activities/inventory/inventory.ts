@@ -5,7 +5,7 @@ import type { InventoryActivities, InventoryNews, TemplateOrder } from '../contr
 import { queueRepairs } from './ask-for-repairs.ts';
 import { propose, type InventoryPorts } from './propose.ts';
 
-/** Activities that turn the machines of an inventory into the next declaration. Only reconcile acts on the cluster. */
+/** Activities that generate the next declaration from an inventory's machines. They don't change the cluster: the reconcile loop does. */
 export function inventoryActivities(ports: InventoryPorts): InventoryActivities {
   const { declarations, inventory } = ports.store;
 
@@ -17,7 +17,7 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
     ]);
     await inventory.recordRun(cluster, run);
     const template = openTemplate({ text: stored?.text ?? '' });
-    // Webhooks are taken from the declaration in force.
+    // Webhooks are notified only if the cluster already has a declaration.
     const webhooks = template && latest ? subscriptionsOf(template.declaration) : [];
     return { run, stories: inventoryStories(cluster, run, before), webhooks };
   };
@@ -45,7 +45,10 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
   };
 }
 
-/** Ports whose store acts as if this template had just been set, so that the template overrides every earlier manual change. */
+/**
+ * Returns ports whose store behaves as if this template had just been set. The template then overrides all earlier manual edits of the
+ * declaration.
+ */
 function withTemplate(ports: InventoryPorts, { by, text }: Omit<TemplateOrder, 'cluster'>): InventoryPorts {
   const template = async () => ({ text, by, replaces: Infinity, at: new Date().toISOString() });
   return { ...ports, store: { ...ports.store, inventory: { ...ports.store.inventory, template } } };

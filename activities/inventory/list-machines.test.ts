@@ -171,7 +171,7 @@ describe('a list of machines', () => {
         serial: `${index}`,
         address: `10.1.${index >> 8}.${index & 255}`,
       })),
-      '5001 machines, and a cluster has at most 5000',
+      '5001 machines, but a cluster can have at most 5000',
     ],
   ])('%s is refused', async (_case, machines, got) => {
     const { origin } = await serve(() => ({ body: machines }));

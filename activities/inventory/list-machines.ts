@@ -8,7 +8,7 @@ import type { ListedMachine } from './host-keys.ts';
 import { unusable } from './parse-answer.ts';
 import { sabakanMachines } from './sabakan.ts';
 
-const commandManner = {
+const commandOptions = {
   field: 'inventory.command',
   timeoutSeconds: 60,
   retries: 0,
@@ -16,17 +16,20 @@ const commandManner = {
   mostBytes: mostAnswerBytes,
 };
 
-/** Asks the inventory of a template for its machines. @throws CkeError InventoryFailed, NotHealthy for a failed command */
+/**
+ * Lists the machines in the inventory that a template names.
+ * @throws CkeError InventoryFailed, or NotHealthy if `inventory.command` fails
+ */
 export async function listMachines({ sabakan, url, command = [] }: InventorySettings): Promise<ListedMachine[]> {
   const machines: ListedMachine[] =
     sabakan === undefined
       ? genericMachines(
-          url === undefined ? await runCommand(command, commandManner) : await fetchAnswer(url),
+          url === undefined ? await runCommand(command, commandOptions) : await fetchAnswer(url),
           new Date(),
         )
       : await sabakanMachines(sabakan);
   if (machines.length > MAX_NODES)
-    throw unusable(`${machines.length} machines, and a cluster has at most ${MAX_NODES}`);
+    throw unusable(`${machines.length} machines, but a cluster can have at most ${MAX_NODES}`);
   const canonical = machines.map((machine) => ({
     ...machine,
     address: canonicalAddress(machine.address) ?? machine.address,

@@ -5,7 +5,7 @@ import { CkeError } from '../../cluster/errors.ts';
 
 /**
  * Parses and validates an inventory's JSON response.
- * @throws CkeError InventoryFailed, which names the machine and its first wrong field
+ * @throws CkeError InventoryFailed, which names the machine and its first invalid field
  */
 export function parseAnswer<T>(text: string, schema: z.ZodType<T>): T {
   const answer = jsonOf(text);
@@ -13,11 +13,11 @@ export function parseAnswer<T>(text: string, schema: z.ZodType<T>): T {
   if (parsed.success) return parsed.data;
   const [{ path, message } = { path: [], message: 'unknown' }] = parsed.error.issues;
   const steps = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
-  throw unusable(`${placeIn(answer, steps)}: ${message}`);
+  throw unusable(`${describeField(answer, steps)}: ${message}`);
 }
 
-/** Names the wrong field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
-function placeIn(answer: unknown, steps: readonly PathStep[]): string {
+/** Names the invalid field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
+function describeField(answer: unknown, steps: readonly PathStep[]): string {
   const at = steps.findIndex((step) => typeof step === 'number');
   if (at < 0) return steps.join('.') || 'the answer';
   const ofMachine = steps.slice(0, at + 1);

@@ -35,16 +35,17 @@ export interface InventoryPorts {
 
 export interface Proposal {
   run: InventoryRun;
-  /** The next declaration; absent when nothing changes, and when the change is refused. */
+  /** The next declaration. Absent if nothing changes, or if the change is refused. */
   accept?: { text: string; judged: Required<Omit<PutDeclaration, 'by'>> };
-  /** The machines and the template's settings; absent when the inventory was not asked. */
+  /** The machines and the template's settings. Absent if the inventory was not queried. */
   fleet?: { machines: Machine[]; declaration: Declaration };
 }
 
 /**
- * Generates the next declaration from the inventory, and judges it by the same rules as a declaration that a person applies.
- * @throws CkeError InventoryFailed, InvalidRequest without a template, ApprovalRefused when the approved removals differ from the pending
- * removals
+ * Generates the next declaration from the inventory, and checks it against the same rules as a declaration that an operator applies.
+ * @throws CkeError InventoryFailed
+ * @throws CkeError InvalidRequest if the cluster has no template
+ * @throws CkeError ApprovalRefused if the approved removals differ from the pending removals
  */
 export async function propose(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
   const { store, machinesOf = listMachines } = ports;
@@ -56,10 +57,10 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   ]);
   const template = stored && openTemplate({ ...latest, text: stored.text });
   if (stored === undefined || template === undefined) throw withoutTemplate(cluster);
-  const obstacle = latest === undefined ? unbuilt(order) : changedByHand(stored, latest);
+  const obstacle = latest === undefined ? refuseScheduledCreation(order) : changedByHand(stored, latest);
   if (obstacle !== undefined) return { run: { at, outcome: 'refused', refusal: obstacle } };
 
-  const look = lookOnce(ports.look, cluster, latest);
+  const look = observeLazily(ports.look, cluster, latest);
   const machines = await machinesOf(template.inventory);
   const fleet = { machines, declaration: template.declaration };
   const refuse = (refusal: InventoryRefusal): Proposal => ({ run: { at, outcome: 'refused', refusal }, fleet });
@@ -80,7 +81,7 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   if (text === latest?.text) return { run: { ...found, outcome: 'unchanged', reasons: [] }, fleet };
   const judged = await judge(store, { cluster, latest, text, look, inventory: template.inventory });
   if ('refusal' in judged) return refuse(judged.refusal);
-  // Additions come last: they may be hundreds, and people are shown the first 30 changes.
+  // List added nodes last: there may be hundreds of them, and only the first 30 changes are displayed.
   const changes = [...judged.updates, ...reasons];
   return {
     run: { ...found, outcome: 'changed', reasons: changes.length > 0 ? changes : [onlyText] },
@@ -97,15 +98,18 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   };
 }
 
-const onlyText = 'rewrite the declaration: its text changes, and no setting does';
+const onlyText = 'rewrite the declaration: only its text changes, all settings stay the same';
 
-/** The schedule never creates a cluster. Its first declaration has to be ordered by a person, also after the cluster was destroyed. */
-function unbuilt({ cluster, by }: InventoryOrder): InventoryRefusal | undefined {
+/**
+ * Refuses a scheduled run if the cluster has no declaration. Only a run that an operator starts may create a cluster, or recreate a
+ * destroyed cluster.
+ */
+function refuseScheduledCreation({ cluster, by }: InventoryOrder): InventoryRefusal | undefined {
   if (by !== undefined) return undefined;
   return {
     message: `${cluster} is not built yet`,
     got: 'no declaration',
-    want: 'a person who has it built',
+    want: 'a first inventory run that is started by an operator',
     fix: `cke-client inventory run --cluster ${cluster}`,
   };
 }
@@ -118,7 +122,7 @@ function changedByHand({ replaces }: StoredTemplate, latest: StoredDeclaration):
     message: 'the declaration was changed by hand',
     got: `revision ${revision} by ${by}`,
     want: 'a declaration that was generated from the inventory',
-    fix: 'put the change into the template, if it is to stay, and run: cke-client inventory set template.yaml',
+    fix: 'copy the change into the template if you want to keep it, then run: cke-client inventory set template.yaml',
   };
 }
 
@@ -144,16 +148,20 @@ function factsOf(
   };
 }
 
-interface Seen {
+interface ObservedCluster {
   declaration: Declaration;
   revision: number;
   observation: Observation;
 }
 
 /** Observes the cluster when first needed, and only once: with many nodes an observation is expensive. */
-function lookOnce(look: Look, cluster: string, latest: StoredDeclaration | undefined): () => Promise<Seen> {
-  let seen: Promise<Seen> | undefined;
-  const first = async (): Promise<Seen> => {
+function observeLazily(
+  look: Look,
+  cluster: string,
+  latest: StoredDeclaration | undefined,
+): () => Promise<ObservedCluster> {
+  let seen: Promise<ObservedCluster> | undefined;
+  const first = async (): Promise<ObservedCluster> => {
     if (latest === undefined) throw new TypeError(`${cluster} has no declaration to look at`);
     const declaration = declarationOf(cluster, latest);
     return { declaration, revision: latest.revision, observation: withStandingMembers(await look(declaration)) };
@@ -161,8 +169,8 @@ function lookOnce(look: Look, cluster: string, latest: StoredDeclaration | undef
   return () => (seen ??= first());
 }
 
-/** Taints of Node objects only matter for the choice of control planes. */
-async function withNodeTaints(facts: FleetFacts, look: () => Promise<Seen>): Promise<FleetFacts> {
+/** Adds the taints of the live Node objects to `facts`, but only if the control planes would change. No other decision uses the taints. */
+async function withNodeTaints(facts: FleetFacts, look: () => Promise<ObservedCluster>): Promise<FleetFacts> {
   const next = nextNodes(facts);
   const before = controlPlanesIn(facts.nodes);
   if (facts.nodes.length === 0 || next.outcome === 'refused' || controlPlanesIn(next.nodes) === before) return facts;
@@ -171,7 +179,7 @@ async function withNodeTaints(facts: FleetFacts, look: () => Promise<Seen>): Pro
   if (kubernetes.state === 'unobservable')
     throw new CkeError({
       code: 'KubernetesUnavailable',
-      message: 'no control plane is chosen while the taints of nodes can’t be read',
+      message: 'can’t choose control planes, because the node taints can’t be read',
       got: kubernetes.because,
       fix: 'cke-client status',
       remedy: 'retry',
@@ -192,8 +200,8 @@ const controlPlanesIn = (nodes: FleetFacts['nodes']): string =>
     .join();
 
 /**
- * Returns the reasons for the approved removals if the latest revision already made exactly these removals. That happens when an earlier
- * attempt of this run stored the revision and then failed.
+ * Detects whether the latest revision has already removed exactly the approved workers. That happens if an earlier attempt of this run
+ * stored the revision and then failed. Returns one description per removal in that case, and undefined otherwise.
  */
 async function approvedBefore(
   { declarations }: InventoryPorts['store'],
@@ -219,24 +227,24 @@ function withApproval(facts: FleetFacts, approved: string | undefined): NextNode
   if (next.withheld && waiting?.startsWith(approved.toLowerCase())) return nextNodes(facts, next.withheld.nodes);
   throw new CkeError({
     code: 'ApprovalRefused',
-    message: `no removal with the fingerprint ${approved} waits for an approval`,
-    got: waiting === undefined ? 'nothing waits' : `${waiting} waits`,
-    fix: 'cke-client inventory plan shows what waits now',
+    message: `no removal with the fingerprint ${approved} is waiting for approval`,
+    got: waiting === undefined ? 'no pending removal' : `a pending removal with the fingerprint ${waiting}`,
+    fix: 'cke-client inventory plan shows the pending removals',
     remedy: 'never',
   });
 }
 
-interface Judged {
+interface Candidate {
   cluster: string;
   latest: StoredDeclaration | undefined;
   text: string;
-  look: () => Promise<Seen>;
+  look: () => Promise<ObservedCluster>;
   inventory: InventorySettings;
 }
 
 async function judge(
   store: InventoryPorts['store'],
-  { cluster, latest, text, look, inventory }: Judged,
+  { cluster, latest, text, look, inventory }: Candidate,
 ): Promise<{ declaration: Declaration; updates: string[] } | { refusal: InventoryRefusal }> {
   const declaration = judgedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
@@ -246,7 +254,7 @@ async function judge(
   const ports = {
     store,
     view: async () => viewCluster(await look()),
-    // An operation may start at any moment, so no downgrade is allowed here.
+    // Report an operation as running, because one may start at any moment. The change rules then refuse every downgrade.
     operation: async () => 'running' as const,
   };
   const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });

@@ -38,10 +38,10 @@ const answerSchema = z.object({
     .nullish(),
 });
 
-type Found = NonNullable<z.output<typeof answerSchema>['data']>['searchMachines'][number];
+type SabakanMachine = NonNullable<z.output<typeof answerSchema>['data']>['searchMachines'][number];
 
 /**
- * Lists the machines in sabakan, except those without an IPv4 address, which are not installed yet.
+ * Lists the machines in sabakan. Skips machines without an IPv4 address, because they are not installed yet.
  * @throws CkeError InventoryFailed
  */
 export async function sabakanMachines(sabakan: NonNullable<InventorySettings['sabakan']>): Promise<Machine[]> {
@@ -52,7 +52,7 @@ export async function sabakanMachines(sabakan: NonNullable<InventorySettings['sa
   return data.searchMachines.flatMap(machineOf);
 }
 
-function machineOf({ spec, status }: Found): Machine[] {
+function machineOf({ spec, status }: SabakanMachine): Machine[] {
   const [address] = spec.ipv4 ?? [];
   if (address === undefined) return [];
   const { serial, role, rack, indexInRack, registerDate, retireDate, labels, bmc } = spec;

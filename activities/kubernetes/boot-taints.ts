@@ -6,15 +6,15 @@ import type { ApiServer } from './servers.ts';
 export interface BootTaints {
   node: string;
   taints: Taint[];
-  /** Boot id of the machine now. */
+  /** The machine's current boot id. */
   bootId: string;
 }
 
 const attempts = 10;
 
 /**
- * Adds taints to a node whose machine has booted since its kubelet last reported. Does nothing for an unregistered node: its kubelet
- * registers it with the taints.
+ * Adds taints to a node whose machine has rebooted since its kubelet last reported. Does nothing if the node is not registered, because
+ * the kubelet sets the taints when it registers the node.
  */
 export async function taintBootedNodeAt(server: ApiServer, { node, taints, bootId }: BootTaints): Promise<void> {
   for (let attempt = 1; ; attempt++) {
@@ -31,7 +31,7 @@ export async function taintBootedNodeAt(server: ApiServer, { node, taints, bootI
   }
 }
 
-/** Key and effect identify a taint: a live taint with another value gets the declared value. */
+/** Merges the declared taints into the live taints. A declared taint replaces a live taint with the same key and effect. */
 export function withTaints(live: NodeTaint[], taints: Taint[]): NodeTaint[] {
   const isDeclared = ({ key, effect }: NodeTaint) => taints.some((one) => one.key === key && one.effect === effect);
   const declared = taints.map(({ value, ...taint }) => ({ ...taint, ...(value !== '' && { value }) }));

@@ -12,7 +12,7 @@ export type Event = AsJson<CoreV1Event>;
 export type ConfigMap = AsJson<V1ConfigMap>;
 export type NodeTaint = AsJson<V1Taint>;
 
-/** Kinds of the core API, by the name in their path. */
+/** The object types of the core API group, keyed by resource name. */
 interface Core {
   configmaps: ConfigMap;
   events: Event;
@@ -60,7 +60,7 @@ export async function readCore<K extends keyof Core>({ send }: Server, plural: K
   return (await send({ method: 'GET', path: corePath(plural, place) })) as Core[K];
 }
 
-/** A merge patch: `null` removes a field, and a list replaces the existing list. */
+/** Sends a JSON merge patch: `null` removes a field, and a list replaces the existing list. */
 export async function patchCore({ send }: Server, plural: keyof Core, place: ObjectName, body: object): Promise<void> {
   const query = { fieldManager };
   await send({ method: 'PATCH', path: corePath(plural, place), query, contentType: mergePatch, body });

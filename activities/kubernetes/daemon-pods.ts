@@ -5,17 +5,17 @@ import { deletePod, podKey } from './drain.ts';
 import type { ApiServer } from './servers.ts';
 
 /**
- * Deletes a node's pods that belong to a DaemonSet with the update strategy OnDelete, since a reboot interrupts them anyway. They are
- * recreated from the DaemonSet's current template.
+ * Deletes the pods on a node whose DaemonSet has the update strategy OnDelete, so that they are recreated from the current template. This
+ * is done for a reboot, which interrupts the pods anyway.
  */
 export async function deleteOnDeletePodsAt(server: ApiServer, node: string): Promise<void> {
   const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });
   const { items: sets } = (await server.send({ method: 'GET', path })) as { items: AsJson<V1DaemonSet>[] };
-  const waiting = new Set(
+  const onDeleteUids = new Set(
     sets.filter(({ spec }) => spec?.updateStrategy?.type === 'OnDelete').map(({ metadata }) => metadata?.uid),
   );
-  if (waiting.size === 0) return;
+  if (onDeleteUids.size === 0) return;
   const { items: pods } = await listCore(server, 'pods', { fieldSelector: `spec.nodeName=${node}` });
   for (const pod of pods)
-    if (pod.metadata?.ownerReferences?.some(({ uid }) => waiting.has(uid))) await deletePod(server, podKey(pod));
+    if (pod.metadata?.ownerReferences?.some(({ uid }) => onDeleteUids.has(uid))) await deletePod(server, podKey(pod));
 }

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
-/** API path of a kind. */
+/** The resource name and scope of a kind, which determine its API path. */
 export interface KindPath {
   plural: string;
   scope: 'namespaced' | 'cluster';
@@ -14,7 +14,7 @@ const listSchema = z.object({
   resources: z.array(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean() })),
 });
 
-/** The kinds that an API server serves, by API version; read again when a kind is missing. */
+/** Looks up a kind through API discovery. Results are cached per API version, and are fetched again if the kind is not in the cache. */
 export type Discovery = (apiVersion: string, kind: string) => Promise<KindPath | undefined>;
 
 export function discoveryOf(send: ApiServer['send']): Discovery {
@@ -43,17 +43,17 @@ const versionOf = ({ group, version }: TrustedRestMapping): string => (group ===
 const versionPath = (apiVersion: string): string =>
   apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 
-interface Located {
+interface PathParts {
   apiVersion: string;
   plural: string;
   /** Absent for all namespaces, or for a cluster-scoped kind. */
   namespace?: string;
-  /** Name of an object. Without a name, the path is that of the list. */
+  /** The object's name. If absent, the path addresses the whole collection. */
   name?: string;
 }
 
 /** The path of an object or of a list, e.g. `/apis/apps/v1/namespaces/default/deployments/web`. */
-export function pathOf({ apiVersion, plural, namespace, name }: Located): string {
+export function pathOf({ apiVersion, plural, namespace, name }: PathParts): string {
   const within = namespace === undefined ? [] : ['namespaces', namespace];
   const words = [...within, plural, ...(name === undefined ? [] : [name])];
   return [versionPath(apiVersion), ...words.map(encodeURIComponent)].join('/');
@@ -62,7 +62,7 @@ export function pathOf({ apiVersion, plural, namespace, name }: Located): string
 /** The fields that identify an object. */
 export type Named = Pick<KubernetesObject, 'apiVersion' | 'kind' | 'metadata'>;
 
-/** Path of an object, in the namespace `default` unless it names another; undefined when its kind is unknown. */
+/** Returns an object's API path, or undefined if its kind is unknown. A namespaced object without a namespace is placed in `default`. */
 export async function placeOf(
   discover: Discovery,
   { apiVersion, kind, metadata }: Named,

@@ -12,19 +12,19 @@ export interface RefusedEviction {
   because: string;
 }
 
-/** Milliseconds for one round of a drain, which tries to evict as many pods as it can. The next round follows soon. */
+/** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
 const roundMilliseconds = 20_000;
 
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;
 
-/** Pods that a drain waits for: all except those of DaemonSets, static pods, and finished ones. */
+/** Returns the pods that a drain waits for: all pods on the node except DaemonSet pods, static pods and finished pods. */
 export async function podsToEvictAt(server: ApiServer, node: string): Promise<Pod[]> {
   const { items } = await listCore(server, 'pods', { fieldSelector: `spec.nodeName=${node}` });
   return items.filter(({ metadata, status }) => {
     const owner = metadata?.ownerReferences?.find(({ controller }) => controller === true);
     const mirror = metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined;
     const ended = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-    // A pod that is being deleted counts until the kubelet has confirmed its end.
+    // A drain waits for a terminating pod until the kubelet has confirmed the deletion.
     const finished = ended && metadata?.deletionTimestamp === undefined;
     return !mirror && !finished && owner?.kind !== 'DaemonSet';
   });
@@ -41,12 +41,13 @@ export async function schedulabilityAt(server: ApiServer, node: string): Promise
   }
 }
 
-/** What is protected on a node that reboots: `EvictionLimits` of the declaration. */
+/** The settings of the declaration that select which pods are protected when their node is drained for a reboot. */
 export type Protection = Pick<EvictionLimits, 'protected_namespaces' | 'protected_job_pods'>;
 
 /**
- * Cordons the node, then tries once to evict each pod through the Eviction API, which respects PodDisruptionBudgets. With `protection`,
- * nothing is evicted while a protected pod has to stay, and unprotected pods are deleted if their budget refuses.
+ * Cordons the node, then tries once to evict each pod through the Eviction API, which respects PodDisruptionBudgets. With `protection`, no
+ * pod is evicted as long as any protected pod can't be evicted. Also with `protection`, an unprotected pod is deleted if its eviction is
+ * refused.
  */
 export async function evictPodsAt(
   server: ApiServer,
@@ -68,7 +69,10 @@ export async function evictPodsAt(
   return refused.filter(isGuarded);
 }
 
-/** Running pods of protected Jobs, and all other pods in protected namespaces. Without a selector everything is protected. */
+/**
+ * Returns the running pods of protected Jobs, and all other pods in protected namespaces. An absent selector matches all Jobs or all
+ * namespaces.
+ */
 async function guardedPods(
   server: ApiServer,
   { node, pods, protection }: { node: string; pods: Pod[]; protection: Protection },
@@ -124,8 +128,8 @@ async function setUnschedulable(server: ApiServer, node: string, unschedulable: 
 }
 
 /**
- * Why the pod stays for now; undefined when it was evicted. Status 429 means that a PodDisruptionBudget refuses; 500 means that two
- * budgets match the pod.
+ * Evicts a pod. Returns the reason if the eviction is refused, and undefined otherwise. Status 429 means that a PodDisruptionBudget
+ * forbids the eviction. Status 500 means that more than one budget matches the pod.
  */
 async function evict({ send }: ApiServer, { metadata }: Pod, how: 'now' | 'as a trial'): Promise<string | undefined> {
   const { name = '', namespace = '' } = metadata ?? {};

@@ -8,13 +8,16 @@ import type { ApiServer } from './servers.ts';
 
 const none: Endpoints = { ready: [], notReady: [] };
 
-/** Sets the Endpoints and the EndpointSlice of the Service default/kubernetes. The slice comes first, since kube-proxy reads it. */
+/** Sets the Endpoints and the EndpointSlice of the Service default/kubernetes. The slice is written first, because kube-proxy reads it. */
 export async function setApiEndpointsAt(server: ApiServer, endpoints: Endpoints): Promise<void> {
   await applyAt(server, apiEndpointSlice(endpoints));
   await applyAt(server, apiEndpointsObject(endpoints));
 }
 
-/** The addresses behind the Service default/kubernetes. An address is ready only if both objects say so. */
+/**
+ * Returns the addresses behind the Service default/kubernetes. An address counts as ready only if both the Endpoints object and the
+ * EndpointSlice list it as ready.
+ */
 export async function apiEndpointsAt(server: ApiServer): Promise<Endpoints> {
   const [slice, endpoints] = await Promise.all([
     sliceAt(server, apiEndpointSlice),

@@ -2,8 +2,8 @@ import { CkeError, type ErrorCode, type Remedy } from '../../cluster/errors.ts';
 import { ApiRefusal } from './request.ts';
 
 /**
- * Class of a failed request. `unavailable`: this API server did not answer, and another one may. `missing`, `conflict` and `refused` are
- * answers that every API server would give.
+ * A classified request failure. `unavailable` means that this API server did not answer, so another API server is worth trying. `missing`,
+ * `conflict` and `refused` are answers that every API server would give.
  */
 export interface KubernetesFailure {
   kind: 'unavailable' | 'missing' | 'conflict' | 'refused';
@@ -21,11 +21,11 @@ export function classifyKubernetesError(error: unknown): KubernetesFailure {
   return { kind: 'refused', because, remedy: [400, 401, 422].includes(error.code) ? 'never' : 'retry' };
 }
 
-/** The error for people and Temporal. `what` is the action, e.g. `applying ClusterRole/x`. */
+/** Builds the error that operators and Temporal see. `what` is the failed action, e.g. `applying ClusterRole/x`. */
 export function kubernetesError(what: string, { kind, because, remedy }: KubernetesFailure): CkeError {
   const code: ErrorCode = kind === 'unavailable' ? 'KubernetesUnavailable' : 'KubernetesRefused';
-  const said = kind === 'unavailable' ? 'no API server answers' : 'the API server refuses';
-  return new CkeError({ code, message: `${what}: ${said}`, got: because, remedy });
+  const summary = kind === 'unavailable' ? 'no API server answers' : 'the API server refuses';
+  return new CkeError({ code, message: `${what}: ${summary}`, got: because, remedy });
 }
 
 /** Whether the requested object does not exist. */
@@ -33,7 +33,7 @@ export function isMissing(error: unknown): boolean {
   return classifyKubernetesError(error).kind === 'missing';
 }
 
-/** Whether the API server does not serve the requested path: the CRD of a declared kind is missing. */
+/** Whether the API server does not serve the requested path at all. This happens if the CRD of a declared kind is missing. */
 export const isWithoutPath = (error: unknown): boolean =>
   error instanceof ApiRefusal && error.code === 404 && typeof statusOf(error.body) === 'string';
 

@@ -19,15 +19,16 @@ export interface FollowSigningRequests {
 /** Time limit for an API server to accept the connection and begin its response. */
 const openMilliseconds = 5_000;
 
-/** API servers send a bookmark every minute. After two minutes of silence the connection is given up. */
+/** API servers send a bookmark event every minute, so a watch that is silent for over two minutes is treated as broken. */
 const idleMilliseconds = 130_000;
 
 const firstPause = 1_000;
 const longestPause = 30_000;
 
 /**
- * Raises an alarm when an approved CertificateSigningRequest awaits its certificate. Watches one API server, and switches to another when
- * the stream breaks. Each stream begins with all existing requests, so that none is missed in between. Ends with `signal`.
+ * Raises an alarm, which triggers a reconcile, when an approved CertificateSigningRequest has no certificate yet. Watches one API server,
+ * and switches to another when the watch breaks. Each new watch first lists all existing requests, so no request is missed. Runs until
+ * `signal` is aborted.
  */
 export async function followSigningRequests({ servers, alarms, signal }: FollowSigningRequests): Promise<void> {
   const onEvent = (line: unknown) => {
@@ -47,7 +48,7 @@ export async function followSigningRequests({ servers, alarms, signal }: FollowS
         await readJsonLines(stream, { idle: idleMilliseconds, onLine: onEvent });
       }
     } catch {
-      // There is no API server yet, or this one has gone. The next observation finds requests that were approved meanwhile.
+      // No API server exists yet, or this one is down. The next observation finds any requests that are approved during the outage.
       pause = Math.min(longestPause, pause * 2);
     }
     await sleep(pause, undefined, { signal }).catch(() => undefined);
@@ -56,13 +57,13 @@ export async function followSigningRequests({ servers, alarms, signal }: FollowS
 
 const eventSchema = z.object({ object: requestSchema });
 
-interface Watched {
+interface WatchTarget {
   address: string;
   credentials: ClientCredentials;
   signal: AbortSignal;
 }
 
-function openWatch({ address, credentials, signal }: Watched): Promise<IncomingMessage> {
+function openWatch({ address, credentials, signal }: WatchTarget): Promise<IncomingMessage> {
   const { ca, certificate, privateKey } = credentials;
   return new Promise((resolve, reject) => {
     const outgoing = httpsRequest(

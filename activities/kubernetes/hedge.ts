@@ -1,17 +1,17 @@
 interface HedgeInput<S, T> {
   /** The servers, in the order in which they are asked; at least one. */
   servers: readonly S[];
-  /** Milliseconds without an answer after which the next server is asked as well. */
+  /** If no answer arrives within this many milliseconds, the next server is queried in parallel. */
   patience: number;
-  /** A read that consists of several requests calls `progress` after each answer, which restarts the `patience` timer. */
+  /** Reads from one server. A read with several requests calls `progress` after each response, to restart the `patience` timer. */
   ask: (server: S, progress: () => void) => Promise<T>;
   /** Whether a failure is a final answer, which every server would give. */
   isAnswer: (failure: unknown) => boolean;
 }
 
 /**
- * Reads from several servers without waiting for silent ones: the next server is asked at once when one fails, and in parallel when one is
- * slow. The first answer wins. Throws a final failure at once, or else the last failure.
+ * Performs a hedged read. Queries the next server as soon as a server fails or is slow, and returns the first successful result. If
+ * `isAnswer` accepts a failure, throws that failure at once. If all servers fail, throws the last failure.
  */
 export function hedge<S, T>({ servers, patience, ask, isAnswer }: HedgeInput<S, T>): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -7,14 +7,14 @@ import type { ApiServer } from './servers.ts';
 const namespace = 'kube-system';
 const pullFailures = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull']);
 
-interface Explain {
+interface DnsState {
   health: DnsHealth;
-  /** Names of Ready nodes. Each needs a ready DNS cache; other nodes are reported elsewhere. */
+  /** Names of the Ready nodes. Each of them needs a ready DNS cache pod. Nodes that are not Ready are reported separately. */
   readyNodes: readonly string[];
 }
 
-/** Adds the reason when DNS pods are not ready. Only that case costs more requests. */
-export async function explained(server: ApiServer, { health, readyNodes }: Explain): Promise<DnsHealth> {
+/** If DNS pods are not ready, adds the reason to `health`. Sends no requests if DNS is healthy. */
+export async function explained(server: ApiServer, { health, readyNodes }: DnsState): Promise<DnsHealth> {
   const { cluster, nodes } = health;
   const areCached = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
   const [ofCluster, ofNodes] = await Promise.all([
@@ -27,7 +27,9 @@ export async function explained(server: ApiServer, { health, readyNodes }: Expla
   };
 }
 
-/** The pod that best explains why `app` is not ready; undefined when `idle` finds no problem. */
+/**
+ * Returns the pod that best explains why `app` is not ready. `idle` selects the candidates, or returns undefined if there is no problem.
+ */
 async function idleAt(
   server: ApiServer,
   app: string,
@@ -44,8 +46,8 @@ async function idleAt(
 }
 
 /**
- * The DNS cache pods that are unscheduled, or on a Ready node without a ready cache. Undefined when every Ready node has a ready cache.
- * During an update a node has two of these pods.
+ * Returns the DNS cache pods that are unscheduled, or that are on a Ready node with no ready cache pod. Returns undefined if every Ready
+ * node has a ready cache pod. During a rolling update a node has two cache pods, and one ready pod is enough.
  */
 export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
   const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
@@ -57,7 +59,10 @@ export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]):
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 
-/** Only the workload's events show why a pod was not even created (a webhook, a quota). Events last for an hour. */
+/**
+ * Explains why a pod was never created, e.g. because of a webhook or a quota. Only the workload's events show the reason, and they expire
+ * after an hour.
+ */
 async function missingPod(server: ApiServer, app: string): Promise<IdlePod> {
   const { items } = await listCore(server, 'events', { namespace, fieldSelector: 'reason=FailedCreate,type=Warning' });
   return refusedPod(app, items, new Date());
@@ -74,13 +79,13 @@ export function refusedPod(app: string, events: readonly Event[], now: Date): Id
   };
 }
 
-/** The pod that became not ready last, preferably one with a node: others may only lack a free node. */
+/** Returns the pod that most recently became unready. Prefers scheduled pods, because an unscheduled pod may just lack a free node. */
 export function mostTelling(pods: readonly IdlePod[]): IdlePod | undefined {
   const placed = pods.filter(({ state }) => state !== 'unscheduled');
   return (placed.length > 0 ? placed : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
 
-/** Only events show why a pod's container was not created. */
+/** Returns the pod's latest Warning event message. Only events show why a container was not created. */
 async function lastWarning(server: ApiServer, pod: string): Promise<string | undefined> {
   const fieldSelector = `involvedObject.name=${pod},type=Warning`;
   const { items } = await listCore(server, 'events', { namespace, fieldSelector });

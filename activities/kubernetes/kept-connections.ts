@@ -2,18 +2,18 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request, type AgentOptions, type RequestOptions } from 'node:https';
 
 /**
- * kube-apiserver closes a connection after 90 s without a request. Our idle connections close before that, but last until the next
- * periodic reconcile, which comes after 60 s unless the declaration says otherwise.
+ * kube-apiserver closes a connection after 90 s without a request, so we close idle connections slightly earlier. They still last until
+ * the next periodic reconcile, which runs every 60 s by default.
  */
 const idleMilliseconds = 85_000;
 
-/** Keeps connections to API servers. */
+/** Creates an HTTPS agent that keeps its connections to API servers open for reuse. */
 export const keepConnections = (options: AgentOptions): Agent =>
   new Agent({ keepAlive: true, keepAliveMsecs: 10_000, timeout: idleMilliseconds, ...options });
 
 /**
- * Sends a request to an API server, and returns the answer as soon as it begins. The request must be idempotent: when the server closes a
- * kept connection at the same moment, the request is sent again.
+ * Sends a request to an API server, and returns the response as soon as its headers arrive. The request must be idempotent, because it is
+ * sent again if the server closes the reused connection at that moment.
  */
 export function answerTo(url: URL | string, options: RequestOptions, content?: Buffer): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {

@@ -5,10 +5,10 @@ import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { answerTo } from './kept-connections.ts';
 
-/** What an API server knows about the key of its KMS plugin: the hash of the key id, empty before the plugin's first answer. */
+/** The hash of the KMS key id that an API server reports. `hash` is empty until the KMS plugin has answered the API server once. */
 export type KmsKeyId = { state: 'known'; hash: string } | { state: 'unknown'; because: string };
 
-interface Asked {
+interface MetricsTarget {
   address: string;
   credentials: ClientCredentials;
   agent: Agent;
@@ -16,11 +16,11 @@ interface Asked {
 
 const deadlineMilliseconds = 10_000;
 
-/** Metric with the hash of the key id; its value is the time of the plugin's latest answer. */
+/** This metric has the hash of the key id as a label. Its value is the time of the KMS plugin's latest answer. */
 const metric = 'apiserver_envelope_encryption_key_id_hash_status_last_timestamp_seconds';
 
 /** Reads the hash of the key id from the metrics of one API server. Never throws. */
-export function kmsKeyIdAt({ address, credentials, agent }: Asked): Promise<KmsKeyId> {
+export function kmsKeyIdAt({ address, credentials, agent }: MetricsTarget): Promise<KmsKeyId> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   const url = `https://${endpoint(address, ports.apiServer)}/metrics`;
   return new Promise((resolve) => {
@@ -41,7 +41,7 @@ export function kmsKeyIdAt({ address, credentials, agent }: Asked): Promise<KmsK
   });
 }
 
-/** The hash with the latest time, from lines in the text format of Prometheus. */
+/** Parses metric lines in Prometheus text format, and returns the key id hash that our KMS plugin reported most recently. */
 export function newestHash(lines: readonly string[]): string {
   const answers = lines.flatMap((line) => {
     const [, labels = '', time] = /^\w+\{(.*)\} (\S+)$/.exec(line) ?? [];

@@ -51,33 +51,33 @@ import {
 import { upstreamsAt } from './upstreams.ts';
 
 /**
- * The Kubernetes API of clusters. Every request has a deadline, and every call can be repeated. All but `probe`, `kmsKeyId` and `observe`
- * throw CkeError KubernetesUnavailable or KubernetesRefused.
+ * A client for the Kubernetes API of each cluster. Every request has a deadline, and every method is safe to retry. All methods except
+ * `probe`, `kmsKeyId` and `observe` throw CkeError KubernetesUnavailable or KubernetesRefused.
  */
 export interface Kubernetes {
   /** Whether the API server of one control plane is ready. Never throws. */
   probe(input: { cluster: string; address: string; credentials: ClientCredentials }): Promise<Health>;
-  /** What the API server of one control plane knows about the key of its KMS plugin. Never throws. */
+  /** Returns the hash of the KMS key id that the API server of one control plane reports. Never throws. */
   kmsKeyId(input: { address: string; credentials: ClientCredentials }): Promise<KmsKeyId>;
   /** Observes nodes, endpoints and built-in objects. Never throws for a cluster that does not answer. */
   observe(
     input: Omit<ApiServers, 'cluster'> & { declaration: Declaration; podsOn?: readonly string[] },
   ): Promise<KubernetesObservation>;
-  /** The built-in objects that the cluster should have, including values that only the cluster knows. */
+  /** Returns the desired built-in objects. Reads the upstream DNS servers from the cluster, because the objects depend on them. */
   builtInObjects(input: Omit<ApiServers, 'cluster'> & { declaration: Declaration }): Promise<KubernetesObject[]>;
-  /** Server-side apply of an object, as field manager `cke`. */
+  /** Applies an object with server-side apply, as field manager `cke`. */
   apply(input: ApiServers & { object: KubernetesObject }): Promise<void>;
   /** Observes user-defined objects with one list call per kind: their names, and who manages their fields. */
   listResources(
     input: ApiServers & { kinds: readonly Pick<KubernetesObject, 'apiVersion' | 'kind'>[] },
   ): Promise<ListedResources>;
-  /** Applies a user-defined object. A refusal of the API server is returned, not thrown. */
+  /** Applies a user-defined object. If the API server refuses the object, returns the refusal instead of throwing. */
   applyResource(input: ApiServers & { object: KubernetesObject }): Promise<ResourceOutcome>;
-  /** Deletes an applied object. Does nothing when it is gone, or not ours. */
+  /** Deletes a user-defined object. Does nothing if the object no longer exists, or if we don't manage it. */
   deleteResource(
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
-  /** An approved CertificateSigningRequest without a certificate; undefined when the request already has a certificate, or is gone. */
+  /** Reads an approved CertificateSigningRequest. Returns undefined if the request already has a certificate or no longer exists. */
   openRequest(input: ApiServers & { name: string }): Promise<OpenRequest | undefined>;
   /** Completes a request with its certificate, or with the condition Failed and a reason. */
   answerRequest(input: ApiServers & { open: OpenRequest; answer: SigningAnswer }): Promise<void>;
@@ -93,25 +93,25 @@ export interface Kubernetes {
   uncordon(input: ApiServers & { node: string }): Promise<void>;
   /** Cordons a node and tries once to evict each pod. Returns the pods whose eviction was refused, with the API server's reasons. */
   evictPods(input: ApiServers & { node: string; protection?: Protection }): Promise<RefusedEviction[]>;
-  /** Deletes the pods of a node that get a new template only when they are deleted. */
+  /** Deletes the pods on a node whose DaemonSet has the update strategy OnDelete. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
-  /** Namespaces whose pods don't get exactly these CAs (PEM) yet. */
+  /** Returns the namespaces in which the CA bundle published for pods does not match `bundle` (PEM) yet. */
   namespacesWithout(input: ApiServers & { bundle: string }): Promise<string[]>;
-  /** Pods that may only know an older CA. */
+  /** Returns the pods that may still trust only an older CA. */
   stalePods(input: ApiServers): Promise<StalePod[]>;
-  /** Restarts the pods of a workload, once for each reason. */
+  /** Restarts the pods of a workload. A second call with the same `reason` does not restart them again. */
   restartWorkload(input: ApiServers & { workload: Workload; reason: string }): Promise<void>;
   /** Removes a CA (PEM) from the client CAs that API servers publish. */
   unpublishClientCa(
     input: ApiServers & { key: 'client-ca-file' | 'requestheader-client-ca-file'; certificate: string },
   ): Promise<'was there' | 'not there'>;
-  /** Secrets whose tokens never expire, created before `at`. */
+  /** Returns the Secrets that were created before `at` and hold a token that never expires. */
   lastingTokens(input: ApiServers & { at: string }): Promise<string[]>;
   /** Deletes a Node object, if it exists. */
   deleteNode(input: ApiServers & { node: string }): Promise<void>;
-  /** Makes an API server rewrite a Secret unchanged, if it exists. The content is not sent. */
+  /** Makes an API server store a Secret again, unchanged, if the Secret exists. The request does not contain the Secret's data. */
   rewriteSecret(input: ApiServers & { namespace: string; name: string }): Promise<void>;
-  /** Sets labels, annotations and taints of a node. Returns the attributes that are ours now. */
+  /** Sets labels, annotations and taints of a node. Returns the attributes that we now own. */
   updateNodeAttributes(input: Omit<ApiServers, 'cluster'> & NodeUpdate): Promise<OwnedAttributes>;
 }
 
@@ -152,7 +152,7 @@ export function createKubernetes(): Kubernetes {
       }
     },
     builtInObjects: ({ declaration, ...servers }) =>
-      pool.read({ ...servers, cluster: declaration.name }, 'looking for upstreams of DNS', (server) =>
+      pool.read({ ...servers, cluster: declaration.name }, 'looking up the upstream DNS servers', (server) =>
         builtInAt(server, declaration),
       ),
     apply: ({ object, ...servers }) =>
@@ -176,7 +176,7 @@ export function createKubernetes(): Kubernetes {
     setEtcdEndpoints: (input) =>
       pool.call(input, 'setting the endpoints of etcd', (server) => setEtcdEndpointsAt(server, endpointsIn(input))),
     schedulability: ({ node, ...servers }) =>
-      pool.call(servers, `looking whether ${node} is cordoned`, (server) => schedulabilityAt(server, node)),
+      pool.call(servers, `checking whether ${node} is cordoned`, (server) => schedulabilityAt(server, node)),
     taintBootedNode: ({ node, taints, bootId, ...servers }) =>
       pool.call(servers, `putting boot taints on ${node}`, (server) =>
         taintBootedNodeAt(server, { node, taints, bootId }),
@@ -218,7 +218,7 @@ async function builtInAt(server: ApiServer, declaration: Declaration): Promise<K
   return builtInObjects({ declaration, upstreams: await upstreamsAt(server, declaration) });
 }
 
-/** The built-in objects that are outdated, and how many of their pods are ready. Both come from the same list calls. */
+/** Returns the outdated built-in objects and the health of the DNS pods. Both results come from the same list calls. */
 async function lookAtBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
   const wanted = await builtInAt(server, declaration);
   const live = await labelledAt(server, wanted, builtIn);

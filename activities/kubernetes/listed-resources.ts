@@ -10,7 +10,7 @@ import { pathOf } from './discovery.ts';
 import { classifyKubernetesError, isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Lists names and managed fields only, so that no Secret is ever read. */
+/** Returns an Accept header that requests only the metadata of objects, so that the data of a Secret is never read. */
 export const metadataOf = (what: 'PartialObjectMetadata' | 'PartialObjectMetadataList') =>
   `application/json;as=${what};g=meta.k8s.io;v=v1`;
 
@@ -42,7 +42,10 @@ const pageSchema = z.object({
 
 type Metadata = z.infer<typeof objectSchema>['metadata'];
 
-/** Hashes the names of the fields that we manage in a live object. Names suffice: whoever changes a value becomes the field's manager. */
+/**
+ * Hashes the names of the fields that we manage in a live object. The names are enough to detect drift: a client that changes a value
+ * becomes that field's manager, so the field drops out of our set.
+ */
 export function ownershipOf({ managedFields = [] }: Pick<Metadata, 'managedFields'>): LiveResource {
   const ours = managedFields.find(isApplied);
   const others = managedFields.filter((one) => one !== ours && one.subresource === undefined && one.time !== undefined);
@@ -79,7 +82,7 @@ export async function listAllAt(
   return { live: new Map(lists.flatMap((list) => [...list])), unknown };
 }
 
-/** All user-defined objects of one kind; none when the API server does not know the kind. */
+/** Lists all user-defined objects of one kind. The result is empty if the API server does not know the kind. */
 async function listAt(
   { send, locate }: ApiServer,
   { apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>,
@@ -109,7 +112,7 @@ async function listAt(
   return found;
 }
 
-/** The kind was removed since it was discovered. */
+/** Turns a 404 into an empty list. A 404 means that the kind was removed after discovery. */
 function orNothing(error: unknown): unknown {
   if (isMissing(error)) return { items: [] };
   throw error;

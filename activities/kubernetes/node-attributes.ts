@@ -13,7 +13,7 @@ const attempts = 10;
 export interface NodeUpdate {
   declaration: Declaration;
   node: NodeDeclaration;
-  /** The record of what we set on this node. */
+  /** The labels, annotations and taints that we have set on this node, according to our records. */
   owned: OwnedAttributes;
   /** Records the attributes that are about to change; called before the change. */
   claim: (owned: OwnedAttributes) => Promise<void>;
@@ -41,7 +41,10 @@ export async function updateNodeAt(
   }
 }
 
-/** Sends the resource version that was read, because a patch replaces the list of taints as a whole. */
+/**
+ * Builds the patch. It includes the resource version, because it replaces the whole list of taints and could otherwise undo a concurrent
+ * change.
+ */
 function patchOf({ labels, annotations, taints }: AttributeChanges, resourceVersion: string | undefined): object {
   return {
     metadata: { ...(resourceVersion !== undefined && { resourceVersion }), labels, annotations },

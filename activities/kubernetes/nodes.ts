@@ -3,7 +3,7 @@ import type { KubernetesNode } from '../../cluster/observation.ts';
 import { listCore, type Node, type NodeTaint } from './core.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Nodes per request. A Node object has up to 15 kB, so 5,000 in one answer would block this process for seconds. */
+/** Nodes per request. A Node object can be 15 kB, so parsing 5,000 of them in one response would block this process for seconds. */
 const pageSize = '200';
 
 /** All Node objects. */

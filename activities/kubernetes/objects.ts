@@ -5,7 +5,7 @@ import { type Named, pathOf, placeOf } from './discovery.ts';
 import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Server-side apply of one object, by force: our fields get our values, and fields of others stay. Idempotent. */
+/** Applies one object with a forced server-side apply. Overwrites the fields that we set, and keeps all other fields. Idempotent. */
 export async function applyAt(server: ApiServer, object: KubernetesObject): Promise<void> {
   const query = { fieldManager, force: 'true' };
   const contentType = 'application/apply-patch+yaml';
@@ -41,7 +41,7 @@ function unknownKind({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' |
 /** Live objects by their key. */
 export type LiveObjects = ReadonlyMap<string, unknown>;
 
-/** The live objects with a label, of the kinds in `wanted`: one request per kind and namespace. */
+/** Lists the live objects that have `labels` and are of a kind in `wanted`. Sends one request per kind and namespace. */
 export async function labelledAt(
   server: ApiServer,
   wanted: readonly KubernetesObject[],
@@ -64,7 +64,7 @@ async function listAt(
   return items.map((item) => [objectKey({ kind, metadata: item.metadata }), item]);
 }
 
-/** The objects that are missing, or whose fields differ from ours, with the reasons. */
+/** Returns the wanted objects that are missing or differ from their live object, each with the reason. */
 export function outdated(wanted: readonly KubernetesObject[], live: LiveObjects): { key: string; because: string }[] {
   return wanted.flatMap((object) => {
     const key = objectKey(object);
