@@ -17,16 +17,17 @@ export interface WatchPorts {
   declarations: AcceptedDeclarations;
   nodes: Nodes;
   quiet: QuietNodes;
-  /** Raises an alarm when an approved CertificateSigningRequest awaits its certificate. */
+  /** Raises an alarm (a request to wake the cluster's workflow) when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
-  /** Makes this worker poll the cluster's own task queue and run its looks, until the signal aborts. Never throws. */
+  /** Makes this worker poll the cluster's own task queue and run the cluster's observations, until the signal aborts. Never throws. */
   takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
-  /** Signals the cluster's entity. */
+  /** Signals the cluster's long-running workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
 }
 
 /**
- * Watches records and containers, and wakes the cluster's entity workflow on a change, so that the workflow acts before its next interval.
+ * Watches the cluster's records in the management etcd (this program's own store) and the containers on its nodes. A change wakes the
+ * cluster's workflow, so that the workflow does not wait for its next periodic check.
  */
 export function watchActivities({
   store,
@@ -42,13 +43,13 @@ export function watchActivities({
       const { cancellationSignal: signal, info } = Context.current();
       const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
       const follow = followNodes({ nodes, quiet, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
-      let looks: Promise<void> | undefined;
+      let pollingQueue: Promise<void> | undefined;
       const refresh = async () => {
         try {
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
-          if (isLarge(declaration)) looks ??= takeLooks(cluster, signal);
+          if (isLarge(declaration)) pollingQueue ??= takeLooks(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. The watch of the management etcd calls `refresh` again in either
           // case.
@@ -64,7 +65,7 @@ export function watchActivities({
           void refresh();
         },
       });
-      await looks;
+      await pollingQueue;
     },
   };
 }
@@ -80,8 +81,8 @@ interface FollowInput {
 type Follow = (declaration: Declaration, all: readonly NodeDeclaration[]) => void;
 
 /**
- * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Removed nodes that could not be
- * cleaned are followed, too: they are cleaned when they answer again.
+ * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Nodes that were removed from the
+ * declaration but could not be cleaned up are also watched, so that they are cleaned up when they become reachable again.
  */
 function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): Follow {
   const followed = new Map<string, AbortController>();

@@ -7,7 +7,7 @@ export type Failure =
   | { failed: 'connection'; reason: string; sent: 'no' | 'perhaps' }
   | { failed: 'refusal'; status: number; words: string[]; data?: unknown };
 
-/** Classifies an error of node-vault. The original is dropped, because it may contain the token and the request. */
+/** Classifies an error of node-vault. The original error is discarded, because it may contain the token and the request. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof TransportFailure) {
     return { failed: 'connection', reason: error.reason, sent: error.phase === 'connecting' ? 'no' : 'perhaps' };
@@ -39,11 +39,14 @@ export function mayAskAnother(failure: Failure, method: string): 'yes' | 'no' {
 /** Whether a standby found no active server. If so, the request was not carried out. */
 export function isWithoutActive(failure: Failure): boolean {
   if (failure.failed === 'connection') return false;
-  return isElsewhere(failure) || failure.words.some((word) => word.includes('active cluster node not found'));
+  return isRedirect(failure) || failure.words.some((word) => word.includes('active cluster node not found'));
 }
 
-/** Whether the answer is a redirect: from a standby that does not forward, or forged. If so, the request was not carried out. */
-function isElsewhere({ status }: { status: number }): boolean {
+/**
+ * Whether the answer is a redirect. A redirect comes from a standby that does not forward requests, or is forged. Either way, the request
+ * was not carried out.
+ */
+function isRedirect({ status }: { status: number }): boolean {
   return (status >= 300 && status < 400) || status === 472 || status === 473;
 }
 
@@ -57,8 +60,8 @@ export interface Where {
 }
 
 /**
- * The error that is shown to people. It contains no token, no request, and none of Vault's messages except those about PKI roles, which
- * are public.
+ * Builds the error that is shown to users. It never contains the token or the request. It quotes Vault's message only for requests that
+ * involve PKI roles, because those messages contain no secrets.
  */
 export function vaultError(failure: Failure, where: Where): CkeError {
   return new CkeError(failure.failed === 'connection' ? unreachable(failure.reason, where) : refused(failure, where));
@@ -70,19 +73,19 @@ function flagsFor({ address, caFile }: Where): string {
 }
 
 function unreachable(reason: string, where: Where): Complaint {
-  const said = reasons[reason];
+  const known = reasons[reason];
   return {
     code: 'VaultUnreachable',
     message: `Vault at ${where.address} cannot be reached`,
-    got: said?.got ?? reason,
-    fix: said?.fix ?? 'start Vault (docker compose up --detach vault), or correct vault.addresses in the settings',
-    remedy: said?.fix === undefined ? 'retry' : 'never',
+    got: known?.got ?? reason,
+    fix: known?.fix ?? 'start Vault (docker compose up --detach vault), or correct vault.addresses in the settings',
+    remedy: known?.fix === undefined ? 'retry' : 'never',
   };
 }
 
 const wrongAuthority = {
-  got: 'its certificate is not signed by the CA of the settings',
-  fix: 'make vault.ca_file in the settings the CA that signed Vault’s certificate',
+  got: 'its certificate is not signed by the configured CA',
+  fix: 'in the settings, point vault.ca_file to the CA that signed Vault’s certificate',
 };
 
 const reasons: Record<string, { got: string; fix?: string }> = {
@@ -100,7 +103,7 @@ const reasons: Record<string, { got: string; fix?: string }> = {
   CERT_HAS_EXPIRED: { got: 'its certificate has expired', fix: 'renew the certificate of Vault’s listener' },
   ERR_TLS_CERT_ALTNAME_INVALID: {
     got: 'its certificate is for other names',
-    fix: 'put the host of vault.addresses into the certificate of Vault’s listener (subject alternative names)',
+    fix: 'add the host from vault.addresses to the subject alternative names of Vault’s listener certificate',
   },
 };
 
@@ -128,12 +131,12 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: Where)
   }
   return {
     code: 'VaultFailed',
-    message: isElsewhere(failure)
+    message: isRedirect(failure)
       ? `${from} redirects to another address, which is not followed`
       : `${from} refused ${where.path}`,
     got: [`HTTP ${status}`, ...publicWords(words, where.path)].join(': '),
-    ...(isElsewhere(failure) ? { fix: 'list every Vault server in vault.addresses' } : {}),
-    remedy: status >= 500 || status === 429 || isElsewhere(failure) ? 'retry' : 'never',
+    ...(isRedirect(failure) ? { fix: 'list every Vault server in vault.addresses' } : {}),
+    remedy: status >= 500 || status === 429 || isRedirect(failure) ? 'retry' : 'never',
   };
 }
 

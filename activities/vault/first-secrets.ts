@@ -14,16 +14,16 @@ interface Update<T extends Secret> extends ValueChange<T> {
   shape: z.ZodType<T>;
 }
 
-function placeOf({ client, token, cluster }: SecretCall, name: SecretName) {
+function secretLocation({ client, token, cluster }: SecretCall, name: SecretName) {
   return { client, token, path: secretPath(cluster, name) };
 }
 
-/** Replaces a secret with `next(present value)`, by check-and-set. Returns `kept` when nothing had to be written. */
+/** Replaces a secret with `next(present value)`, by check-and-set. Returns `kept` if nothing had to be written. */
 export async function updateSecret<T extends Secret>(call: SecretCall, { name, ...update }: Update<T>) {
-  return (await updateValue({ ...placeOf(call, name), ...update })).done;
+  return (await updateValue({ ...secretLocation(call, name), ...update })).done;
 }
 
-/** Creates the key pair for service-account tokens (RSA 2048) and the first key for Secrets, unless they exist. */
+/** Creates the key pair for service-account tokens (RSA 2048) and the first encryption key for Secrets, unless they exist. */
 export async function ensureGeneratedSecrets(call: SecretCall): Promise<string[]> {
   const pair = await updateSecret(call, {
     name: 'service-account',
@@ -35,14 +35,14 @@ export async function ensureGeneratedSecrets(call: SecretCall): Promise<string[]
     shape: encryptionSecret,
     next: async (present) => present ?? newEncryptionSecret(),
   });
-  for (const name of ['service-account', 'encryption'] as const) await demandVersions(placeOf(call, name));
+  for (const name of ['service-account', 'encryption'] as const) await demandVersions(secretLocation(call, name));
   return [
     ...(pair === 'written' ? ['generated the key pair of service accounts'] : []),
     ...(encryption === 'written' ? ['generated the first key for encryption at rest'] : []),
   ];
 }
 
-/** RSA 2048, which every verifier of Kubernetes tokens supports. */
+/** Generates a key pair for service-account tokens. It uses RSA 2048, which every verifier of Kubernetes tokens supports. */
 export async function newServiceAccountPair() {
   const { publicKey, privateKey } = await promisify(generateKeyPair)('rsa', {
     modulusLength: 2048,
@@ -61,6 +61,6 @@ export async function storeSshKeys(call: SecretCall, keys: Record<string, string
   if (Object.keys(keys).length === 0) return [];
   const next = async (present: Record<string, string> = {}) => ({ ...present, ...keys });
   const done = await updateSecret(call, { name: 'ssh', shape: sshSecret, next, whenDeleted: 'write again' });
-  await demandVersions(placeOf(call, 'ssh'));
+  await demandVersions(secretLocation(call, 'ssh'));
   return done === 'written' ? [`stored the SSH private key for ${Object.keys(keys).join(', ')}`] : [];
 }

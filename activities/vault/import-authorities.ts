@@ -13,33 +13,33 @@ const migrated = z.object({ data: z.object({ migration_info: z.object({ status: 
 const nothing = z.unknown();
 
 /** Seconds to wait for Vault to move a mount. */
-const patienceSeconds = 60;
+const moveTimeoutSeconds = 60;
 
-/** Name of an imported CA and of its key. The first CA of every other cluster has the same name. */
+/** Name given to an imported CA and to its key. It matches the name of the first CA in clusters that were not imported. */
 const issuerName = 'root-1';
 
 const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;
 
 /**
- * The CAs that are still at CKE's mounts.
- * @throws CkeError InvalidRequest when one is missing, or when the cluster already has CAs of its own
+ * Returns the CAs that are still at the mounts of CKE (Cybozu Kubernetes Engine), from which the cluster is imported.
+ * @throws CkeError InvalidRequest when a CA is missing, or when the cluster already has CAs of its own
  */
 export async function authoritiesToMove({ client, token, cluster }: OperatorCall): Promise<Authority[]> {
   const mounts = (await client.read({ path: 'sys/mounts', token, shape: engines }))?.data ?? {};
-  const isThere = (mount: string) => mounts[`${mount}/`]?.type === 'pki';
-  const open = authorities.filter((authority) => isThere(ckeMount(authority)));
-  const own = authorities.filter((authority) => isThere(authorityMount(cluster, authority)));
-  const nowhere = authorities.filter((authority) => !open.includes(authority) && !own.includes(authority));
-  if (nowhere.length > 0)
+  const isPkiMount = (mount: string) => mounts[`${mount}/`]?.type === 'pki';
+  const atCkeMounts = authorities.filter((authority) => isPkiMount(ckeMount(authority)));
+  const own = authorities.filter((authority) => isPkiMount(authorityMount(cluster, authority)));
+  const missing = authorities.filter((authority) => !atCkeMounts.includes(authority) && !own.includes(authority));
+  if (missing.length > 0)
     throw refused(
-      `Vault has no CA at ${nowhere.map(ckeMount).join(', ')}`,
+      `Vault has no CA at ${missing.map(ckeMount).join(', ')}`,
       `check that this is the Vault that CKE uses`,
     );
-  const doubled = open.filter((authority) => own.includes(authority));
-  if (doubled.length === 0) return open;
+  const duplicated = atCkeMounts.filter((authority) => own.includes(authority));
+  if (duplicated.length === 0) return atCkeMounts;
   throw refused(
-    `${cluster} has CAs of its own: ${doubled.join(', ')}`,
-    'import before the first cke-client init of that name',
+    `${cluster} has CAs of its own: ${duplicated.join(', ')}`,
+    'import under a cluster name that has not been initialised yet',
   );
 }
 
@@ -48,20 +48,20 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
   const { client, token, cluster } = call;
   const body = { from: ckeMount(authority), to: authorityMount(cluster, authority) };
   const { data } = await client.write({ path: 'sys/remount', token, body, shape: migration });
-  for (let second = 0; second < patienceSeconds; second += 1) {
+  for (let second = 0; second < moveTimeoutSeconds; second += 1) {
     const path = `sys/remount/status/${data.migration_id}`;
     const status = (await client.read({ path, token, shape: migrated }))?.data.migration_info.status;
     if (status === 'success') return;
     if (status === 'failure')
-      throw stuck(body, 'Vault says that it failed', 'see the log of Vault, and repeat the command');
+      throw moveFailed(body, 'Vault reports that the move failed', 'see the log of Vault, and repeat the command');
     await sleep(1_000);
   }
-  throw stuck(body, `not moved within ${patienceSeconds} s`, 'repeat the command');
+  throw moveFailed(body, `not moved within ${moveTimeoutSeconds} s`, 'repeat the command');
 }
 
 /**
- * Deletes CKE's PKI roles, which let anybody who may issue certificates get one for any name. Then gives the CA and its key our name,
- * `root-1`. A CA that already has a name was adopted earlier, and is skipped.
+ * Deletes CKE's PKI roles, because they allow certificates for any name. Then names the CA and its key `root-1`. A CA that already has a
+ * name was adopted earlier, and is skipped.
  */
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);
@@ -79,7 +79,7 @@ function refused(message: string, fix: string): CkeError {
   return new CkeError({ code: 'InvalidRequest', message, fix, remedy: 'never' });
 }
 
-function stuck({ from, to }: { from: string; to: string }, got: string, fix: string): CkeError {
+function moveFailed({ from, to }: { from: string; to: string }, got: string, fix: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `Vault did not move ${from} to ${to}`,

@@ -10,7 +10,7 @@ import { ensureKeyValueMount, presentMounts, type OperatorCall } from './mounts.
 import { secretsMount } from './paths.ts';
 import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
 
-/** CKE's key-value store (version 1), with `ssh` and `k8s`. */
+/** The KV version 1 mount of CKE (Cybozu Kubernetes Engine). It holds the secrets `ssh` and `k8s`. */
 const ckeSecrets = 'cke/secrets';
 
 /** Name of CKE's own AppRole and policy. They give access to everything below `cke/`, which includes all our clusters. */
@@ -24,9 +24,11 @@ export interface CkeImport {
 }
 
 /**
- * Takes over CKE's keys and CAs in this Vault, so that certificates, tokens and Secrets of its cluster stay valid. Keys for Secrets, SSH
- * keys and the key for tokens are copied, CAs are moved, and CKE's access is removed. Can be repeated after an interruption.
- * @throws CkeError InvalidRequest when this is not CKE's Vault, or the cluster has keys or CAs of its own: then nothing was changed
+ * Takes over CKE's keys and CAs in this Vault, so that the cluster's certificates, tokens and Secrets stay valid. Copies the encryption
+ * keys for Secrets, the SSH keys and the signing key for service-account tokens. Then moves the CAs and removes CKE's access. Can be
+ * repeated after an interruption.
+ * @throws CkeError InvalidRequest when this is not CKE's Vault, or the cluster has keys or CAs of its own. In these cases nothing is
+ * changed.
  */
 export async function importFromCke(call: OperatorCall, { serviceAccountKey }: CkeImport): Promise<string[]> {
   const pair = pairOf(serviceAccountKey);
@@ -35,8 +37,8 @@ export async function importFromCke(call: OperatorCall, { serviceAccountKey }: C
   const present = await presentMounts(call);
   const changes = await ensureKeyValueMount(call, { mount: secretsMount(call.cluster), present });
   changes.push(
-    ...(await keep(call, { name: 'encryption', shape: encryptionSecret, value: encryption })),
-    ...(await keep(call, { name: 'service-account', shape: serviceAccountSecret, value: pair })),
+    ...(await storeUnlessDifferent(call, { name: 'encryption', shape: encryptionSecret, value: encryption })),
+    ...(await storeUnlessDifferent(call, { name: 'service-account', shape: serviceAccountSecret, value: pair })),
     ...(await addSshKeys(call, ssh)),
   );
   for (const authority of toMove) {
@@ -44,7 +46,7 @@ export async function importFromCke(call: OperatorCall, { serviceAccountKey }: C
     changes.push(`moved the ${authority} CA of CKE, with its key`);
   }
   for (const authority of authorities) await adoptAuthority(call, authority);
-  return [...changes, ...(await withdrawCke(call))];
+  return [...changes, ...(await removeCkeAccess(call))];
 }
 
 async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.infer<typeof encryptionSecret>> {
@@ -53,13 +55,13 @@ async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.i
   const keys = encryptionSecret.shape.keys.safeParse(isMapping(aescbc) ? aescbc['keys'] : undefined);
   if (keys.success) return { provider: 'aescbc', keys: keys.data };
   throw refused({
-    message: `${ckeSecrets}/k8s has no keys for encryption at rest that can be used`,
-    want: 'an entry aescbc: JSON with keys, a list of names with 32 bytes in base64 each',
-    fix: "see that it is CKE's Vault",
+    message: `${ckeSecrets}/k8s has no usable keys for encryption at rest`,
+    want: 'an entry aescbc with the JSON {"keys": [{"name": …, "secret": …}]}, where each secret is 32 bytes in base64',
+    fix: 'check that this is the Vault that CKE uses',
   });
 }
 
-/** CKE stores the SSH key for nodes without their own key under an empty address. We store that key under `default`. */
+/** CKE stores the default SSH key under an empty address. We store it under `default`. */
 async function sshKeysOfCke({ client, token }: OperatorCall): Promise<Record<string, string>> {
   const stored = await client.read({ path: `${ckeSecrets}/ssh`, token, shape: texts });
   const entries = Object.entries(stored?.data ?? {});
@@ -73,30 +75,30 @@ async function addSshKeys(call: OperatorCall, keys: Record<string, string>): Pro
   return done === 'written' ? [`copied CKE's SSH keys for ${Object.keys(keys).join(', ')}`] : [];
 }
 
-interface Kept<T extends Record<string, unknown>> {
+interface ImportedSecret<T extends Record<string, unknown>> {
   name: 'encryption' | 'service-account';
   shape: z.ZodType<T>;
   value: T;
 }
 
-/** Stores a value. Refuses to overwrite a different one, which may be in use. */
-async function keep<T extends Record<string, unknown>>(
+/** Stores a value. Refuses to overwrite a different value, because that value may be in use. */
+async function storeUnlessDifferent<T extends Record<string, unknown>>(
   call: OperatorCall,
-  { name, shape, value }: Kept<T>,
+  { name, shape, value }: ImportedSecret<T>,
 ): Promise<string[]> {
   const next = async (present: T | undefined) => {
     if (present === undefined || canonicalJson(present) === canonicalJson(value)) return value;
     throw refused({
-      message: `${call.cluster} has another secret ${name} already`,
-      fix: 'import before the first cke-client init of that name',
+      message: `${call.cluster} already has a secret ${name} with different content`,
+      fix: 'import under a cluster name that has not been initialised yet',
     });
   };
   const done = await updateSecret(call, { name, shape, next });
   return done === 'written' ? [`copied CKE's secret ${name}`] : [];
 }
 
-/** Removes CKE's access, which reaches the CAs and secrets of all clusters. */
-async function withdrawCke({ client, token }: OperatorCall): Promise<string[]> {
+/** Removes CKE's AppRole and policy, because they give access to the CAs and secrets of all clusters. */
+async function removeCkeAccess({ client, token }: OperatorCall): Promise<string[]> {
   const paths = [`auth/approle/role/${ckeIdentity}`, `sys/policies/acl/${ckeIdentity}`];
   const changes: string[] = [];
   for (const path of paths) {
@@ -117,7 +119,7 @@ function pairOf(pem: string): z.infer<typeof serviceAccountSecret> {
   } catch {
     throw refused({
       message: 'the given signing key for service-account tokens is not a private key',
-      fix: 'etcdctl get --print-value-only /cke/service-account/key, at the etcd of CKE, shows it',
+      fix: 'read the key from the etcd of CKE: etcdctl get --print-value-only /cke/service-account/key',
     });
   }
 }

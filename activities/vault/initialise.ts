@@ -18,24 +18,27 @@ import { readSecret, sshSecret } from './secrets.ts';
 
 export interface InitialiseOptions extends VaultClientOptions {
   cluster: string;
-  /** Temporal's namespace, whose payloads are encrypted; `default` unless given. */
+  /** The Temporal namespace whose payloads are encrypted. Defaults to `default`. */
   namespace?: string;
   /** The operator's token, which is not stored. */
   token: string;
   /** SSH private key for the nodes, PEM or OpenSSH, without a passphrase. If absent, the stored key is kept. */
   sshPrivateKey?: string;
-  /** Private keys for single nodes, by address. */
+  /** SSH private keys for individual nodes, by address. */
   sshPrivateKeysByAddress?: Readonly<Record<string, string>>;
-  /** Networks of the control planes (CIDRs), for the provider `kms`. If absent, Vault's setup for `kms` is not changed. */
+  /** Networks of the control planes (CIDRs), for the encryption provider `kms`. If absent, Vault's setup for `kms` is not changed. */
   kmsFrom?: readonly string[];
-  /** Networks (CIDRs) from which the manager may log in to Vault. If absent, the networks are not changed. */
+  /**
+   * Networks (CIDRs) from which the manager (the machine that runs the worker) may log in to Vault. If absent, the networks are not
+   * changed.
+   */
   boundCidrs?: readonly string[];
   /**
-   * Returns the declared lifetime of the cluster's certificates in hours, 0 without a declaration. Called after the other options were
-   * checked.
+   * Returns the declared lifetime of the cluster's certificates in hours, or 0 if there is no declaration. Called after the other options
+   * have been validated.
    */
   declaredLifetime?: () => Promise<number>;
-  /** Set to take over the CAs and keys of a cluster that CKE runs. */
+  /** Set to take over the CAs and keys of a cluster that CKE (Cybozu Kubernetes Engine) manages. */
   importCke?: CkeImport;
   /** The present content of the worker's credential files, if they exist. */
   credentials?: AppRoleCredentials | undefined;
@@ -44,7 +47,7 @@ export interface InitialiseOptions extends VaultClientOptions {
 export interface Prepared {
   /** What was done, as sentences for the operator; empty if nothing was missing. */
   changes: string[];
-  /** Keys for payloads in Temporal. */
+  /** The keys that encrypt Temporal payloads. */
   payloadKeys: PayloadKeys;
 }
 
@@ -52,23 +55,26 @@ export interface Initialised extends Prepared, AppRoleAccess {}
 
 /**
  * Prepares Vault for one cluster: the AppRole method, six PKI mounts with roots and roles, KV version 2, policy and AppRole
- * `cke-<cluster>`, SSH keys, the key pair for service accounts, the first key for Secrets, and the namespace's key for payloads. Can be
- * interrupted and repeated.
- * @throws CkeError VaultDenied when the token may not do it, InvalidRequest for a key that ssh2 cannot use, other Vault… codes
+ * `cke-<cluster>`, SSH keys, the key pair for service accounts, the first encryption key for Secrets, and the encryption key for Temporal
+ * payloads. Can be interrupted and repeated.
+ * @throws CkeError VaultDenied when the token lacks the rights, InvalidRequest for an SSH key that ssh2 cannot use, other Vault… codes
  */
 export async function initialiseCluster(options: InitialiseOptions): Promise<Initialised> {
   const { call, ...prepared } = await prepareCluster(options);
   try {
     const access = await ensureCredentials(call, options.credentials);
     await unlockAppRole(call, access.credentials.roleId);
-    const issued = access.secretId === 'new' ? [`made a secret-id for the AppRole cke-${options.cluster}`] : [];
+    const issued = access.secretId === 'new' ? [`created a secret-id for the AppRole cke-${options.cluster}`] : [];
     return { ...prepared, ...access, changes: [...prepared.changes, ...issued] };
   } catch (error) {
-    throw operatorsView(error);
+    throw withOperatorAdvice(error);
   }
 }
 
-/** Prepares Vault for a cluster whose manager logs in with a client certificate, signed by `caFile`, and not by AppRole. */
+/**
+ * Prepares Vault for a cluster whose manager logs in with a client certificate instead of an AppRole. `caFile` is the CA that signs the
+ * certificate.
+ */
 export async function initialiseByCertificate(
   options: InitialiseOptions & { caFile: string; certFile: string },
 ): Promise<Prepared> {
@@ -78,7 +84,7 @@ export async function initialiseByCertificate(
     const login = await ensureManagerLogin(call, { caFile, certFile, boundCidrs });
     return { payloadKeys, changes: [...changes, ...login] };
   } catch (error) {
-    throw operatorsView(error);
+    throw withOperatorAdvice(error);
   }
 }
 
@@ -119,11 +125,11 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
       payloadKeys: payloads.keys,
     };
   } catch (error) {
-    throw operatorsView(error);
+    throw withOperatorAdvice(error);
   }
 }
 
-/** Whether Vault has an SSH key for the cluster, read with an operator's token. Without the key, no node can be reached. */
+/** Checks whether Vault has an SSH key for the cluster. Needs an operator's token. Without the key, no node can be reached. */
 export async function sshKeyState(
   options: VaultClientOptions & { cluster: string; token: string },
 ): Promise<'stored' | 'missing'> {
@@ -132,7 +138,7 @@ export async function sshKeyState(
   try {
     return (await readSecret(call, { name: 'ssh', shape: sshSecret })) === undefined ? 'missing' : 'stored';
   } catch (error) {
-    throw operatorsView(error);
+    throw withOperatorAdvice(error);
   }
 }
 
@@ -144,32 +150,36 @@ function demandUsableKey(address: string, key: string): void {
     code: 'InvalidRequest',
     message: `the SSH private key for ${address === 'default' ? 'the nodes' : address} cannot be used`,
     want: 'a private key without a passphrase: the worker logs in with it unattended',
-    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? ofPkcs8 : ofOtherKey(single)),
+    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? pkcs8Advice : otherKeyAdvice(single)),
     remedy: 'never',
   });
 }
 
-const newKey = "ssh-keygen -t ed25519 -N '' -f cke-key, and its .pub into authorized_keys of the nodes' user";
+const newKeyAdvice =
+  "ssh-keygen -t ed25519 -N '' -f cke-key, then add cke-key.pub to authorized_keys of the SSH user on each node";
 
-/** Older releases of ssh-keygen can't read Ed25519 keys in this format. */
-const ofPkcs8 = {
+/** The fix also suggests a new key, because older releases of ssh-keygen can't read Ed25519 keys in PKCS#8 format. */
+const pkcs8Advice = {
   got: 'a key in the format PKCS#8, which is not supported',
-  fix: `ssh-keygen -p -N '' -f FILE converts the file; if that says invalid format, make a new key: ${newKey}`,
+  fix: `ssh-keygen -p -N '' -f FILE converts the file; if it reports "invalid format", create a new key: ${newKeyAdvice}`,
 };
 
-function ofOtherKey(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
+function otherKeyAdvice(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
   if (parsed !== undefined && !(parsed instanceof Error))
-    return { got: 'a public key', fix: 'name the private key: most often the same file name without .pub' };
+    return { got: 'a public key', fix: 'pass the private key instead; it usually has the same file name without .pub' };
   const isLocked = parsed instanceof Error && /passphrase/.test(parsed.message);
-  return { got: isLocked ? 'a key with a passphrase' : 'no private key', fix: newKey };
+  return { got: isLocked ? 'a key with a passphrase' : 'no private key', fix: newKeyAdvice };
 }
 
-/** Replaces the fix of a VaultDenied error: `init` helps a denied worker, but a denied operator needs another token. */
-function operatorsView(error: unknown): unknown {
+/**
+ * Rewrites the advice in a VaultDenied error. The default advice is to run `init`, which helps when the worker is denied. An operator who
+ * is denied needs a different token instead.
+ */
+function withOperatorAdvice(error: unknown): unknown {
   if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') return error;
   return new CkeError({
     ...error.complaint,
     want: 'a token that may manage mounts, policies and AppRoles, and is neither mistyped nor expired',
-    fix: 'repeat the command with such a token: in a terminal it asks for one, unless VAULT_TOKEN is set',
+    fix: 'repeat the command with such a token; in a terminal, the command prompts for the token unless VAULT_TOKEN is set',
   });
 }

@@ -19,7 +19,7 @@ export interface IssueRequest {
   request: CertificateRequest;
 }
 
-/** A new certificate and its key, which is only sent to its node. */
+/** A new certificate and its private key. The key is sent only to the node that uses it. */
 export interface IssuedPair {
   /** PEM: the certificate, then intermediates if there are any; without the root. */
   certificate: string;
@@ -32,21 +32,21 @@ const answer = z.object({
   data: z.object({ certificate: z.string(), private_key: z.string(), ca_chain: z.array(z.string()).optional() }),
 });
 
-interface Asked {
+interface IssueContext {
   client: VaultClient;
   token: string;
   cluster: string;
   request: CertificateRequest;
   /** Cached PEM of issuers, by mount and name. Names are never reused. */
   issuers: Map<string, string>;
-  /** Clusters for which the operator was warned that the worker has too many rights. */
+  /** Clusters for which `warnOfOldPolicy` has already logged its warning. */
   warned: Set<string>;
 }
 
 /**
- * Issues a certificate, and checks that it contains exactly what was requested. Costs one request to Vault, unless the role is missing or
- * wrong: then the worker writes the role first, if the policy allows that.
- * @throws CkeError VaultFailed when Vault does not issue it, and VaultSealed, VaultUnreachable, VaultDenied
+ * Issues a certificate, and checks that it contains exactly what was requested. This normally takes one request to Vault. If the PKI role
+ * is missing or wrong, the worker writes the role (if its policy allows that) and tries again.
+ * @throws CkeError VaultFailed when Vault does not issue the certificate; also VaultSealed, VaultUnreachable, VaultDenied
  */
 export function createIssue({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
   const seen = { issuers: new Map<string, string>(), warned: new Set<string>() };
@@ -54,37 +54,38 @@ export function createIssue({ client, withToken }: { client: VaultClient; withTo
     withToken(cluster, (token) => issue({ client, token, cluster, request, ...seen }));
 }
 
-async function issue(asked: Asked): Promise<IssuedPair> {
-  const { client, token, cluster, request } = asked;
+async function issue(context: IssueContext): Promise<IssuedPair> {
+  const { client, token, cluster, request } = context;
   const { issuer, authority } = request;
   const [mount, role] = [authorityMount(cluster, authority), roleName(request)];
-  const first = await tryOnce(asked, issuer === undefined ? `issue/${role}` : `issuer/${issuer}/issue/${role}`);
+  const first = await tryOnce(context, issuer === undefined ? `issue/${role}` : `issuer/${issuer}/issue/${role}`);
   if (first.state === 'right') return first.pair;
   try {
     await writeRoleOf({ client, token, path: `${mount}/roles/${role}` }, request);
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    throw first.error.complaint.code === 'VaultDenied' ? first.error : roleMissing(asked, first.error);
+    throw first.error.complaint.code === 'VaultDenied' ? first.error : roleMissing(context, first.error);
   }
-  if (!role.startsWith(kubeconfigRolePrefix)) warnOfOldPolicy(asked);
-  const second = await tryOnce(asked, `issue/${role}`);
+  if (!role.startsWith(kubeconfigRolePrefix)) warnOfOldPolicy(context);
+  const second = await tryOnce(context, `issue/${role}`);
   if (second.state === 'right') return second.pair;
   throw second.error;
 }
 
-function warnOfOldPolicy({ cluster, warned }: Asked): void {
+function warnOfOldPolicy({ cluster, warned }: IssueContext): void {
   if (warned.has(cluster)) return;
   warned.add(cluster);
   console.warn(
-    `warning: ${cluster}: the worker may change the roles by which Vault issues certificates, and so may whoever has a copy of its login. To end that: cke-client init ${cluster}`,
+    `warning: ${cluster}: the worker, and anybody with a copy of its login, can change Vault's PKI roles. ` +
+      `To remove this right, run: cke-client init ${cluster}`,
   );
 }
 
 type Outcome = { state: 'right'; pair: IssuedPair } | { state: 'wrong'; error: CkeError };
 
 /** `path` is the role's path below the mount. */
-async function tryOnce(asked: Asked, path: string): Promise<Outcome> {
-  const { client, token, cluster, request } = asked;
+async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
+  const { client, token, cluster, request } = context;
   try {
     const { data } = await client.write({
       path: `${authorityMount(cluster, request.authority)}/${path}`,
@@ -93,22 +94,24 @@ async function tryOnce(asked: Asked, path: string): Promise<Outcome> {
       shape: answer,
     });
     const pair = pairOf(data, request);
-    const differences = [...differencesFromRequest(pair, request), ...(await otherIssuer(asked, pair))];
-    return differences.length === 0 ? { state: 'right', pair } : { state: 'wrong', error: wrong(asked, differences) };
+    const differences = [...differencesFromRequest(pair, request), ...(await issuerMismatch(context, pair))];
+    return differences.length === 0
+      ? { state: 'right', pair }
+      : { state: 'wrong', error: differsFromRequest(context, differences) };
   } catch (error) {
     if (isRefusal(error)) return { state: 'wrong', error };
     throw error;
   }
 }
 
-/** Vault has refused the request itself, so repeating it would not help. */
+/** Whether Vault rejected the request permanently, so that a retry would not help. */
 function isRefusal(error: unknown): error is CkeError {
   if (!(error instanceof CkeError) || error.complaint.remedy !== 'never') return false;
   return error.complaint.code === 'VaultDenied' || error.complaint.code === 'VaultFailed';
 }
 
-/** Checks that the requested issuer has signed: a role written for an older declaration may name a different issuer (C-01). */
-async function otherIssuer({ client, issuers, cluster, token, request }: Asked, { certificate }: IssuedPair) {
+/** Checks that the requested issuer signed the certificate. A role written for an older declaration may name a different issuer (C-01). */
+async function issuerMismatch({ client, issuers, cluster, token, request }: IssueContext, { certificate }: IssuedPair) {
   const { issuer, authority } = request;
   if (issuer === undefined) return [];
   const key = `${authorityMount(cluster, authority)} ${issuer}`;
@@ -145,22 +148,22 @@ function pairOf(
   };
 }
 
-function wrong({ cluster, request }: Asked, differences: string[]): CkeError {
+function differsFromRequest({ cluster, request }: IssueContext, differences: string[]): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `Vault issued a certificate by the role ${roleName(request)} that is not what was asked for`,
+    message: `the certificate that Vault issued with the role ${roleName(request)} differs from the request`,
     got: differences.join('; '),
     fix: `cke-client init ${cluster}`,
     remedy: 'retry',
   });
 }
 
-function roleMissing({ cluster, request }: Asked, { complaint }: CkeError): CkeError {
+function roleMissing({ cluster, request }: IssueContext, { complaint }: CkeError): CkeError {
   if (request.authority === pluginAuthority) return new CkeError(kmsNotPrepared(cluster));
   if (complaint.remedy === 'retry') return new CkeError(complaint);
   return new CkeError({
     code: 'VaultFailed',
-    message: `${cluster}: Vault issues no certificate by the role ${roleName(request)}, which only an operator may write`,
+    message: `${cluster}: Vault cannot issue a certificate with the role ${roleName(request)}, and only an operator may write that role`,
     ...(complaint.got !== undefined && { got: complaint.got }),
     fix: `cke-client init ${cluster}`,
     remedy: 'retry',

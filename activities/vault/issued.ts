@@ -26,7 +26,7 @@ function comparableAddress(address: string): string {
 }
 
 /** The requested content of a certificate. */
-type Wanted = Pick<
+type RequestedContent = Pick<
   CertificateRequest,
   'commonName' | 'organizations' | 'dnsNames' | 'ipAddresses' | 'usages' | 'lifetimeHours'
 > & {
@@ -34,10 +34,12 @@ type Wanted = Pick<
   otherNames?: string[];
 };
 
-/** Compares a certificate with the request, and with its key if that is given (C-02, C-04). Returns the differences as sentences. */
+/**
+ * Compares a certificate with the request, and with the private key if one is given (C-02, C-04). Returns the differences as sentences.
+ */
 export function differencesFromRequest(
   { certificate, privateKey }: { certificate: string; privateKey?: string },
-  request: Wanted,
+  request: RequestedContent,
 ): string[] {
   const leaf = new X509Certificate(certificate);
   const wanted: Record<string, string[]> = {
@@ -57,7 +59,7 @@ export function differencesFromRequest(
   if (privateKey === undefined) return differences;
   const hours = (leaf.validToDate.getTime() - Date.now()) / 3_600_000;
   if (hours < request.lifetimeHours * 0.9)
-    differences.push(`it ends in ${hours.toFixed(1)} hours, want ${request.lifetimeHours}`);
+    differences.push(`it expires in ${hours.toFixed(1)} hours, want ${request.lifetimeHours}`);
   if (!leaf.checkPrivateKey(createPrivateKey(privateKey))) differences.push('it does not match its private key');
   return differences;
 }

@@ -13,9 +13,9 @@ const methods = z.object({ data: z.record(z.string(), z.unknown()) });
 const stored = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
- * Prepares Vault for the provider `kms`, with an operator's token: the transit key, a CA for the plugin, and a login by certificates of
- * that CA. Since the worker can issue such a certificate itself, the login is restricted to the networks in `from`. The worker may only
- * change which CAs the login trusts. Returns what was done. Idempotent.
+ * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
+ * (vault-kms), and a login that accepts certificates from that CA. The worker can issue these certificates too, so the login is restricted
+ * to the networks in `from`. The worker may only change which CAs the login trusts. Returns what was done. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,
@@ -40,7 +40,7 @@ async function ensureTransitKey(call: OperatorCall): Promise<string[]> {
   const path = transitKeyPath(cluster);
   if ((await client.read({ path, token, shape: stored })) === undefined) {
     await client.write({ path, token, body: { type: 'aes256-gcm96' }, shape: anything });
-    changes.push('made the transit key of Secrets');
+    changes.push('created the transit key for Secrets');
   }
   return changes;
 }
@@ -65,7 +65,7 @@ async function ensureLogin(call: OperatorCall, from: readonly string[]): Promise
       token_period: 3600,
       token_bound_cidrs: from.map((network) => network.replace(/\/(32|128)$/, '')),
     },
-    what: `wrote who may log in as vault-kms, from ${from.join(', ')}`,
+    what: `allowed vault-kms to log in from ${from.join(', ')}`,
   });
   return [...enabled, ...written, ...role];
 }
@@ -82,7 +82,7 @@ export async function ensureCertificateMethod(
   return [`enabled the login ${mount}`];
 }
 
-/** The plugin's policy: wrap and unwrap, read the newest version, renew its token. */
+/** The policy lets the KMS plugin wrap and unwrap data keys, read the transit key's latest version number, and renew its own token. */
 function pluginPolicy(cluster: string): string {
   const mount = transitMount(cluster);
   return [
@@ -96,14 +96,17 @@ function pluginPolicy(cluster: string): string {
     .join('');
 }
 
-interface Wanted {
+interface DesiredEntry {
   path: string;
   body: Record<string, unknown>;
   what: string;
 }
 
-/** Writes `body` to the path, unless Vault already has these values. */
-export async function ensureWritten({ client, token }: OperatorCall, { path, body, what }: Wanted): Promise<string[]> {
+/** Writes `body` to the path, unless Vault already has these values. Returns `[what]` if it wrote them, otherwise an empty list. */
+export async function ensureWritten(
+  { client, token }: OperatorCall,
+  { path, body, what }: DesiredEntry,
+): Promise<string[]> {
   const present = await client.read({ path, token, shape: stored });
   const seen = Object.fromEntries(Object.keys(body).map((key) => [key, comparable(present?.data[key])]));
   const wanted = Object.fromEntries(Object.entries(body).map(([key, value]) => [key, comparable(value)]));

@@ -8,9 +8,9 @@ import { kmsNotPrepared } from './transit.ts';
 
 const storedRole = z.object({ data: z.object({ certificate: z.string() }) });
 
-/** How the CAs that the plugin's login trusts differ from the wanted ones. */
+/** The KMS plugin (vault-kms) logs in to Vault by certificate. This is the difference between the trusted CAs and the wanted CAs. */
 interface LoginTrust {
-  /** Names in Vault of missing CAs. */
+  /** Issuer names of the CAs that are wanted but not trusted. */
   lacking: string[];
   /** Number of CAs that are trusted but not wanted. */
   surplus: number;
@@ -19,7 +19,8 @@ interface LoginTrust {
 }
 
 /**
- * Describes how the CAs that the login of vault-kms trusts differ from `issuers` (by default all issuers). Undefined if they match.
+ * Compares the CAs trusted by the vault-kms login with `issuers` (by default all issuers). Returns the difference as a sentence, or
+ * undefined if they match.
  * @throws CkeError NotInitialised when `cke-client init` was never run with `--kms-from`
  */
 export async function loginDrift(call: SecretCall, issuers?: readonly string[]): Promise<string | undefined> {
@@ -33,7 +34,10 @@ export async function loginDrift(call: SecretCall, issuers?: readonly string[]):
   return differences.length === 0 ? undefined : `Vault's login of ${pluginAuthority} ${differences.join(', and ')}`;
 }
 
-/** Makes the login trust exactly these issuers. Writes no other field of the login: our policy would refuse that. Idempotent. */
+/**
+ * Makes the login trust exactly these issuers. Writes only the `certificate` field, because the worker's policy allows no other.
+ * Idempotent.
+ */
 export async function ensureLoginTrust(call: SecretCall, issuers: readonly string[]): Promise<void> {
   const { lacking, surplus, wanted } = await compareTrust(call, issuers);
   if (lacking.length === 0 && surplus === 0) return;
@@ -49,13 +53,13 @@ async function compareTrust(call: SecretCall, issuers?: readonly string[]): Prom
   const authority = { ...call, authority: pluginAuthority };
   const names = issuers ?? (await listIssuers(authority));
   const wanted = await Promise.all(names.map((name) => readIssuer(authority, name)));
-  const believed = new Set(certificatesOf(stored.data.certificate));
-  const lacking = names.filter((_, index) => !believed.has(bare(wanted[index] ?? '')));
-  return { lacking, surplus: believed.size - (names.length - lacking.length), wanted };
+  const trusted = new Set(certificatesOf(stored.data.certificate));
+  const lacking = names.filter((_, index) => !trusted.has(withoutWhitespace(wanted[index] ?? '')));
+  return { lacking, surplus: trusted.size - (names.length - lacking.length), wanted };
 }
 
 const certificatesOf = (bundle: string): string[] =>
-  (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu) ?? []).map(bare);
+  (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu) ?? []).map(withoutWhitespace);
 
-/** PEM without line breaks, since Vault and people break lines in different places. */
-const bare = (pem: string): string => pem.replaceAll(/\s/gu, '');
+/** Removes whitespace from PEM, because the same certificate may be stored with different line breaks. */
+const withoutWhitespace = (pem: string): string => pem.replaceAll(/\s/gu, '');

@@ -15,13 +15,16 @@ export interface ValueCall<T> {
 
 const attempts = 20;
 
-/** A value's latest version and its number; undefined when it was never written or is deleted. */
+/** Returns the latest value and its version number, or undefined if the value was never written or is deleted. */
 export async function readVaultValue<T>(call: ValueCall<T>): Promise<{ value: T; version: number } | undefined> {
   const { value, version } = await readLatest(call);
   return value === null ? undefined : { value, version };
 }
 
-/** Like `readVaultValue`, but a deleted value is null with its version, and a value that never existed is null with version 0. */
+/**
+ * Like `readVaultValue`, but returns `value: null` if there is no value. The version is then that of the deleted value, or 0 if the value
+ * never existed.
+ */
 async function readLatest<T>({
   client,
   token,
@@ -42,7 +45,7 @@ export interface ValueChange<T> {
 
 /**
  * Replaces the value with `next(present value)`, by check-and-set on its version. Returns `kept` when nothing had to be written. Retries
- * when a new mount refuses writes for a moment, and when another writer changed the value first.
+ * if another writer changed the value first, or if a newly created mount does not accept writes yet.
  * @throws CkeError NotInitialised for a value that was deleted and can't be replaced
  */
 export async function updateValue<T extends Record<string, unknown>>(
@@ -59,8 +62,8 @@ export async function updateValue<T extends Record<string, unknown>>(
       await client.write({ path, token, body, shape: z.unknown() });
       return { value, done: 'written' };
     } catch (error) {
-      const mayPass = error instanceof CkeError && error.complaint.code === 'VaultFailed' && attempt < attempts;
-      if (!mayPass) throw error;
+      const mayRetry = error instanceof CkeError && error.complaint.code === 'VaultFailed' && attempt < attempts;
+      if (!mayRetry) throw error;
       await sleep(200);
     }
   }
@@ -71,13 +74,13 @@ function deleted(path: string, version: number): CkeError {
   return new CkeError({
     code: 'NotInitialised',
     message: `somebody has deleted ${name} from ${mount} in Vault`,
-    want: `its version ${version}, which a new value can't replace`,
+    want: `version ${version} of the secret; a newly generated value can't replace it`,
     fix: `vault kv undelete -mount=${mount} -versions=${version} ${name}; if that version is destroyed, restore Vault from a backup`,
     remedy: 'never',
   });
 }
 
-/** Makes Vault refuse writes to this path that don't name the present version. Needs an operator's token. */
+/** Makes Vault refuse writes to this path that don't use check-and-set. Needs an operator's token. */
 export async function demandVersions({ client, token, path }: Omit<ValueCall<unknown>, 'shape'>): Promise<void> {
   const at = path.replace('/data/', '/metadata/');
   const shape = z.object({ data: z.object({ cas_required: z.boolean() }) });

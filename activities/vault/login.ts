@@ -9,13 +9,13 @@ const session = z.object({ auth: z.object({ client_token: z.string(), lease_dura
 const renewal = z.object({ auth: z.object({ lease_duration: z.number().positive() }) });
 
 /**
- * Milliseconds for which refused credentials are not tried again. Five refused logins, each within 15 minutes of the one before, lock the
- * AppRole for 15 minutes. Vault then refuses even valid credentials.
+ * Milliseconds to wait before refused credentials are tried again. Vault locks an AppRole for 15 minutes after five refused logins that
+ * are at most 15 minutes apart. While the AppRole is locked, Vault refuses even valid credentials.
  */
 const backOffMs = 16 * 60_000;
 
-interface Refused {
-  /** The refused credentials. */
+interface RefusedLogin {
+  /** The refused login request as JSON, including its credentials. */
   asked: string;
   error: CkeError;
   /** Milliseconds since the epoch. */
@@ -54,14 +54,15 @@ export interface VaultLoginOptions {
 export type WithToken = <T>(cluster: string, call: (token: string) => Promise<T>) => Promise<T>;
 
 /**
- * AppRole logins, cached in memory and shared by concurrent callers. A token is renewed by the first call after half of its lifetime, and
- * replaced after it has expired. When Vault denies a call, the token is replaced once, since it may have been revoked.
+ * Logs in to Vault on demand. Tokens are cached in memory and shared by concurrent callers. Once half of a token's lifetime has passed,
+ * the next call renews the token. An expired token is replaced. If Vault denies a call, the token may have been revoked, so the call is
+ * retried once with a new token.
  */
 export function createLogin({ client, credentials, person, now = Date.now }: VaultLoginOptions): WithToken {
   const sessions = new Map<string, Promise<Session>>();
-  const refused = new Map<string, Refused>();
+  const refused = new Map<string, RefusedLogin>();
 
-  const opened = (cluster: string, opening: Promise<Session>): Promise<Session> => {
+  const cacheSession = (cluster: string, opening: Promise<Session>): Promise<Session> => {
     sessions.set(cluster, opening);
     opening.catch(() => {
       if (sessions.get(cluster) === opening) sessions.delete(cluster);
@@ -102,12 +103,12 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     }
   };
 
-  const entryOf = (cluster: string) => sessions.get(cluster) ?? opened(cluster, login(cluster));
+  const entryOf = (cluster: string) => sessions.get(cluster) ?? cacheSession(cluster, login(cluster));
 
   /** Replaces an outdated entry, unless another caller has just done that. */
-  const successor = (cluster: string, entry: Promise<Session>, open: () => Promise<Session>): Promise<Session> => {
+  const replaceSession = (cluster: string, entry: Promise<Session>, open: () => Promise<Session>): Promise<Session> => {
     const latest = sessions.get(cluster);
-    return latest === undefined || latest === entry ? opened(cluster, open()) : latest;
+    return latest === undefined || latest === entry ? cacheSession(cluster, open()) : latest;
   };
 
   const current = async (cluster: string): Promise<{ entry: Promise<Session> }> => {
@@ -115,7 +116,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     const held = await entry;
     if (now() < held.renewAt) return { entry };
     return {
-      entry: successor(cluster, entry, () => (now() < held.expiresAt ? renew(cluster, held) : login(cluster))),
+      entry: replaceSession(cluster, entry, () => (now() < held.expiresAt ? renew(cluster, held) : login(cluster))),
     };
   };
 
@@ -127,7 +128,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     } catch (error) {
       if (!isDenied(error)) throw error;
     }
-    const second = await successor(cluster, entry, () => login(cluster));
+    const second = await replaceSession(cluster, entry, () => login(cluster));
     try {
       return await call(second.token);
     } catch (error) {
@@ -160,7 +161,7 @@ function beyondRole(cluster: string, { name, role }: Person): Complaint {
     ...(role === 'administrator'
       ? { want: 'the manager itself', fix: 'run the same command on the manager' }
       : {
-          want: 'the role operator for kubeconfigs and the content of Secrets; the role administrator for SSH keys and everything else',
+          want: 'the role operator (for kubeconfigs and the content of Secrets) or administrator (for SSH keys and everything else)',
           fix: newLoginText({ name, role: role === 'operator' ? 'administrator' : 'operator' }),
         }),
     remedy: 'never',
@@ -171,7 +172,7 @@ function personRefused(cluster: string, person: Person): Complaint {
   return {
     code: 'VaultDenied',
     message: `Vault refused the login of ${person.name} for ${cluster}`,
-    got: 'it has expired, or somebody has ended it',
+    got: 'the login has expired or was revoked',
     fix: newLoginText(person),
     remedy: 'never',
   };
@@ -180,9 +181,9 @@ function personRefused(cluster: string, person: Person): Complaint {
 function loginsLocked(cluster: string) {
   return {
     code: 'VaultDenied',
-    message: `Vault lets nobody log in with the AppRole of cluster ${cluster} for now`,
-    got: 'HTTP 403, as after five refused logins: they lock it for 15 minutes',
-    want: 'no machine that still logs in with an old secret-id',
+    message: `Vault has temporarily locked the AppRole of cluster ${cluster}`,
+    got: 'HTTP 403; five refused logins lock an AppRole for 15 minutes',
+    want: 'all machines log in with a valid secret-id, not an old one',
     fix: `cke-client init ${cluster}, which unlocks it at once`,
     remedy: 'retry',
   } as const;

@@ -13,8 +13,8 @@ interface CertificateLogin extends BoundLogin {
 }
 
 /**
- * For a manager that runs on several machines: lets its workers log in for a cluster with their client certificates. Returns what was
- * done. Idempotent.
+ * Lets workers log in to Vault for a cluster with their client certificates. This is used when the manager (the installation that runs the
+ * workers) spans several machines. Returns what was done. Idempotent.
  */
 export async function ensureManagerLogin(
   call: OperatorCall,
@@ -27,7 +27,7 @@ export async function ensureManagerLogin(
       path: `auth/${certificateLogin}/certs/${name}`,
       body: {
         certificate: readFileSync(caFile, 'utf8').trim(),
-        allowed_common_names: namesLike(certFile),
+        allowed_common_names: allowedCommonNames(certFile),
         ...workerToken,
         ...boundTokens(bound),
         token_policies: [name],
@@ -38,10 +38,11 @@ export async function ensureManagerLogin(
 }
 
 /**
- * The common names that may log in; an empty list allows all. deploy/three/certificates.sh names each certificate after its program, and
- * the worker's certificate `manager`. Certificates from other sources have a different name on each machine.
+ * Returns the common names that may log in; an empty list allows any name. deploy/three/certificates.sh issues one certificate per program
+ * and names the worker's certificate `manager`, so only that name is allowed. Certificates from other sources have a different name on
+ * each machine, so any name is allowed for them.
  */
-function namesLike(certFile: string): string[] {
+function allowedCommonNames(certFile: string): string[] {
   const { subject, issuer } = new X509Certificate(readFileSync(certFile));
   return subject === 'CN=manager' && issuer.startsWith('CN=cke manager') ? ['manager'] : [];
 }

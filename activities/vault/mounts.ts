@@ -17,13 +17,13 @@ export interface OperatorCall {
 const rootHours = 87_600;
 
 /**
- * Longest lifetime of certificates in hours, unless the declaration needs more. The limit also applies to anybody with a copy of the
- * worker's login.
+ * A mount's limit on certificate lifetime, in hours. It is raised if the declaration needs a longer lifetime. The limit also applies to
+ * anybody with a copy of the worker's login.
  */
-const leastLongestHours = 8_784;
+const defaultLimitHours = 8_784;
 
 export interface Lifetimes {
-  /** `certificates.lifetime_hours` of the declaration; 0 without one. */
+  /** `certificates.lifetime_hours` of the declaration, or 0 if there is no declaration. */
   lifetimeHours: number;
 }
 
@@ -71,7 +71,7 @@ export async function ensureAuthority(
 ): Promise<string[]> {
   const { client, token, cluster } = call;
   const mount = authorityMount(cluster, authority);
-  const longest = Math.max(Math.ceil(lifetimeHours), leastLongestHours);
+  const longest = Math.max(Math.ceil(lifetimeHours), defaultLimitHours);
   const changes: string[] = [];
   if (present.has(`${mount}/`)) changes.push(...(await limitLifetime(call, { mount, longest })));
   else {
@@ -90,8 +90,8 @@ export async function ensureAuthority(
 const tuned = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
- * Keeps an operator's own limit if it is high enough. Older releases used the root's lifetime as the limit. Such a limit has no effect, so
- * it is replaced.
+ * Sets the mount's limit on certificate lifetime to `longest` hours. A higher limit that an operator has set is kept. The exception is a
+ * limit equal to the root's lifetime: older releases set that limit, and it restricts nothing.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,
@@ -104,7 +104,10 @@ async function limitLifetime(
   return [`limited certificates of ${mount} to ${longest} hours`];
 }
 
-/** The key is created in Vault and never leaves it (C-07). The issuer's name is unique, so that a second init can't add a second root. */
+/**
+ * Generates a root whose key never leaves Vault (C-07). The issuer name is fixed and Vault refuses duplicate names, so a second init can't
+ * add a second root.
+ */
 async function generateRoot(
   { client, token, cluster }: OperatorCall,
   { mount, authority }: { mount: string; authority: Authority },

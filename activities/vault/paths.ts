@@ -3,7 +3,7 @@ import { kmsLoginMountOf, kmsRoleName, transitKeyName, transitMountOf } from '..
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../../cluster/errors.ts';
 
-/** Prefix of everything that belongs to a cluster. No other cluster's policy covers it. */
+/** Path prefix of a cluster's mounts. No other cluster's policy gives access to paths below this prefix. */
 function clusterMount(cluster: string): string {
   demandName(cluster);
   return `cke/${cluster}`;
@@ -13,7 +13,7 @@ function demandName(cluster: string): void {
   if (isDnsLabel(cluster)) return;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: 'a cluster has a name that Vault paths cannot be made from',
+    message: 'the cluster name cannot be used in a Vault path',
     got: JSON.stringify(cluster.slice(0, 80)),
     want: 'up to 63 lower-case letters, digits and hyphens',
     remedy: 'never',
@@ -37,10 +37,13 @@ export function secretPath(cluster: string, name: SecretName): string {
   return `${secretsMount(cluster)}/data/${name}`;
 }
 
-/** The KV version 2 mount of the keys for payloads. It is outside of `cke/`, because any name below `cke/` could be a cluster's name. */
+/**
+ * The KV version 2 mount of the keys that encrypt Temporal payloads. It is outside of `cke/`, because any name below `cke/` could be a
+ * cluster's name.
+ */
 export const payloadsMount = 'cke-payloads';
 
-/** A Temporal namespace as part of a path. Namespaces that differ only in case share their keys. */
+/** Converts a Temporal namespace to a path segment. Namespaces that differ only in case share their keys. */
 export function namespaceSlug(namespace: string): string {
   return namespace.toLowerCase().replaceAll(/[^a-z0-9-]/g, '-');
 }
@@ -51,7 +54,8 @@ export function payloadKeysPath(namespace: string): string {
 }
 
 /**
- * The API path of a key for Secrets. In a policy, pass `+` to match all keys. Throws CkeError InvalidRequest for an invalid cluster name.
+ * The API path of an encryption key for Secrets. In a policy, pass `+` to match all keys. Throws CkeError InvalidRequest for an invalid
+ * cluster name.
  */
 export function encryptionKeyPath(cluster: string, key: string): string {
   return `${secretsMount(cluster)}/data/encryption-keys/${key}`;
@@ -78,23 +82,23 @@ export function transitKeyPath(cluster: string, action?: 'rotate' | 'config'): s
   return [`${transitMount(cluster)}/keys/${transitKeyName}`, ...(action === undefined ? [] : [action])].join('/');
 }
 
-/** Mount of the plugin's login, below `auth/`. */
+/** Mount of the KMS plugin's login, below `auth/`. */
 export function kmsLoginMount(cluster: string): string {
   demandName(cluster);
   return kmsLoginMountOf(cluster);
 }
 
-/** The API path of the role with which the plugin logs in. */
+/** The API path of the role with which the KMS plugin logs in. */
 export function kmsLoginRolePath(cluster: string): string {
   return `auth/${kmsLoginMount(cluster)}/certs/${kmsRoleName}`;
 }
 
-/** Name of the plugin's policy. Cluster names have no dot, so this name can't collide with the policy of a cluster's worker. */
+/** Name of the KMS plugin's policy. Cluster names have no dot, so this name can't collide with the policy of a cluster's worker. */
 export function kmsPolicyName(cluster: string): string {
   return `${identityName(cluster)}.vault-kms`;
 }
 
-/** Mount of the manager's login by client certificate, below `auth/`. */
+/** Mount at which workers and cke-client log in by client certificate, below `auth/`. */
 export const certificateLogin = 'cke-manager';
 
 /** The name of a cluster's policy, of its AppRole, and of its login by certificate. */

@@ -11,24 +11,24 @@ export interface NamespaceCall {
   namespace: string;
 }
 
-/** Undefined before the first init. */
+/** Reads the keys that encrypt the namespace's Temporal payloads. Returns undefined before the first `cke-client init`. */
 export async function readPayloadKeys({ namespace, ...call }: NamespaceCall): Promise<PayloadKeys | undefined> {
   return (await readVaultValue({ ...call, path: payloadKeysPath(namespace), shape: payloadKeys }))?.value;
 }
 
-interface Ensured {
+interface KeyUpdate {
   keys: PayloadKeys;
   done: 'kept' | 'written';
 }
 
-/** The keys of the namespace; creates the first one if there is none. Needs an operator's token. */
-export function ensurePayloadKeys(call: NamespaceCall): Promise<Ensured> {
+/** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's token. */
+export function ensurePayloadKeys(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
   return change(call, (present) => present ?? withKey(fresh, {}));
 }
 
-/** Creates a new key, which encrypts from now on. Old keys are kept to decrypt older payloads. Needs an operator's token. */
-export function rotatePayloadKey(call: NamespaceCall): Promise<Ensured> {
+/** Creates a new key and makes it the current encryption key. Old keys are kept to decrypt older payloads. Needs an operator's token. */
+export function rotatePayloadKey(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
   return change(call, (present) => withKey(fresh, present?.keys ?? {}));
 }
@@ -36,7 +36,7 @@ export function rotatePayloadKey(call: NamespaceCall): Promise<Ensured> {
 async function change(
   { namespace, ...call }: NamespaceCall,
   next: (present: PayloadKeys | undefined) => PayloadKeys,
-): Promise<Ensured> {
+): Promise<KeyUpdate> {
   const at = { ...call, path: payloadKeysPath(namespace) };
   const { value, done } = await updateValue({ ...at, shape: payloadKeys, next: async (present) => next(present) });
   await demandVersions(at);

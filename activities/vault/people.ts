@@ -19,10 +19,10 @@ import { type PersonRole, personRoles } from './person-roles.ts';
 import { endLogins, type EndedLogins } from './revoke-access.ts';
 import { ownEtcdUsers } from './roles.ts';
 
-/** The person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
+/** Name of a person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
 const appRoleOf = (cluster: string, person: string): string => `${identityName(cluster)}.${person}`;
 
-/** Rights for `status`, `plan`, `history` and `doctor`: public certificates, and the payload keys. */
+/** The commands `status`, `plan`, `history` and `doctor` need to read public certificates and the keys for Temporal payloads. */
 function viewerRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => [
@@ -36,7 +36,10 @@ function viewerRules(cluster: string, namespace: string): Rule[] {
   ];
 }
 
-/** Additional rights: certificates for kubeconfigs and for applications' etcd users, and the data of users' Secrets. */
+/**
+ * Beyond a viewer's rights, an operator may issue certificates for kubeconfigs and for applications' etcd users, and may access the data
+ * of users' Secrets.
+ */
 function operatorRules(cluster: string): Rule[] {
   return [
     ...issuingRules(authorityMount(cluster, 'kubernetes'), 'admin-*'),
@@ -48,7 +51,7 @@ function operatorRules(cluster: string): Rule[] {
 
 function rulesOf(role: PersonRole, { cluster, namespace }: { cluster: string; namespace: string }): Rule[] {
   switch (role) {
-    // Approvals go through Temporal, and need nothing of Vault.
+    // Approvals go through Temporal, so an approver needs no additional rights in Vault.
     case 'viewer':
     case 'approver':
       return viewerRules(cluster, namespace);
@@ -63,7 +66,7 @@ export interface PersonLogin {
   /** A DNS label. */
   person: string;
   role: PersonRole;
-  /** Lifetime of the login. */
+  /** Lifetime of the login in days. */
   days: number;
   /** Temporal's namespace. */
   namespace: string;
@@ -90,8 +93,8 @@ export async function updatePolicies(call: OperatorCall, { namespace }: { namesp
   return changes;
 }
 
-const made = z.object({ data: z.object({ secret_id: z.string() }) });
-const identified = z.object({ data: z.object({ role_id: z.string() }) });
+const newSecretId = z.object({ data: z.object({ secret_id: z.string() }) });
+const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 
 /**
  * Creates a login to Vault for one person, with an operator's token. A person has one role per cluster: the new role also applies to the
@@ -108,14 +111,14 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
     secret_id_ttl: login.days * 86_400,
   };
   await ensureWritten(call, { path, body: role, what: path });
-  const id = await client.read({ path: `${path}/role-id`, token, shape: identified });
-  const { data } = await client.write({ path: `${path}/secret-id`, token, body: {}, shape: made });
+  const id = await client.read({ path: `${path}/role-id`, token, shape: roleIdAnswer });
+  const { data } = await client.write({ path: `${path}/secret-id`, token, body: {}, shape: newSecretId });
   return { roleId: id?.data.role_id ?? '', secretId: data.secret_id };
 }
 
 const listed = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 
-/** Clusters for which a person has a login to Vault, including clusters without a declaration yet, and destroyed ones. */
+/** Lists the clusters for which a person has a Vault login. This includes clusters that are not declared yet or were destroyed. */
 export async function clustersOfPerson(
   { client, token }: Pick<OperatorCall, 'client' | 'token'>,
   person: string,
@@ -133,7 +136,7 @@ const mayNotList: Complaint = {
   remedy: 'never',
 };
 
-/** Ends all logins of one person, and deletes the AppRole. Undefined if the person has none for this cluster. */
+/** Revokes all logins of one person, and deletes the person's AppRole. Returns undefined if there is no such AppRole for this cluster. */
 export async function endPersonLogin(call: OperatorCall, person: string): Promise<EndedLogins | undefined> {
   const { client, token, cluster } = call;
   const appRole = appRoleOf(cluster, person);

@@ -1,4 +1,7 @@
-/** The roles that a person's own login can have in Vault and the management etcd, from the fewest rights to the most. */
+/**
+ * The roles of personal logins, from the fewest rights to the most. They apply in Vault and in the management etcd (this program's own
+ * store).
+ */
 export const personRoles = ['viewer', 'approver', 'operator', 'administrator'] as const;
 
 export type PersonRole = (typeof personRoles)[number];

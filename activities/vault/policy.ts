@@ -21,9 +21,7 @@ import { administratorGroups, kubeconfigSeconds } from './roles.ts';
  */
 type Fields = Readonly<Record<string, readonly string[]>>;
 
-/**
- * A rule of a policy. A request must have the `required` fields, may have only the `allowed` ones, and must not have the `refused` ones.
- */
+/** A rule of a policy. A request must contain all `required` fields. It may contain only `allowed` fields, and no `refused` fields. */
 export interface Rule {
   path: string;
   capabilities: readonly string[];
@@ -33,18 +31,27 @@ export interface Rule {
 }
 
 /**
- * The worker's policy for one cluster, in HCL. It may issue and sign certificates by existing roles, tidy them, read the CAs and the
- * cluster's secrets, store data of users' Secrets, renew its own token, and replace its own secret-id. For rotations it may create a root
- * whose key stays in Vault, choose the default issuer, delete an issuer with its key, set the CAs that the plugin's login trusts, add key
- * pairs for tokens and keys for Secrets, rotate the transit key, and drop its old versions. It may never wrap or unwrap with the transit
- * key, export or import keys, or use `sys/` or another cluster's paths. The payload keys of the Temporal namespace are shared by its
- * clusters.
+ * Returns the worker's policy for one cluster, in HCL.
+ *
+ * The worker may:
+ * - issue and sign certificates with existing PKI roles, and tidy expired certificates
+ * - read the CAs and the cluster's secrets, and store the data of users' Secrets
+ * - renew its own token and replace its own secret-id
+ *
+ * For rotations, the worker may also:
+ * - create a root whose key stays in Vault, choose the default issuer, and delete an issuer with its key
+ * - set the CAs that the KMS plugin's login trusts
+ * - add key pairs for service-account tokens and encryption keys for Secrets
+ * - rotate the transit key and disable its old versions
+ *
+ * The worker may never wrap or unwrap with the transit key, export or import keys, or use `sys/` or another cluster's paths.
+ * All clusters in a Temporal namespace share that namespace's payload keys.
  */
 export function clusterPolicy(cluster: string, namespace: string): string {
-  return [...administratorRules(cluster, namespace), ...exchangeRules(cluster)].map(ruleText).join('');
+  return [...administratorRules(cluster, namespace), ...secretIdRules(cluster)].map(ruleText).join('');
 }
 
-/** An administrator's rights in Vault for one cluster: the worker's rights, without the worker's own login. */
+/** An administrator's rights in Vault for one cluster: all of the worker's rights, except managing the worker's secret-ids. */
 export function administratorRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => authorityRules(authorityMount(cluster, authority))),
@@ -52,17 +59,17 @@ export function administratorRules(cluster: string, namespace: string): Rule[] {
     {
       path: `${authorityMount(cluster, 'kubernetes')}/sign/${signingRolePrefix}*`,
       capabilities: ['create', 'update'],
-      refused: longer,
+      refused: lifetimeOverrides,
     },
     kubeconfigRoleRule(cluster),
     signingRoleRule(cluster),
-    ...ownRules(cluster),
+    ...secretAndTokenRules(cluster),
     ...kmsRules(cluster),
     { path: payloadKeysPath(namespace), capabilities: ['read'] },
   ];
 }
 
-function exchangeRules(cluster: string): Rule[] {
+function secretIdRules(cluster: string): Rule[] {
   return ['secret-id', 'secret-id/lookup', 'secret-id/destroy'].map((name) => ({
     path: `auth/approle/role/${identityName(cluster)}/${name}`,
     capabilities: ['update'],
@@ -85,22 +92,25 @@ function fieldsText(kind: 'allowed' | 'denied', fields: Fields | undefined): str
 }
 
 /** These parameters would override the mount's limit for the lifetime (mounts.ts). */
-const longer = { max_ttl: [], not_after: [] };
+const lifetimeOverrides = { max_ttl: [], not_after: [] };
 
 function authorityRules(mount: string): Rule[] {
   return [...issuingRules(mount, '*'), ...rotationRules(mount)];
 }
 
-/** Allows issuing certificates with PKI roles of this name, by the default issuer or a named one. Denies the common names in `except`. */
+/** Allows issuing certificates with the PKI roles that match `role`, from any issuer. Denies the common names in `except`. */
 export function issuingRules(mount: string, role: string, except: readonly string[] = []): Rule[] {
   return [`issue/${role}`, `issuer/+/issue/${role}`].map((path) => ({
     path: `${mount}/${path}`,
     capabilities: ['create', 'update'],
-    refused: { ...longer, ...(except.length > 0 && { common_name: except }) },
+    refused: { ...lifetimeOverrides, ...(except.length > 0 && { common_name: except }) },
   }));
 }
 
-/** Allows writing PKI roles for kubeconfigs, whose groups are not known beforehand. Their certificates expire after 48 hours. */
+/**
+ * Allows writing PKI roles for kubeconfigs. `init` can't write these roles, because the groups of a kubeconfig are not known in advance.
+ * The roles must limit certificates to 48 hours.
+ */
 export function kubeconfigRoleRule(cluster: string): Rule {
   return {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${kubeconfigRolePrefix}*`,
@@ -112,8 +122,8 @@ export function kubeconfigRoleRule(cluster: string): Rule {
 }
 
 /**
- * Allows writing PKI roles for CertificateSigningRequests. Their certificates get whatever lifetime was approved, so administrator groups
- * are denied.
+ * Allows writing PKI roles for CertificateSigningRequests. These certificates get the lifetime of the approved request, which may be long.
+ * Administrator groups are therefore denied.
  */
 function signingRoleRule(cluster: string): Rule {
   return {
@@ -121,7 +131,7 @@ function signingRoleRule(cluster: string): Rule {
     capabilities: ['create', 'update'],
     // Allows any string, but no list: older releases of Vault compare a list only as a whole.
     allowed: { organization: ['**'], '*': [] },
-    refused: { ...longer, organization: administratorGroups.map((group) => `*${group}*`) },
+    refused: { ...lifetimeOverrides, organization: administratorGroups.map((group) => `*${group}*`) },
   };
 }
 
@@ -138,13 +148,13 @@ function rotationRules(mount: string): Rule[] {
   ];
 }
 
-function ownRules(cluster: string): Rule[] {
+function secretAndTokenRules(cluster: string): Rule[] {
   return [
     ...(['ssh', 'service-account', 'encryption', 'notifications', 'registries'] as const).map((name) => ({
       path: secretPath(cluster, name),
       capabilities: name === 'service-account' ? ['create', 'read', 'update'] : ['read'],
     })),
-    // Neither update nor delete, so that the worker can't lose a key that encrypts Secrets.
+    // The worker may not update or delete these keys, so it can't destroy a key that encrypts Secrets.
     { path: encryptionKeyPath(cluster, '+'), capabilities: ['create', 'read'] },
     { path: bucketSecretPath(cluster, '+'), capabilities: ['read'] },
     ...userSecretRules(cluster),
@@ -169,7 +179,7 @@ export const tokenRules: readonly Rule[] = [
 
 /**
  * Allows issuing certificates for vault-kms with its one PKI role, and setting which CAs its login trusts. The login's networks, names and
- * policies can't be changed. Also allows reading and rotating the transit key, and dropping its versions.
+ * policies can't be changed. Also allows reading and rotating the transit key, and disabling its old versions.
  */
 function kmsRules(cluster: string): Rule[] {
   const mount = authorityMount(cluster, pluginAuthority);

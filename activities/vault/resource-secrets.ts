@@ -3,7 +3,7 @@ import { readVaultValue, updateValue } from './kv.ts';
 import { resourceSecretPath } from './paths.ts';
 import type { SecretCall } from './secrets.ts';
 
-/** A Secret of a user, by its namespace and name in Kubernetes. */
+/** Identifies a user-defined Secret by its namespace and name in Kubernetes. */
 export interface SecretPlace {
   namespace: string;
   name: string;
@@ -12,7 +12,7 @@ export interface SecretPlace {
 /** Data of a Secret, in base64 as in Kubernetes. */
 const contentSchema = z.object({ data: z.record(z.string(), z.string()) });
 
-/** Undefined when it was never stored. */
+/** Reads the data of a Secret from Vault. Returns undefined if no data are stored. */
 export async function readResourceSecret(
   { client, token, cluster }: SecretCall,
   place: SecretPlace,
@@ -35,7 +35,7 @@ export async function writeResourceSecret(
   return (await readResourceSecret(call, place))?.version ?? 0;
 }
 
-/** Deletes the data with all versions, if they exist. */
+/** Deletes all versions of a Secret's data from Vault. Does nothing if there are none. */
 export async function removeResourceSecret({ client, token, cluster }: SecretCall, place: SecretPlace): Promise<void> {
   await client.remove({ path: resourceSecretPath(cluster, place).replace('/data/', '/metadata/'), token });
 }

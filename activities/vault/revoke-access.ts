@@ -16,9 +16,9 @@ const tokenOrigin = z.object({
 });
 
 /**
- * Revokes every token and every secret-id of an AppRole, with an operator's token. The AppRole gets a new role-id first, so that nobody can
- * log in again with old credentials, or create a secret-id, meanwhile. Idempotent.
- * @throws CkeError VaultDenied before anything is changed when the operator may not list tokens; other Vault… codes
+ * Revokes every token and every secret-id of an AppRole, with an operator's token. The AppRole gets a new role-id first, so that old
+ * credentials can't be used to log in and create another secret-id during the revocation. Idempotent.
+ * @throws CkeError VaultDenied if the operator may not list tokens (nothing is changed in that case); other Vault… codes
  */
 export async function endLogins(call: OperatorCall, appRole: string): Promise<EndedLogins> {
   const { client, token } = call;
@@ -43,7 +43,7 @@ const mayNotList: Complaint = {
   code: 'VaultDenied',
   message: 'this token may not list the tokens of Vault; nothing was changed',
   want: 'the capabilities list and sudo for auth/token/accessors, and update for auth/token/revoke-accessor',
-  fix: 'repeat the command with such a token: in a terminal it asks for one, unless VAULT_TOKEN is set',
+  fix: 'repeat the command with such a token; in a terminal, the command prompts for the token unless VAULT_TOKEN is set',
   remedy: 'never',
 };
 

@@ -12,8 +12,9 @@ import { boundAdministrators } from '../../cluster/declaration/defaults.ts';
 import type { VaultClient } from './client.ts';
 import { kubeconfigRolePrefix } from './paths.ts';
 
-// A PKI role says what Vault may issue. `cke-client init` writes the roles with an operator's token, and the worker issues by them. The worker
-// may write only roles for kubeconfigs, whose certificates end after 48 hours, and for CertificateSigningRequests: policy.ts.
+// A PKI role defines which certificates Vault may issue. `cke-client init` writes the roles with an operator's token, and the worker uses
+// them to issue certificates. The worker itself may write only two kinds of roles (see policy.ts): roles for kubeconfigs, whose
+// certificates expire after 48 hours, and roles for CertificateSigningRequests.
 
 /** Certificates that live this long or less are not stored in Vault: they expire before anybody could revoke them. */
 export const keptBeyondHours = 48;
@@ -33,7 +34,7 @@ export function namesAdministrators(group: string): boolean {
 export const kubeconfigSeconds = adminDefaults.maximumTtlHours * 3600;
 
 /** What a role lets Vault put into a certificate. */
-interface Allowed {
+interface RoleLimits {
   authority: Authority;
   /** The only allowed name. If absent, any name and any address is allowed, since nodes come and go. */
   commonName?: string;
@@ -47,7 +48,7 @@ const server = ['server'] as const;
 const client = ['client'] as const;
 const both = ['client', 'server'] as const;
 
-const kinds: Readonly<Record<Exclude<CertificateKind, 'admin'>, Allowed>> = {
+const kinds: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleLimits>> = {
   'etcd-server': { authority: 'server', usages: server },
   'etcd-peer': { authority: 'etcd-peer', usages: both },
   'apiserver-etcd-client': { authority: 'etcd-client', commonName: 'kube-apiserver', usages: client },
@@ -79,7 +80,7 @@ export const ownEtcdUsers = Object.values(kinds).flatMap(({ authority, commonNam
   authority === 'etcd-client' && commonName !== undefined ? [commonName] : [],
 );
 
-const forPeople = (organizations: readonly string[]): Allowed => ({
+const kubeconfigLimits = (organizations: readonly string[]): RoleLimits => ({
   authority: 'kubernetes',
   organizations,
   usages: client,
@@ -88,11 +89,14 @@ const forPeople = (organizations: readonly string[]): Allowed => ({
 
 /** The roles that `cke-client init` writes: one per kind, and one per group of administrators. */
 export const preparedRoles = [
-  ...Object.entries(kinds).map(([kind, allowed]) => ({ name: nameOfKind(kind), ...described(allowed) })),
-  ...administratorGroups.map((group) => ({ name: nameForGroups([group]), ...described(forPeople([group])) })),
+  ...Object.entries(kinds).map(([kind, allowed]) => ({ name: nameOfKind(kind), ...roleDefinition(allowed) })),
+  ...administratorGroups.map((group) => ({
+    name: nameForGroups([group]),
+    ...roleDefinition(kubeconfigLimits([group])),
+  })),
 ];
 
-function described(allowed: Allowed) {
+function roleDefinition(allowed: RoleLimits) {
   return { authority: allowed.authority, parameters: parametersOf(allowed) };
 }
 
@@ -101,7 +105,10 @@ export function roleName({ kind, organizations }: Pick<CertificateRequest, 'kind
   return kind === 'admin' ? nameForGroups(organizations) : nameOfKind(kind);
 }
 
-/** The role for etcd users needs a suffix: people's logins from an older release may use only the roles `etcd-user-…` and `admin-…`. */
+/**
+ * The role for etcd users needs a suffix, because personal logins created by an older release may use only roles named `etcd-user-…` and
+ * `admin-…`.
+ */
 function nameOfKind(kind: string): string {
   return kind === 'etcd-user' ? 'etcd-user-any' : kind;
 }
@@ -113,8 +120,8 @@ function nameForGroups(groups: readonly string[]): string {
   return `${kubeconfigRolePrefix}${digest.slice(0, 12)}`;
 }
 
-/** Sets every parameter that could widen a role, so that a comparison finds changes. */
-function parametersOf({ commonName, organizations = [], usages, longestHours }: Allowed) {
+/** Explicitly sets every parameter that could make a role more permissive, so that comparing with the stored role detects any change. */
+function parametersOf({ commonName, organizations = [], usages, longestHours }: RoleLimits) {
   return {
     allowed_domains: commonName === undefined ? [] : [commonName],
     allow_any_name: commonName === undefined,
@@ -156,16 +163,16 @@ export interface RoleCall {
 }
 
 /**
- * Writes the role for a request with the worker's or a person's own token. The policy allows that for kubeconfigs; a policy of an older
- * release allows it for all roles.
- * @throws CkeError VaultDenied when `cke-client init` has to write it, other Vault… codes
+ * Writes the PKI role for a request, using the token of the worker or of a personal login. The current policy allows this only for
+ * kubeconfig roles. A policy written by an older release allows it for all roles.
+ * @throws CkeError VaultDenied when only `cke-client init` may write the role, other Vault… codes
  */
 export async function writeRoleOf(
   { client: vault, token, path }: RoleCall,
   request: CertificateRequest,
 ): Promise<void> {
   const { kind, organizations, issuer = 'default' } = request;
-  const { max_ttl, ...parameters } = parametersOf(kind === 'admin' ? forPeople(organizations) : kinds[kind]);
+  const { max_ttl, ...parameters } = parametersOf(kind === 'admin' ? kubeconfigLimits(organizations) : kinds[kind]);
   // Sent as a string, because the policy can compare `max_ttl` only as a string, not as a number.
   const body = { ...parameters, max_ttl: `${max_ttl}`, issuer_ref: issuer };
   await vault.write({ path, token, body, shape: z.unknown() });

@@ -48,7 +48,7 @@ interface Retirement {
   successor: string;
 }
 
-/** Makes the successor the default issuer, and deletes the old issuer with its key, so that it can't sign any more. */
+/** Makes the successor the default issuer, and deletes the old issuer with its key, so that the old issuer can't sign any more. */
 export async function retireIssuer({ of, ...call }: RotationCall, { name, successor }: Retirement): Promise<void> {
   if (of === tokenSigner) return dropTokenKey(call, { name, successor });
   await makeDefault({ ...call, authority: of }, successor);
@@ -76,20 +76,20 @@ async function addTokenKey(call: SecretCall, name: string): Promise<void> {
     name: 'service-account',
     shape: serviceAccountSecret,
     next: async (present) => {
-      if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account is not there');
+      if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account does not exist');
       if (present.others?.[name] !== undefined) return present;
       return { ...present, others: { ...present.others, [name]: await newServiceAccountPair() } };
     },
   });
 }
 
-/** The first key pair is stored unnamed at the top level of the secret. To drop that pair, it is overwritten with its successor. */
+/** The first key pair is stored unnamed at the top level of the secret. That pair is dropped by overwriting it with its successor. */
 async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): Promise<void> {
   await updateSecret(call, {
     name: 'service-account',
     shape: serviceAccountSecret,
     next: async (present) => {
-      if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account is not there');
+      if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account does not exist');
       const { [name]: _dropped, ...others } = present.others ?? {};
       const first = name === firstTokenKey ? present.others?.[successor] : undefined;
       return { ...present, ...first, others };

@@ -6,7 +6,7 @@ import { identityName } from './paths.ts';
 
 const day = 86_400;
 
-/** A secret-id is valid for 30 days. Vault allows no secret-id to outlive Vault's longest lease, 32 days by default. */
+/** A secret-id is valid for 30 days. Vault caps the lifetime of a secret-id at its maximum lease TTL, which is 32 days by default. */
 export const secretIdSeconds = 30 * day;
 
 export interface RenewSecretId {
@@ -29,15 +29,16 @@ const loggedIn = z.object({ auth: z.object({ client_token: z.string() }) });
 const lookedUp = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
 
 /**
- * Replaces the secret-id of a cluster's AppRole: creates one, logs in with it, stores it, and for `now` destroys the old one. An
- * interruption at any point leaves valid credentials; a secret-id that was not stored expires.
- * @throws CkeError Vault…, and VaultDenied for a cluster that an older version prepared
+ * Replaces the secret-id of a cluster's AppRole. Creates a new secret-id, tests it by logging in, and stores it. If `when` is `now`, also
+ * destroys the old secret-id. The stored credentials stay valid if this is interrupted at any point. A new secret-id that was never stored
+ * simply expires.
+ * @throws CkeError Vault…, and VaultDenied for a cluster that was initialised by an older release
  */
-export async function renewSecretId(asked: RenewSecretId): Promise<'kept' | 'renewed'> {
-  const { client, token, cluster, credentials, save, when } = asked;
+export async function renewSecretId(request: RenewSecretId): Promise<'kept' | 'renewed'> {
+  const { client, token, cluster, credentials, save, when } = request;
   const role = `auth/approle/role/${identityName(cluster)}`;
   const old = { secret_id: credentials.secretId };
-  if (when === 'due' && !(await isDue(asked, `${role}/secret-id/lookup`))) return 'kept';
+  if (when === 'due' && !(await isDue(request, `${role}/secret-id/lookup`))) return 'kept';
   const fresh = await client.write({ path: `${role}/secret-id`, token, body: {}, shape: freshSecretId });
   const pair = { roleId: credentials.roleId, secretId: fresh.data.secret_id };
   const login = { role_id: pair.roleId, secret_id: pair.secretId };
@@ -54,8 +55,8 @@ async function isDue({ client, token, credentials }: RenewSecretId, path: string
 }
 
 /**
- * Whether less than a third of the secret-id's lifetime is left, or less than two days (the check runs only once a day). Also true for an
- * older release's secret-id that never expires: Vault reports its expiry as the year 1. Pure.
+ * Whether less than a third of the secret-id's lifetime is left, or less than two days (the check runs only once a day). Also true for the
+ * non-expiring secret-ids of older releases, because Vault reports their expiry as the year 1. Pure.
  */
 export function endsSoon(
   { creation_time: made, expiration_time: end }: z.infer<typeof lookedUp>['data'],
@@ -66,21 +67,21 @@ export function endsSoon(
 }
 
 /**
- * Takes the place of `renewSecretId` on a manager that logs in with a client certificate.
- * @throws CkeError InvalidRequest, except for `due`
+ * Used instead of `renewSecretId` when this machine logs in to Vault with a client certificate.
+ * @throws CkeError InvalidRequest if `when` is `now`
  */
 export function withoutSecretId(when: RenewSecretId['when']): 'kept' {
   if (when === 'due') return 'kept';
   throw new CkeError({
     code: 'InvalidRequest',
-    message: 'this manager logs in to Vault with its client certificate: there is no secret-id to exchange',
-    fix: 'exchange the files that vault.cert_file and vault.key_file of the settings name, then restart the worker',
+    message: 'this manager logs in to Vault with its client certificate: there is no secret-id to replace',
+    fix: 'replace the files configured as vault.cert_file and vault.key_file in the settings, then restart the worker',
     remedy: 'never',
   });
 }
 
-/** Refuses to exchange the secret-id, for a client that can't store credentials. */
+/** The `save` function of a client that can't store credentials. Always throws, so the secret-id is not replaced. */
 export function nowhereToSave(): Promise<never> {
-  const message = 'the secret-id cannot be exchanged here: there is no place to keep it';
+  const message = 'the secret-id cannot be replaced here: this client has nowhere to store the new secret-id';
   throw new CkeError({ code: 'InvalidRequest', message, remedy: 'never' });
 }

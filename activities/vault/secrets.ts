@@ -12,18 +12,23 @@ export interface SecretCall {
   cluster: string;
 }
 
-/** SSH private keys, PEM or OpenSSH, by node address; `default` is for all others. */
+/** SSH private keys, PEM or OpenSSH, by node address; the entry `default` applies to all other nodes. */
 export const sshSecret = z.record(z.string(), z.string());
 
 const pair = z.object({ public_key: z.string(), private_key: z.string() });
 
-/** Key pairs for service-account tokens, PEM, the same on all control planes: the first pair, and in `others` the pairs of rotations. */
+/**
+ * Key pairs (PEM) for service-account tokens, shared by all control planes. The first pair is at the top level. Pairs added by rotations
+ * are in `others`.
+ */
 export const serviceAccountSecret = pair.extend({ others: z.record(z.string(), pair).optional() });
 
-/** Name of the first key pair in rotations. */
+/** The name by which rotations refer to the first key pair. */
 export const firstTokenKey = 'key-1';
 
-/** The keys for Secrets that existed when the cluster was created; the first key encrypts. Later keys have entries of their own. */
+/**
+ * The cluster's initial encryption keys for Secrets. The first key in the list encrypts. Keys added later are stored at separate paths.
+ */
 export const encryptionSecret = z.object({
   provider: z.enum(['secretbox', 'aescbc']),
   /** `secret` is base64 of 32 bytes. */
@@ -34,13 +39,13 @@ function is32Bytes(text: string): boolean {
   return Buffer.from(text, 'base64').length === 32;
 }
 
-/** `signing_key` for all webhooks, and the secret addresses of webhooks by entry. */
+/** Holds `signing_key`, which all webhooks share, and the secret URLs of webhooks by entry name. */
 export const notificationSecret = z.record(z.string(), z.string());
 
-/** `USERNAME:PASSWORD` by entry. */
+/** Logins for private registries as `USERNAME:PASSWORD`, by entry name. */
 export const registriesSecret = z.record(z.string(), z.string());
 
-/** A secret's latest version and its number; undefined when it was never written or is deleted. */
+/** Returns a secret's latest value and version number, or undefined if the secret was never written or is deleted. */
 export async function readSecret<T>(
   { client, token, cluster }: SecretCall,
   { name, shape }: { name: SecretName; shape: z.ZodType<T> },
@@ -48,10 +53,10 @@ export async function readSecret<T>(
   return readVaultValue({ client, token, path: secretPath(cluster, name), shape });
 }
 
-/** @throws CkeError NotInitialised when it was never written */
+/** @throws CkeError NotInitialised when the secret does not exist */
 export async function demandSecret<T>(call: SecretCall, wanted: { name: SecretName; shape: z.ZodType<T> }): Promise<T> {
   const found = await readSecret(call, wanted);
-  if (found === undefined) throw notInitialised(call.cluster, `the secret ${wanted.name} is not there`);
+  if (found === undefined) throw notInitialised(call.cluster, `the secret ${wanted.name} does not exist`);
   return found.value;
 }
 
@@ -65,12 +70,12 @@ export function sshKeyFor(cluster: string, keys: Record<string, string>, address
   return key;
 }
 
-/** Returns an empty object if nothing was stored. Webhooks are then not signed. */
+/** Reads the secret `notifications`. Returns an empty object if nothing was stored. Webhooks are then not signed. */
 export async function readNotificationSecrets(call: SecretCall): Promise<Record<string, string>> {
   return (await readSecret(call, { name: 'notifications', shape: notificationSecret }))?.value ?? {};
 }
 
-/** Throws CkeError RegistryRefused when the entry is missing or malformed. */
+/** Reads the login for a private registry. Throws CkeError RegistryRefused when the entry is missing or malformed. */
 export async function readRegistryLogin(
   call: SecretCall,
   entry: string,
@@ -87,14 +92,14 @@ function noLogin(cluster: string, entry: string, state: 'missing' | 'unreadable'
   return new CkeError({
     code: 'RegistryRefused',
     message: `the login ${entry} of private_registries can't be used`,
-    got: state === 'missing' ? 'no such entry in the secret registries' : 'an entry of another form',
+    got: state === 'missing' ? 'the secret "registries" has no such entry' : 'an entry in a different format',
     want: 'USERNAME:PASSWORD',
     fix: `vault kv patch -mount=${secretsMount(cluster)} registries ${entry}=@FILE (use vault kv put if the secret does not exist yet)`,
     remedy: 'never',
   });
 }
 
-/** The key pairs of these names, by default the first one. Throws CkeError NotInitialised when one is missing. */
+/** Returns the named service-account key pairs, by default the first pair. Throws CkeError NotInitialised when a pair is missing. */
 export async function readServiceAccountKeys(
   call: SecretCall,
   names: readonly string[] = [firstTokenKey],
@@ -107,7 +112,7 @@ export async function readServiceAccountKeys(
   });
 }
 
-/** Credentials of a bucket. In memory only. */
+/** Credentials of a backup bucket. Outside Vault they are kept only in memory. */
 export interface BucketCredentials {
   accessKeyId: string;
   secretAccessKey: string;
@@ -125,7 +130,7 @@ export async function readBucketSecret(
     return { accessKeyId: found.value.access_key_id, secretAccessKey: found.value.secret_access_key };
   throw new CkeError({
     code: 'NotInitialised',
-    message: `${cluster}: Vault has no credentials ${entry} for the bucket of backups`,
+    message: `${cluster}: Vault has no credentials ${entry} for the backup bucket`,
     fix: `vault kv put -mount=${secretsMount(cluster)} backups/${entry} access_key_id=… secret_access_key=…`,
     remedy: 'retry',
   });

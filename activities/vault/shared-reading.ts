@@ -1,4 +1,6 @@
-/** Lets concurrent callers for the same cluster share one read: 1,000 logins that begin together read a key once. */
+/**
+ * Lets concurrent callers for the same cluster share one read. For example, 1,000 simultaneous SSH logins read the key from Vault once.
+ */
 export function sharedReading<T>(read: (cluster: string) => Promise<T>): (cluster: string) => Promise<T> {
   const underWay = new Map<string, Promise<T>>();
   return (cluster) => {

@@ -24,37 +24,37 @@ export interface SignRequest {
 const answer = z.object({ data: z.object({ certificate: z.string() }) });
 
 /**
- * Signs a CertificateSigningRequest with the cluster's Kubernetes CA, and returns the certificate, PEM. Names come from the request,
- * everything else from a PKI role, so that no other extension is copied and no CA is created.
- * @throws CkeError VaultFailed (`never`) when Vault does not sign this request, VaultDenied when the policy does not allow it yet, other
- * Vault… codes
+ * Signs a CertificateSigningRequest with the cluster's Kubernetes CA, and returns the certificate as PEM. Only the names are taken from
+ * the request; everything else comes from a PKI role. A request therefore can't add other extensions or obtain a CA certificate.
+ * @throws CkeError VaultFailed (not retried) when Vault refuses to sign this request, VaultDenied when the policy does not allow it yet,
+ * other Vault… codes
  */
 export function createSign({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
-  return async (asked: SignRequest): Promise<string> => {
+  return async (signRequest: SignRequest): Promise<string> => {
     try {
-      return await withToken(asked.cluster, (token) => sign({ client, token, asked }));
+      return await withToken(signRequest.cluster, (token) => sign({ client, token, signRequest }));
     } catch (error) {
-      if (error instanceof CkeError && error.complaint.code === 'VaultDenied') throw tooOld(asked.cluster);
+      if (error instanceof CkeError && error.complaint.code === 'VaultDenied') throw policyTooOld(signRequest.cluster);
       throw error;
     }
   };
 }
 
-async function sign({ client, token, asked }: { client: VaultClient; token: string; asked: SignRequest }) {
-  const { cluster, request, csr, seconds } = asked;
+async function sign({ client, token, signRequest }: { client: VaultClient; token: string; signRequest: SignRequest }) {
+  const { cluster, request, csr, seconds } = signRequest;
   const administrators = request.organizations.find(namesAdministrators);
-  if (administrators !== undefined) throw notByRequest(administrators);
-  const divided = request.organizations.find((name) => name.includes(','));
-  if (divided !== undefined) throw unusableGroup(divided);
+  if (administrators !== undefined) throw administratorGroupRefused(administrators);
+  const groupWithComma = request.organizations.find((name) => name.includes(','));
+  if (groupWithComma !== undefined) throw unusableGroup(groupWithComma);
   const mount = authorityMount(cluster, 'kubernetes');
-  const role = roleParameters(asked);
+  const role = roleParameters(signRequest);
   const name = `${signingRolePrefix}${createHash('sha256').update(canonicalJson(role)).digest('hex').slice(0, 16)}`;
   // `organization` is sent as one string, because the Vault policy can't detect administrator groups in a list.
   const written = { ...role, organization: request.organizations.join(',') };
   await client.write({ path: `${mount}/roles/${name}`, token, body: written, shape: z.unknown() });
   const body = { csr, exclude_cn_from_sans: true, ttl: `${seconds}s` };
   const { data } = await client.write({ path: `${mount}/sign/${name}`, token, body, shape: answer });
-  const differences = differencesFromApproved(data.certificate, asked);
+  const differences = differencesFromApproved(data.certificate, signRequest);
   if (differences.length > 0)
     throw new CkeError({
       code: 'VaultFailed',
@@ -98,7 +98,7 @@ function roleParameters({ request, seconds, issuer }: SignRequest) {
   };
 }
 
-/** Kubernetes' names of key usages, and Vault's. */
+/** Maps Kubernetes' names for key usages to Vault's names. */
 const keyUsages: Readonly<Record<string, string>> = {
   'digital signature': 'DigitalSignature',
   'key encipherment': 'KeyEncipherment',
@@ -118,10 +118,10 @@ function differencesFromApproved(certificate: string, { request, publicKey, seco
   ];
 }
 
-function notByRequest(group: string): CkeError {
+function administratorGroupRefused(group: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `the group ${group} is not given by request: cke-client kubeconfig gives it for some hours`,
+    message: `the group ${group} cannot be granted through a CertificateSigningRequest; for temporary access, use cke-client kubeconfig`,
     remedy: 'never',
   });
 }
@@ -135,7 +135,7 @@ function unusableGroup(name: string): CkeError {
   });
 }
 
-function tooOld(cluster: string): CkeError {
+function policyTooOld(cluster: string): CkeError {
   return new CkeError({
     code: 'VaultDenied',
     message: `Vault does not let the worker sign CertificateSigningRequests of ${cluster}`,

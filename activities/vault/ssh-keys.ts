@@ -5,8 +5,8 @@ import { updateSecret } from './first-secrets.ts';
 import { demandSecret, sshSecret, type SecretCall } from './secrets.ts';
 
 /**
- * Entries of the secret `ssh` during a rotation of the key: `next` is authorised on the nodes and not used yet; `previous` is not used any
- * more, and is being removed from the nodes. Neither name can collide with a node's address.
+ * Entries of the secret `ssh` during a key rotation. `next` is the new key, which is being authorised on the nodes but is not used yet.
+ * `previous` is the old key, which is no longer used and is being removed from the nodes. Neither name can collide with a node's address.
  */
 const [next, previous] = ['next', 'previous'] as const;
 
@@ -30,23 +30,25 @@ export async function makeNextSshKey(call: SecretCall): Promise<void> {
   );
 }
 
-/** Fingerprint of the new key, as `ssh-keygen -l` prints it: of `next`, or of the key that has replaced `previous`. */
+/**
+ * Fingerprint of the new key, as `ssh-keygen -l` prints it. The new key is `next` before logins switch to it, and `default` afterwards.
+ */
 export async function newSshKeyFingerprint(call: SecretCall): Promise<string> {
-  const { [next]: coming, default: current = '' } = await demandSecret(call, { name: 'ssh', shape: sshSecret });
-  const [, blob = ''] = publicLineOf(coming ?? current, '').split(' ');
+  const { [next]: nextKey, default: current = '' } = await demandSecret(call, { name: 'ssh', shape: sshSecret });
+  const [, blob = ''] = publicLineOf(nextKey ?? current, '').split(' ');
   return fingerprintOf(Buffer.from(blob, 'base64'));
 }
 
 /** Switches logins to the `next` key. The old key becomes `previous`. */
 export async function useNextSshKey(call: SecretCall): Promise<void> {
-  await update(call, ({ [next]: coming, ...keys }) => {
-    if (coming === undefined) return keys;
-    const { default: going } = keys;
-    return { ...keys, default: coming, ...(going !== undefined && { [previous]: going }) };
+  await update(call, ({ [next]: nextKey, ...keys }) => {
+    if (nextKey === undefined) return keys;
+    const { default: oldKey } = keys;
+    return { ...keys, default: nextKey, ...(oldKey !== undefined && { [previous]: oldKey }) };
   });
 }
 
-/** Deletes the previous key, once no server accepts it. */
+/** Deletes the previous key. Call this once no node accepts that key any more. */
 export async function forgetPreviousSshKey(call: SecretCall): Promise<void> {
   await update(call, ({ [previous]: _gone, ...keys }) => keys);
 }
@@ -78,15 +80,15 @@ export interface SshKeys {
   current: string;
   next?: string;
   previous?: string;
-  /** Addresses of servers with a key of their own. */
+  /** Addresses of the nodes that have their own key. */
   own: string[];
 }
 
 export async function readSshKeys(call: SecretCall): Promise<SshKeys> {
   const {
     default: current = '',
-    next: coming,
-    previous: going,
+    next: nextKey,
+    previous: oldKey,
     ...own
   } = await demandSecret(call, {
     name: 'ssh',
@@ -94,8 +96,8 @@ export async function readSshKeys(call: SecretCall): Promise<SshKeys> {
   });
   return {
     current,
-    ...(coming !== undefined && { next: coming }),
-    ...(going !== undefined && { previous: going }),
+    ...(nextKey !== undefined && { next: nextKey }),
+    ...(oldKey !== undefined && { previous: oldKey }),
     own: Object.keys(own),
   };
 }
@@ -107,7 +109,7 @@ export function publicLineOf(privateKey: string, comment: string): string {
   if (key === undefined || key instanceof Error)
     throw new CkeError({
       code: 'InvalidRequest',
-      message: 'what Vault stores as the SSH key is not a private key',
+      message: 'the SSH key stored in Vault is not a valid private key',
       remedy: 'never',
     });
   return `${key.type} ${key.getPublicSSH().toString('base64')} ${comment}`;

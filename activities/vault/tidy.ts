@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { AuthorityCall } from './authority.ts';
 import { authorityMount } from './paths.ts';
 
-/** How long expired certificates are kept: clocks differ, and people may want to look them up. */
+/** How long certificates are kept after they expire. This allows for clock skew, and lets people look up recently expired certificates. */
 const safetyBuffer = '72h';
 
 /** Makes Vault delete expired certificates and revocations of one authority, in the background. Idempotent. */

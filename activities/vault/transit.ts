@@ -21,6 +21,7 @@ const storedKey = z.object({
 });
 
 /**
+ * Reads the version numbers of the transit key, which wraps the data keys of the cluster's Secrets.
  * @throws CkeError NotInitialised when `cke-client init` was never run with `--kms-from`, VaultFailed when the key's type can't encrypt
  * and decrypt
  */
@@ -45,7 +46,7 @@ function wrongType(cluster: string, type: string): CkeError {
   });
 }
 
-/** Creates a new version of the key, unless a version after `than` exists. Returns the newest version. */
+/** Creates a new version of the key, unless a version newer than the given version exists. Returns the newest version. */
 export async function ensureVersionAfter(call: SecretCall, than: number): Promise<number> {
   const before = await readTransitKey(call);
   if (before.latest > than) return before.latest;
@@ -54,7 +55,7 @@ export async function ensureVersionAfter(call: SecretCall, than: number): Promis
   return (await readTransitKey(call)).latest;
 }
 
-/** Disables all versions before this one. Vault keeps them, and an operator can enable them again. */
+/** Disables all versions older than `version`. Vault keeps them, and an operator can enable them again. */
 export async function dropVersionsBefore(call: SecretCall, version: number): Promise<void> {
   const { client, token, cluster } = call;
   if ((await readTransitKey(call)).oldest >= version) return;

@@ -2,7 +2,7 @@ import { Agent, request as httpsRequest } from 'node:https';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { collect } from '../collect.ts';
 
-/** The arguments of request-promise, as node-vault passes them. */
+/** The options that node-vault passes to its HTTP client, in the format of the request-promise library. */
 export interface TransportRequest {
   method: string;
   uri: string;
@@ -17,7 +17,7 @@ export interface TransportAnswer {
   request: { path: string };
 }
 
-/** How far a request got. In the phase `connecting` nothing was sent; afterwards the server may have carried it out. */
+/** How far a request got. In the phase `connecting` nothing was sent; in the phase `waiting` the server may have executed the request. */
 export type RequestPhase = 'connecting' | 'waiting';
 
 /** The error for a request without an answer. It contains neither the request nor the underlying error, since both contain the token. */
@@ -48,19 +48,20 @@ const tooLong = () => new TransportFailure('waiting', 'answer too long');
 const staleConnection = new Set(['ECONNRESET', 'EPIPE']);
 
 /**
- * An HTTPS client for node-vault, whose own client follows redirects with the token, and has no timeout. This client returns redirects as
- * answers, uses no proxy and no environment variables, always verifies certificates, and ends each request by its deadline.
+ * Creates an HTTPS client for node-vault. The built-in client of node-vault sends the token along when it follows a redirect, and has no
+ * timeout. This client does not follow redirects, and ignores proxies and environment variables. It always verifies certificates, and
+ * aborts a request at its deadline.
  */
 export function createTransport({ tls: files, deadline, connectDeadline }: TransportOptions) {
   const tls = { rejectUnauthorized: true, minVersion: 'TLSv1.2', ...files } as const;
-  const kept = new Agent({ ...tls, keepAlive: true, maxSockets: 16, timeout: 60_000 });
+  const keepAliveAgent = new Agent({ ...tls, keepAlive: true, maxSockets: 16, timeout: 60_000 });
   const fresh = new Agent({ ...tls, keepAlive: false });
-  return async (asked: TransportRequest): Promise<TransportAnswer> => {
+  return async (options: TransportRequest): Promise<TransportAnswer> => {
     try {
-      return await exchange(asked, { agent: kept, deadline, connectDeadline });
+      return await exchange(options, { agent: keepAliveAgent, deadline, connectDeadline });
     } catch (error) {
       // The server had closed an idle connection just before, so the request was not received.
-      if (error instanceof StaleConnection) return await exchange(asked, { agent: fresh, deadline, connectDeadline });
+      if (error instanceof StaleConnection) return await exchange(options, { agent: fresh, deadline, connectDeadline });
       throw error;
     }
   };
@@ -74,14 +75,15 @@ interface Exchange {
   connectDeadline: number;
 }
 
-function exchange(asked: TransportRequest, { agent, deadline, connectDeadline }: Exchange): Promise<TransportAnswer> {
-  const url = new URL(asked.uri);
-  const payload = asked.json === undefined || asked.json === true ? undefined : Buffer.from(JSON.stringify(asked.json));
-  const headers = { ...asked.headers, 'X-Vault-Request': 'true', ...bodyHeaders(payload) };
+function exchange(options: TransportRequest, { agent, deadline, connectDeadline }: Exchange): Promise<TransportAnswer> {
+  const url = new URL(options.uri);
+  const payload =
+    options.json === undefined || options.json === true ? undefined : Buffer.from(JSON.stringify(options.json));
+  const headers = { ...options.headers, 'X-Vault-Request': 'true', ...bodyHeaders(payload) };
   return new Promise((resolve, reject) => {
     let phase: RequestPhase = 'connecting';
     const timers: NodeJS.Timeout[] = [];
-    const request = httpsRequest(url, { method: asked.method, headers, agent });
+    const request = httpsRequest(url, { method: options.method, headers, agent });
     const settle = () => timers.forEach((timer) => clearTimeout(timer));
     const fail = (reason: string) => {
       settle();
@@ -124,7 +126,7 @@ function failureOf(request: ClientRequest, phase: RequestPhase, reason: string):
   return stale ? new StaleConnection('connecting', reason) : new TransportFailure(phase, reason);
 }
 
-/** Vault answers 202 when it continues in the background, which node-vault treats as an error. */
+/** Vault answers 202 when it continues in the background, but node-vault treats 202 as an error. So 202 is reported as 200. */
 function statusOf({ statusCode = 0 }: IncomingMessage): number {
   return statusCode === 202 ? 200 : statusCode;
 }

@@ -33,7 +33,7 @@ import { tidyAuthority } from './tidy.ts';
 import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
 
 export interface VaultOptions extends VaultClientOptions {
-  /** Whose login it is; absent for the worker. */
+  /** The person who logs in; absent for the worker. */
   person?: Person | undefined;
   /** Reads the AppRole credentials of a cluster, for each login. Not called if the login is by client certificate. */
   credentials: (cluster: string) => Promise<AppRoleCredentials>;
@@ -42,60 +42,66 @@ export interface VaultOptions extends VaultClientOptions {
 }
 
 /**
- * Vault as the worker sees it, with one AppRole per cluster. Every method throws CkeError VaultSealed, VaultUnreachable,
- * VaultDenied, VaultFailed, NotInitialised or SettingsInvalid. What these methods return never goes into a Temporal payload.
+ * The worker's interface to Vault, with one AppRole per cluster. Every method throws CkeError VaultSealed, VaultUnreachable, VaultDenied,
+ * VaultFailed, NotInitialised or SettingsInvalid. The results of these methods must never be put into a Temporal payload.
  */
 export interface Vault {
   issue(asked: IssueRequest): Promise<IssuedPair>;
-  /** Signs a CertificateSigningRequest with the Kubernetes CA. Returns the certificate, PEM. */
+  /** Signs a CertificateSigningRequest with the Kubernetes CA. Returns the certificate as PEM. */
   sign(asked: SignRequest): Promise<string>;
-  /** PEM of the CA certificates named in `issuers`. Without `issuers`, returns all of the authority's, the default issuer first. */
+  /**
+   * PEM of the CA certificates named in `issuers`. Without `issuers`, returns all CA certificates of the authority, with the default
+   * issuer first.
+   */
   authorityBundle(asked: { cluster: string; authority: Authority; issuers?: readonly string[] }): Promise<string>;
-  /** Key pairs for service-account tokens (PEM) by name; by default the first one. */
+  /** Key pairs for service-account tokens (PEM) by name; by default the first pair. */
   serviceAccountKeys(asked: {
     cluster: string;
     names?: readonly string[];
   }): Promise<{ publicKey: string; privateKey: string }[]>;
-  /** Name of the default issuer, or of the present key pair for tokens. */
+  /** Name of the default issuer, or of the current key pair for service-account tokens. */
   currentIssuer(asked: { cluster: string; of: Rotatable }): Promise<string>;
   /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
   prepareIssuer(asked: { cluster: string; of: Rotatable; name: string }): Promise<void>;
   /** Deletes an issuer and its key, if they exist. */
   retireIssuer(asked: { cluster: string; of: Rotatable; name: string; successor: string }): Promise<void>;
   /**
-   * YAML for the API server's `--encryption-provider-config` with these ciphers, by default those that existed when the cluster was
+   * YAML for the API server's `--encryption-provider-config` with these ciphers. Defaults to the ciphers that existed when the cluster was
    * created.
    */
   encryptionConfiguration(asked: { cluster: string; ciphers?: readonly Cipher[] | undefined }): Promise<string>;
   /** Names of the ciphers that existed when the cluster was created. */
   firstCiphers(asked: { cluster: string }): Promise<Cipher[]>;
-  /** Creates a key for Secrets, unless it exists. */
+  /** Creates an encryption key for Secrets, unless it exists. */
   ensureEncryptionKey(asked: { cluster: string; key: string }): Promise<void>;
   /** Versions of the transit key, never the key itself. */
   transitKey(asked: { cluster: string }): Promise<TransitKey>;
-  /** Describes how the CAs that the login of vault-kms trusts differ from `issuers` (by default all issuers). Undefined if they match. */
+  /**
+   * Compares the CAs trusted by the vault-kms login with `issuers` (by default all issuers). Returns the difference as a sentence, or
+   * undefined if they match.
+   */
   kmsLoginDrift(asked: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
   /** Makes the login of vault-kms trust exactly these issuers. */
   ensureKmsLoginTrust(asked: { cluster: string; issuers: readonly string[] }): Promise<void>;
-  /** Creates a version of the transit key, unless a version after `than` exists. Returns the newest version. */
+  /** Creates a version of the transit key, unless a version newer than the given version exists. Returns the newest version. */
   ensureTransitVersionAfter(asked: { cluster: string; than: number }): Promise<number>;
-  /** Disables all versions of the transit key before this one. */
+  /** Disables all versions of the transit key that are older than `version`. */
   dropTransitVersionsBefore(asked: { cluster: string; version: number }): Promise<void>;
   /** The private key for the SSH login at an address. */
   sshPrivateKey(asked: { cluster: string; address: string }): Promise<string>;
   /** The shared SSH key, the keys of a running rotation, and the addresses of servers that have their own key. */
   sshKeys(asked: { cluster: string }): Promise<SshKeys>;
-  /** `signing_key`, and addresses of webhooks by entry; empty when nothing was stored. */
+  /** The webhooks' `signing_key`, and their secret URLs by entry name. Empty if nothing was stored. */
   notificationSecrets(asked: { cluster: string }): Promise<Record<string, string>>;
-  /** The login of a private registry. Throws CkeError RegistryRefused when Vault has none of this name. */
+  /** The login of a private registry. Throws CkeError RegistryRefused when Vault has no entry of this name. */
   registryLogin(asked: { cluster: string; entry: string }): Promise<{ username: string; password: string }>;
   /** Credentials of the bucket for backups. */
   bucketCredentials(asked: { cluster: string; entry: string }): Promise<BucketCredentials>;
-  /** Data of a user's Secret, in base64, with their version; undefined if they were never stored. */
+  /** The data of a user's Secret in base64, and the version number in Vault. Undefined if no data are stored. */
   resourceSecret(
     asked: { cluster: string } & SecretPlace,
   ): Promise<{ data: Record<string, string>; version: number } | undefined>;
-  /** Stores data of a user's Secret. Returns their version. */
+  /** Stores the data of a user's Secret. Returns the version number in Vault. */
   storeResourceSecret(asked: { cluster: string; data: Record<string, string> } & SecretPlace): Promise<number>;
   removeResourceSecret(asked: { cluster: string } & SecretPlace): Promise<void>;
   /** Payload keys of a Temporal namespace; undefined before the first init. */
@@ -106,7 +112,10 @@ export interface Vault {
   renewSecretId(asked: { cluster: string; when: RenewSecretId['when'] }): Promise<'kept' | 'renewed'>;
 }
 
-/** Connects when first used. Throws CkeError SettingsInvalid for unusable addresses or CA files. */
+/**
+ * Creates the worker's interface to Vault, which connects on first use. Throws CkeError SettingsInvalid for unusable addresses or CA
+ * files.
+ */
 export function createVault({ credentials, saveCredentials = nowhereToSave, ...options }: VaultOptions): Vault {
   const client = createVaultClient(options);
   const byCertificate = options.certFile !== undefined;
