@@ -4,7 +4,7 @@ import { specText, type ComponentSpec } from '../cluster/components/spec.ts';
 import { memoByIdentity } from '../cluster/memo.ts';
 import type { Mandate } from './contracts/mandates.ts';
 
-/** Labels on every container of ours, for operators and for the comparison with the wanted spec. They contain no secrets. */
+/** The labels on each of our containers. Operators read them, and we compare them with the desired spec. They contain no secrets. */
 const label = {
   cluster: 'cke.cluster',
   component: 'cke.component',
@@ -20,7 +20,7 @@ interface LabelInput {
   mandate: Mandate;
   spec: ComponentSpec;
   certificates: IssuedCertificate[];
-  /** Image that the component ran before. It is kept on the node for a rollback. */
+  /** The image that the component ran before. That image is kept on the node for a rollback. */
   previousImage?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface ReadLabels {
   previousImage: string | undefined;
 }
 
-/** Reads the labels of a container. If it is not ours, its spec is undefined, which counts as drift. */
+/** Parses the labels of a container. A container that we did not create has no spec label, and a missing spec counts as drift. */
 export const readLabels = memoByIdentity((labels: Record<string, string>): ReadLabels => ({
   cluster: labels[label.cluster],
   epoch: Number(labels[label.epoch] ?? 0),

@@ -1,6 +1,6 @@
 /**
- * Visits every item, with at most `limit` visits at the same time. Returns results in the order of the items. Throws the error of the first
- * visit that fails.
+ * Calls `visit` for every item, with at most `limit` calls running at a time. Returns the results in the order of the items. Throws the
+ * error of the first call that fails.
  */
 export async function mapLanes<T, R>(items: readonly T[], limit: number, visit: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = [];

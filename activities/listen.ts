@@ -10,8 +10,8 @@ interface ListenAddress {
 }
 
 /**
- * Starts a server at the address of a setting.
- * @throws CkeError SettingsInvalid if another process has the port, or this machine doesn't have the address
+ * Makes a server listen on the address that a setting specifies.
+ * @throws CkeError SettingsInvalid if another process uses the port, or if the address does not belong to this machine
  */
 export async function listenAt<T extends Server>(server: T, { setting, address }: ListenAddress): Promise<T> {
   const [, host = '127.0.0.1', port = '0'] = /^(.*):(\d+)$/.exec(address) ?? [];

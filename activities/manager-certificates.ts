@@ -4,19 +4,22 @@ import { isIP } from 'node:net';
 import { connect } from 'node:tls';
 import type { Settings } from './settings.ts';
 
-/** A certificate of the manager itself, which only `docker compose up` or a person renews. */
+/**
+ * A certificate of the manager, the machine that runs the worker, the management etcd, Vault and Temporal. These certificates are renewed
+ * only by `docker compose up` or by hand.
+ */
 export interface ManagerCertificate {
-  /** Such as `the management etcd at etcd:2379`. */
+  /** Who uses the certificate, e.g. `the management etcd at etcd:2379`. */
   owner: string;
   notAfter: Date;
 }
 
 /** How long a server may take to present its certificate. */
-const longestMilliseconds = 5_000;
+const handshakeMilliseconds = 5_000;
 
 /**
- * The certificates that the manager's servers present now, and the caller's own certificate, with `caller` as its owner. A server that
- * does not answer, or does not use TLS, is left out. Rejects when the caller's own files can't be read.
+ * Returns the certificates that the manager's servers currently present, plus the caller's own client certificate, whose `owner` is set to
+ * `caller`. Skips a server that does not answer or does not use TLS. Throws if the caller's certificate or key can't be read.
  */
 export async function managerCertificates(
   { etcd, temporal, vault }: Settings,
@@ -31,7 +34,7 @@ export async function managerCertificates(
   const found = await Promise.all(
     servers.map(async ({ name, url }) => {
       const { host, hostname, port } = new URL(url);
-      const notAfter = await endOfShown({
+      const notAfter = await serverCertificateExpiry({
         host: hostname.replaceAll(/[[\]]/gu, ''),
         port: Number(port) || 443,
         ...own,
@@ -50,12 +53,15 @@ interface Server {
   key: Buffer;
 }
 
-/** When the server's certificate expires. No data are sent, so the certificate need not be verified: an expired one is read, too. */
-function endOfShown(server: Server): Promise<Date | undefined> {
+/**
+ * Returns when the server's certificate expires. The certificate is not verified, so that an expired certificate can be read too. This is
+ * safe because no data is sent.
+ */
+function serverCertificateExpiry(server: Server): Promise<Date | undefined> {
   const name = isIP(server.host) === 0 ? { servername: server.host } : {};
   return new Promise((resolve) => {
     const socket = connect({ ...server, ...name, ALPNProtocols: ['h2', 'http/1.1'], rejectUnauthorized: false });
-    socket.setTimeout(longestMilliseconds, () => socket.destroy());
+    socket.setTimeout(handshakeMilliseconds, () => socket.destroy());
     socket.once('secureConnect', () => {
       resolve(new Date(socket.getPeerCertificate().valid_to));
       socket.end();

@@ -4,9 +4,7 @@ import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { answerTo } from './kept-connections.ts';
 
-/**
- * Milliseconds for an API server to answer. A healthy server needs a few milliseconds; a longer deadline would delay every observation.
- */
+/** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */
 const deadlineMilliseconds = 1_500;
 
 interface ProbeInput {
@@ -16,9 +14,9 @@ interface ProbeInput {
 }
 
 /**
- * Asks an API server whether it is ready, at the same URL path that the rivers proxy checks, but with a client certificate, since
- * anonymous requests may be disabled. An API server that is not ready may be waiting for its KMS plugin, so the plugin's readiness is
- * checked as well. Never throws.
+ * Probes the readiness of an API server. Never throws.
+ * The URL path is the one that the rivers proxy checks, but the probe sends a client certificate because anonymous requests may be
+ * disabled. An API server that is not ready may be waiting for its KMS plugin, so the probe then checks the plugin as well.
  */
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await ask(probe, readyPath);
@@ -29,9 +27,9 @@ export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   return { state: 'unhealthy', because: `it waits for its KMS plugin: ${waiting}` };
 }
 
-type Answer = { state: 'answered'; status: number; body: string } | { state: 'silent'; health: Health };
+type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'silent'; health: Health };
 
-function ask({ address, credentials, agent }: ProbeInput, path: string): Promise<Answer> {
+function ask({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
   const url = `https://${endpoint(address, ports.apiServer)}${path}`;
   return new Promise((resolve) => {
     const silent = (error: Error) => resolve({ state: 'silent', health: healthOfError(error) });
@@ -50,20 +48,20 @@ function ask({ address, credentials, agent }: ProbeInput, path: string): Promise
 }
 
 /**
- * Why the KMS plugin is not ready, with Vault's message (`* Vault is sealed`) if there is one; undefined when the plugin is ready. The
- * plugin keeps trying Vault for some time before it answers.
+ * Returns why the KMS plugin is not ready, or undefined if it is ready. Uses Vault's own message (`* Vault is sealed`) if there is one. A
+ * timeout points to Vault too, because the plugin retries Vault for some time before it answers.
  */
-function whyWaiting(answer: Answer): string | undefined {
-  if (answer.state === 'silent') return slow;
+function whyWaiting(answer: ProbeResult): string | undefined {
+  if (answer.state === 'silent') return pluginTimedOut;
   if (answer.status !== 500) return undefined;
   const lines = answer.body.split('\n').map((line) => line.trim());
-  const said = lines.filter((line) => line.startsWith('* ')).map((line) => line.slice(2));
-  if (said.length > 0) return said.join(', ').slice(0, 200);
+  const vaultMessages = lines.filter((line) => line.startsWith('* ')).map((line) => line.slice(2));
+  if (vaultMessages.length > 0) return vaultMessages.join(', ').slice(0, 200);
   const first = (lines[0] ?? '').replace(/^internal server error: /, '');
-  return /cancel|deadline/i.test(first) ? slow : first.slice(0, 200);
+  return /cancel|deadline/i.test(first) ? pluginTimedOut : first.slice(0, 200);
 }
 
-const slow = 'no answer in time, for which it needs Vault';
+const pluginTimedOut = 'no answer in time, for which it needs Vault';
 
 function healthOfAnswer(status: number, body: string): Health {
   if (status === 200) return { state: 'healthy' };

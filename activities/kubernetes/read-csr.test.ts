@@ -37,6 +37,6 @@ describe('what a request says', () => {
     ['a certificate', '-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n'],
     ['half of a request', csr('/CN=x').replace(/(?<=^.{120})[^-]+/s, '\n')],
   ])('%s is none', (_what, pem) => {
-    expect(() => readCsr(pem)).toThrow(/cut off|no PEM block|outside|range/u);
+    expect(() => readCsr(pem)).toThrow(/cut off|not a PEM block|outside|range/u);
   });
 });

@@ -10,13 +10,13 @@ export interface CsrContents extends Subject, Names {
   publicKey: KeyObject;
 }
 
-/** Parses the first PEM block, since Node.js has no parser for requests. Throws an Error for anything else. */
+/** Parses the first CERTIFICATE REQUEST block of a PEM text, and throws if there is no valid block. Node.js has no parser for CSRs. */
 export function readCsr(pem: string): CsrContents {
   const block = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]+?)-----END CERTIFICATE REQUEST-----/.exec(pem);
   const [request] = elementsIn(Buffer.from(block?.[1] ?? '', 'base64'));
   const [info] = elementsIn(contentOf(request));
   const [, subject, publicKey, attributes] = elementsIn(contentOf(info));
-  const key = wanted(publicKey).whole;
+  const key = required(publicKey).whole;
   return {
     ...subjectIn(contentOf(subject)),
     ...namesIn(attributes?.content ?? Buffer.alloc(0)),
@@ -45,14 +45,14 @@ function elementsIn(der: Buffer): Element[] {
   return found;
 }
 
-function wanted(element: Element | undefined): Element {
-  if (element === undefined) throw new Error('it is no PEM block CERTIFICATE REQUEST');
+function required(element: Element | undefined): Element {
+  if (element === undefined) throw new Error('it is not a PEM block of type CERTIFICATE REQUEST');
   return element;
 }
 
-const contentOf = (element: Element | undefined): Buffer => wanted(element).content;
+const contentOf = (element: Element | undefined): Buffer => required(element).content;
 
-/** Object identifiers, as they are encoded. */
+/** Object identifiers, DER-encoded and in hex. */
 const commonName = '550403';
 const organization = '55040a';
 const requestedExtensions = '2a864886f70d01090e';
@@ -66,7 +66,7 @@ const details: Readonly<Record<string, SubjectDetail>> = {
   '550411': 'postal_code',
 };
 
-/** Reads the subject from an X.509 Name: a sequence of sets of pairs of type and value. */
+/** Reads the subject from an X.509 Name. A Name is a sequence of sets, and each set holds (type, value) pairs. */
 function subjectIn(name: Buffer): Subject {
   const pairs = elementsIn(name)
     .flatMap((set) => elementsIn(set.content))
@@ -88,7 +88,7 @@ function subjectIn(name: Buffer): Subject {
   };
 }
 
-/** Tags of the kinds of subjectAltNames. */
+/** The DER tag of each kind of subjectAltName. */
 const kinds = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
 function namesIn(attributes: Buffer): Names {
@@ -111,7 +111,7 @@ function namesIn(attributes: Buffer): Names {
   };
 }
 
-/** The value of each sequence that begins with `identifier`. The value is the last element, since a flag may come before it. */
+/** Returns the value of each sequence that begins with `identifier`. The value is the last element, because a flag may precede it. */
 function valuesIn(sequences: Element[], identifier: string): Element[] {
   return sequences.flatMap((sequence) => {
     const [type, ...rest] = elementsIn(sequence.content);

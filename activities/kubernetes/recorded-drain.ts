@@ -11,17 +11,17 @@ interface Drain {
   records: Store['records'];
 }
 
-interface Round extends Drain {
+interface EvictionInput extends Drain {
   purpose: DrainPurpose;
   kubernetes: Pick<Kubernetes, 'evictPods' | 'schedulability'>;
   /** Optional eviction limits, in addition to PodDisruptionBudgets. */
   protection?: Protection;
-  /** Called right before the first effect. */
+  /** Called right before the first change. Throws if the change is no longer allowed. */
   mayAct: () => Promise<void>;
 }
 
-/** One round of a drain: cordons the node and tries once to evict each pod. Returns the pods whose eviction was refused. */
-export async function evictOnRecord(round: Round): Promise<RefusedEviction[]> {
+/** Runs one pass of a drain: records the drain, cordons the node, and tries once to evict each pod. Returns the refused evictions. */
+export async function evictOnRecord(round: EvictionInput): Promise<RefusedEviction[]> {
   const { servers, node, purpose, records, kubernetes, protection } = round;
   const { cluster } = servers;
   const { drain: known } = await records.ofNode(cluster, node);
@@ -36,13 +36,20 @@ export async function evictOnRecord(round: Round): Promise<RefusedEviction[]> {
   return refused;
 }
 
-interface End extends Drain {
+interface UncordonInput extends Drain {
   kubernetes: Pick<Kubernetes, 'uncordon'>;
   mayAct: () => Promise<void>;
 }
 
-/** Ends a recorded drain: uncordons the node, unless a person had cordoned it before. */
-export async function uncordonOnRecord({ servers, node, epoch, records, kubernetes, mayAct }: End): Promise<void> {
+/** Ends a recorded drain. Uncordons the node, unless a person had cordoned it before the drain. */
+export async function uncordonOnRecord({
+  servers,
+  node,
+  epoch,
+  records,
+  kubernetes,
+  mayAct,
+}: UncordonInput): Promise<void> {
   const { drain } = await records.ofNode(servers.cluster, node);
   if (drain === undefined) return;
   await mayAct();

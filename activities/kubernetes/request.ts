@@ -15,11 +15,11 @@ export interface ApiRequest {
 /** Returns the JSON of a successful answer. Throws ApiRefusal for an error status, and another error if no answer arrives. */
 export type SendRequest = (request: ApiRequest) => Promise<unknown>;
 
-/** An error status of an API server. */
+/** Thrown when an API server responds with an error status. */
 export class ApiRefusal extends Error {
   /** HTTP status. */
   readonly code: number;
-  /** Most often the JSON of a `Status`. */
+  /** The response body, usually a `Status` object as JSON. */
   readonly body: string;
 
   constructor(code: number, body: string) {
@@ -29,14 +29,14 @@ export class ApiRefusal extends Error {
   }
 }
 
-/** Milliseconds after which another API server is asked: simple requests take a few milliseconds. */
+/** Timeout of one request, after which the caller tries another API server. Simple requests take a few milliseconds. */
 const deadlineMilliseconds = 5_000;
 
-/** Largest accepted answer: more than any list of a thousand nodes. */
+/** Size limit of a response. Every list in a cluster of a thousand nodes is smaller. */
 const mostBytes = 256 * 1024 * 1024;
 const tooLong = () => new Error(`the answer exceeds ${mostBytes} bytes`);
 
-/** A client for one API server: keeps connections, sets a deadline for each request, follows no redirects. */
+/** Creates a client for one API server. The client reuses connections, sets a deadline for each request, and follows no redirects. */
 export function requestsTo(baseUrl: string, { ca, certificate, privateKey }: ClientCredentials): SendRequest {
   const agent = keepConnections({ ca, cert: certificate, key: privateKey, minVersion: 'TLSv1.2', maxSockets: 16 });
   return async (request) => {

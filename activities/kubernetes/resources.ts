@@ -41,7 +41,10 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
   }
 }
 
-/** Status 500 also counts as a refusal of this object: unknown fields or a failing webhook cause it. */
+/**
+ * Turns an error into a refusal, or rethrows it if the API server is unavailable. Status 500 counts as a refusal of the object, because
+ * unknown fields and failing webhooks cause that status.
+ */
 function refusalOf(error: unknown): ResourceOutcome {
   const { kind, because } = classifyKubernetesError(error);
   if (kind === 'unavailable' && !because.startsWith('500 ')) throw error;
@@ -57,7 +60,7 @@ const definitionSchema = z.object({
   status: z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).optional() }).optional(),
 });
 
-/** A CRD that is never served is not reported here: its custom resources will be refused. */
+/** Waits until the API server serves a CRD. A timeout is not an error here: it shows later, when the custom resources are refused. */
 async function untilEstablished(
   { send, discover }: ApiServer,
   { apiVersion, metadata }: KubernetesObject,
@@ -73,8 +76,8 @@ async function untilEstablished(
 }
 
 /**
- * Deletes one of our objects. Does nothing when it is gone, or when somebody else has recreated it. Throws only when the API server does
- * not answer.
+ * Deletes an object that we applied. Does nothing if the object is gone, or if somebody else has recreated it. Throws only when the API
+ * server does not answer.
  */
 export async function deleteResourceAt(
   server: ApiServer,

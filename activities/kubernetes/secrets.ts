@@ -3,12 +3,12 @@ import { classifyKubernetesError } from './failure.ts';
 import { metadataOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
-/** Conflicts are retried: another writer may change the Secret at the same time. The API server itself retries five times. */
+/** Attempts per Secret. A concurrent writer can cause a conflict, even though the API server itself retries five times. */
 const attempts = 10;
 
 /**
- * Makes the API server rewrite a Secret by an empty patch. The content stays the same, but a Secret that an older key encrypted is
- * encrypted again. Neither the request nor the answer contains its data. Idempotent.
+ * Sends an empty patch, so that the API server rewrites a Secret. The content stays the same, but a Secret that was encrypted with an
+ * older key is re-encrypted. Neither the request nor the response contains the Secret's data. Idempotent.
  */
 export async function rewriteAt(
   { send }: ApiServer,

@@ -1,6 +1,6 @@
 import type { LabelSelector, LabelSelectorRequirement } from '../../cluster/declaration/maintenance.ts';
 
-/** A label selector as the API takes it in a query, e.g. `app=web,tier in (a,b),!batch`. An empty one selects everything. */
+/** Formats a label selector for an API query, e.g. `app=web,tier in (a,b),!batch`. An empty selector matches everything. */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const equal = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   return [...equal, ...matchExpressions.map(requirementText)].join(',');

@@ -3,7 +3,10 @@ import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { ApiServers } from './servers.ts';
 
-/** The API servers of all declared control planes, with the worker's own client certificate. @throws CkeError Vault… */
+/**
+ * Returns the API servers of all declared control planes, with the worker's own client certificate.
+ * @throws CkeError with one of the Vault error codes
+ */
 export async function serversOf(credentials: OwnCredentials, declaration: Declaration): Promise<ApiServers> {
   return {
     cluster: declaration.name,

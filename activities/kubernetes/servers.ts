@@ -6,12 +6,12 @@ import { discoveryOf, withMappings, type Discovery } from './discovery.ts';
 import { hedge } from './hedge.ts';
 import { requestsTo, type SendRequest } from './request.ts';
 
-/** The API servers to use, and the client certificate for them. Only healthy ones are listed. */
+/** The API servers to use, and the client certificate for them. The caller should omit servers that it knows to be unhealthy. */
 export interface ApiServers {
   cluster: string;
   addresses: readonly string[];
   credentials: ClientCredentials;
-  /** `trusted_rest_mappings` of the declaration; none when absent. */
+  /** The declaration's `trusted_rest_mappings`. Defaults to an empty list. */
   mappings?: readonly TrustedRestMapping[];
 }
 
@@ -19,30 +19,30 @@ export interface ApiServers {
 export interface ApiServer {
   address: string;
   send: SendRequest;
-  /** API path of a kind, from the API server's discovery. */
+  /** Looks up the API path of a kind in the API server's discovery. */
   discover: Discovery;
-  /** API path of a kind, from discovery or else from the declaration's `trusted_rest_mappings`. */
+  /** Looks up the API path of a kind in discovery, and falls back to the declaration's `trusted_rest_mappings`. */
   locate: Discovery;
 }
 
 export interface ServerPool {
   /**
-   * Calls the server that answered last, and the next one if it does not answer. The call must be idempotent.
-   * @throws CkeError KubernetesUnavailable when none answers, KubernetesRefused when a server refuses the request
+   * Tries the servers in turn until one answers, starting with the server that answered most recently. The call must be idempotent.
+   * @throws CkeError KubernetesUnavailable when no server answers, KubernetesRefused when a server refuses the request
    */
   call<T>(servers: ApiServers, what: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
-  /** Reads from any API server, and does not wait for a silent server while another one answers. */
+  /** Reads from any API server. If a server is slow, also sends the read to the next server and uses the first answer. */
   read<T>(servers: ApiServers, what: string, read: (server: ApiServer) => Promise<T>): Promise<T>;
 }
 
-const nobodyKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
+const noServerKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
 
-/** Milliseconds to wait before also asking the next API server. A healthy one answers each request of an observation in this time. */
-const readPatience = 700;
+/** How long to wait before a read is also sent to the next API server. A healthy server answers any request of an observation sooner. */
+const hedgeDelayMilliseconds = 700;
 
-/** Keeps one client per API server while the credentials stay the same. */
+/** Creates a pool that keeps one client per API server. A client is replaced when the client certificate changes. */
 export function createServerPool(): ServerPool {
-  const known = new Map<string, { certificate: string; server: Connected }>();
+  const known = new Map<string, { certificate: string; server: ApiClient }>();
   const preferred = new Map<string, string>();
 
   function serverAt({ cluster, credentials, mappings = [] }: ApiServers, address: string): ApiServer {
@@ -53,7 +53,7 @@ export function createServerPool(): ServerPool {
     return { ...server, locate: withMappings(server.discover, mappings) };
   }
 
-  /** The server that answered last comes first. */
+  /** Sorts the addresses so that the server that answered most recently comes first. */
   function inOrder({ cluster, addresses }: ApiServers): string[] {
     const first = preferred.get(cluster);
     return [...addresses].sort((a, b) => Number(b === first) - Number(a === first));
@@ -67,16 +67,16 @@ export function createServerPool(): ServerPool {
         preferred.set(servers.cluster, address);
         return result;
       };
-      if (servers.addresses.length === 0) throw kubernetesError(what, nobodyKnown);
+      if (servers.addresses.length === 0) throw kubernetesError(what, noServerKnown);
       const isAnswer = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
       try {
-        return await hedge({ servers: inOrder(servers), patience: readPatience, ask, isAnswer });
+        return await hedge({ servers: inOrder(servers), patience: hedgeDelayMilliseconds, ask, isAnswer });
       } catch (error) {
         throw kubernetesError(what, classifyKubernetesError(error));
       }
     },
     async call(servers, what, call) {
-      let failure = nobodyKnown;
+      let failure = noServerKnown;
       for (const address of inOrder(servers)) {
         try {
           const result = await call(serverAt(servers, address));
@@ -93,9 +93,9 @@ export function createServerPool(): ServerPool {
   };
 }
 
-type Connected = Omit<ApiServer, 'locate'>;
+type ApiClient = Omit<ApiServer, 'locate'>;
 
-function connect(address: string, credentials: ClientCredentials): Connected {
+function connect(address: string, credentials: ClientCredentials): ApiClient {
   const send = requestsTo(`https://${endpoint(address, ports.apiServer)}`, credentials);
   return { address, send, discover: discoveryOf(send) };
 }

@@ -28,7 +28,9 @@ export const requestSchema = z.object({
 
 type RequestObject = z.infer<typeof requestSchema>;
 
-/** Whether a request is approved, for one of our signers, and has neither a certificate nor the condition Failed. */
+/**
+ * Whether a request still needs a certificate from us: it names one of our signers, is approved, and is not yet issued, denied or failed.
+ */
 export function awaitsCertificate({ spec, status }: RequestObject): boolean {
   const types = status.conditions.map(({ type }) => type);
   return (
@@ -50,8 +52,9 @@ const tableSchema = z.object({
 });
 
 /**
- * Approved requests without a certificate. No field selector finds them, and there may be thousands of others (kubelets keep creating
- * requests while nobody approves them). So this function reads the table that kubectl prints: one short line per request.
+ * Lists the approved requests that have no certificate yet.
+ * No field selector matches these requests, and there may be thousands of unapproved ones, because kubelets keep creating requests while
+ * nobody approves them. So this function reads the Table format that kubectl prints, which has one short row per request.
  */
 export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
   const found: ApprovedRequest[] = [];
@@ -59,7 +62,7 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
   do {
     const query = { includeObject: 'None', limit: pageSize, ...(next && { continue: next }) };
     // An API server without this API group has no requests.
-    const answer = await send({ method: 'GET', path: requestsPath, query, accept: table }).catch(orNothing);
+    const answer = await send({ method: 'GET', path: requestsPath, query, accept: table }).catch(undefinedIfMissing);
     const page = tableSchema.parse(answer ?? {});
     const columns = page.columnDefinitions.map(({ name }) => name);
     for (const { cells } of page.rows ?? []) {
@@ -75,27 +78,29 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
 /** A request that awaits its certificate, with its contents parsed. */
 export interface OpenRequest {
   name: string;
-  /** The API server refuses our answer if the request has changed since this version. */
+  /** The API server rejects our status update if the request has changed since this version. */
   resourceVersion: string;
   conditions: z.infer<typeof condition>[];
-  asked: Asked;
+  asked: ParsedRequest;
 }
 
-type Asked =
+type ParsedRequest =
   | { state: 'readable'; csr: string; publicKey: CsrContents['publicKey']; request: SigningRequest }
   | { state: 'unreadable'; because: string };
 
-/** Undefined when the request is gone, or does not await a certificate any more. */
+/** Reads and parses a request. Returns undefined if the request is gone or no longer awaits a certificate. */
 export async function openRequestAt({ send }: ApiServer, name: string): Promise<OpenRequest | undefined> {
-  const answer = await send({ method: 'GET', path: `${requestsPath}/${encodeURIComponent(name)}` }).catch(orNothing);
+  const answer = await send({ method: 'GET', path: `${requestsPath}/${encodeURIComponent(name)}` }).catch(
+    undefinedIfMissing,
+  );
   if (answer === undefined) return undefined;
   const object = requestSchema.parse(answer);
   if (!awaitsCertificate(object)) return undefined;
   const { resourceVersion } = object.metadata;
-  return { name, resourceVersion, conditions: object.status.conditions, asked: askedIn(object) };
+  return { name, resourceVersion, conditions: object.status.conditions, asked: parseRequest(object) };
 }
 
-function askedIn({ spec: { request, signerName, usages, expirationSeconds } }: RequestObject): Asked {
+function parseRequest({ spec: { request, signerName, usages, expirationSeconds } }: RequestObject): ParsedRequest {
   const csr = Buffer.from(request, 'base64').toString('utf8');
   try {
     const { publicKey, ...contents } = readCsr(csr);
@@ -109,7 +114,7 @@ function askedIn({ spec: { request, signerName, usages, expirationSeconds } }: R
 /** The answer to a request: a certificate, or the condition Failed. Both are final. */
 export type SigningAnswer = { certificate: string } | { failed: string };
 
-/** Throws the API server's refusal, such as a conflict when the request was answered meanwhile. */
+/** Writes the answer to the request's status. Throws if the API server refuses, e.g. with a conflict because another signer was faster. */
 export async function answerRequestAt(
   { send }: ApiServer,
   { name, resourceVersion, conditions }: OpenRequest,
@@ -136,7 +141,7 @@ const failure = (message: string) => ({
   lastUpdateTime: new Date().toISOString().replace(/\.\d+/, ''),
 });
 
-function orNothing(error: unknown): undefined {
+function undefinedIfMissing(error: unknown): undefined {
   if (isMissing(error)) return undefined;
   throw error;
 }

@@ -5,7 +5,7 @@ import { isMissing } from './failure.ts';
 import { mergeAt, readAt } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
-/** ConfigMap with the CA of the API servers for pods. The controller-manager maintains it in each namespace. */
+/** The ConfigMap from which pods read the API servers' CA. The controller-manager maintains it in each namespace. */
 const publishedCa = 'kube-root-ca.crt';
 
 /** Seconds until a changed ConfigMap reaches every running pod that mounts it. */
@@ -19,16 +19,16 @@ export function certificatesIn(pem: string): string[] {
   return blocks.map((block) => block.replaceAll(/\s+/gu, '')).sort();
 }
 
-/** Namespaces whose ConfigMap does not have exactly these CAs yet. */
+/** Lists the namespaces whose kube-root-ca.crt does not yet hold exactly the CAs of `bundle`. */
 export async function namespacesWithout(server: ApiServer, bundle: string): Promise<string[]> {
   const wanted = certificatesIn(bundle).join();
   const maps = await publishedMaps(server);
   const { items } = await listCore(server, 'namespaces');
   const terminating = new Set(items.filter(({ status }) => status?.phase === 'Terminating').map(nameOf));
-  const right = new Set(
+  const upToDate = new Set(
     maps.filter(({ data }) => certificatesIn(data?.['ca.crt'] ?? '').join() === wanted).map(namespaceOf),
   );
-  return items.map(nameOf).filter((name) => !right.has(name) && !terminating.has(name));
+  return items.map(nameOf).filter((name) => !upToDate.has(name) && !terminating.has(name));
 }
 
 const nameOf = ({ metadata }: { metadata?: { name?: string } }): string => metadata?.name ?? '';
@@ -39,11 +39,11 @@ async function publishedMaps(server: ApiServer): Promise<ConfigMap[]> {
   return items;
 }
 
-/** A pod whose programs may only know the old CA. */
+/** A pod whose processes may still trust only the old CA. */
 export interface StalePod {
   /** `namespace/name`. */
   pod: string;
-  /** The workload to restart: a Deployment, DaemonSet or StatefulSet of its namespace. */
+  /** The workload that owns the pod. Restarting this workload replaces the pod. */
   owner?: Workload;
 }
 
@@ -70,7 +70,7 @@ export async function stalePods(server: ApiServer): Promise<StalePod[]> {
   return stale;
 }
 
-/** When the ConfigMap got its present data: milliseconds since 1970. */
+/** When the ConfigMap was last written, in milliseconds since 1970. */
 function publishedAt({ metadata }: ConfigMap): number {
   const times = (metadata?.managedFields ?? []).map(({ time }) => (time === undefined ? 0 : new Date(time).getTime()));
   return Math.max(0, ...times);
@@ -96,12 +96,12 @@ async function ownerOf(server: ApiServer, { metadata }: Pod): Promise<Workload |
     return { kind: owner.kind, namespace, name: owner.name };
   if (owner?.kind !== 'ReplicaSet') return undefined;
   const set = { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name: owner.name, namespace } };
-  const above = (await readAt(server, set)) as AsJson<V1ReplicaSet> | undefined;
-  const deployment = above?.metadata?.ownerReferences?.find(({ kind }) => kind === 'Deployment');
+  const replicaSet = (await readAt(server, set)) as AsJson<V1ReplicaSet> | undefined;
+  const deployment = replicaSet?.metadata?.ownerReferences?.find(({ kind }) => kind === 'Deployment');
   return deployment && { kind: 'Deployment', namespace, name: deployment.name };
 }
 
-/** Restarts the pods of a workload by its own update strategy. Idempotent by `reason`. */
+/** Restarts the pods of a workload, following the workload's update strategy. A second call with the same `reason` does nothing. */
 export async function restartWorkload(
   server: ApiServer,
   { kind, namespace, name }: Workload,
@@ -122,8 +122,9 @@ export async function restartWorkload(
 }
 
 /**
- * Removes a CA from the client CAs that API servers publish for extension servers and for health ports of the control plane. API servers
- * only add CAs there. Call this only after the last API server with the old CA has stopped, or that server would publish the CA again.
+ * Removes a client CA from the ConfigMap extension-apiserver-authentication. Extension API servers and the health ports of the control
+ * plane authenticate clients with the CAs in that ConfigMap. API servers add CAs to it but never remove any.
+ * Call this only after the last API server with the old CA has stopped. Otherwise that server would publish the CA again.
  */
 export async function unpublishClientCa(
   server: ApiServer,
@@ -146,7 +147,7 @@ export async function unpublishClientCa(
   return 'was there';
 }
 
-/** Secrets with tokens that never expire, signed before `at` (RFC 3339): `namespace/name`. */
+/** Lists, as `namespace/name`, the Secrets with non-expiring service account tokens that were created before `at` (RFC 3339). */
 export async function lastingTokens(server: ApiServer, at: string): Promise<string[]> {
   const fieldSelector = 'type=kubernetes.io/service-account-token';
   const { items } = await listCore(server, 'secrets', { fieldSelector });

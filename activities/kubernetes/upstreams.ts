@@ -5,8 +5,8 @@ import { readAt } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
 /**
- * DNS servers for names outside of the cluster: the address of `dns_service` if that Service has one, else `dns_servers`. An empty list
- * means that each node uses its own DNS servers.
+ * Returns the DNS servers for names outside the cluster: the cluster IP of `dns_service` if that Service has one, otherwise `dns_servers`.
+ * An empty list means that each node uses its own DNS servers.
  */
 export async function upstreamsAt(
   server: ApiServer,

@@ -11,10 +11,10 @@ import { destroyable } from './json-lines.ts';
 import { fileContainerName } from './our-names.ts';
 import { packTar, type TarEntry } from './tar.ts';
 
-/** Largest file that is read: we only read our own manifests. */
-const longestFile = 4 * 1024 * 1024;
+/** Size limit, in bytes, for a file that is read into memory. Such files are small, e.g. our own manifests. */
+const maxFileBytes = 4 * 1024 * 1024;
 
-/** The entry at a path. A symbolic link at its end is not followed. */
+/** What exists at a path. If the last path element is a symbolic link, the link is not followed. */
 export type PathState =
   | { state: 'absent' }
   | { state: 'file'; bytes: number; mode: number; modifiedAt: string }
@@ -22,7 +22,10 @@ export type PathState =
   | { state: 'link'; target: string }
   | { state: 'other' };
 
-/** Writes through the mounts of the file container; the files are owned by root. */
+/**
+ * Writes files to the node, owned by root. All functions here reach the node's disk through the mounts of the file container, a helper
+ * container that exists for this purpose (see `file-container.ts`).
+ */
 export async function writeArchive(engine: Engine, entries: TarEntry[]): Promise<void> {
   const archive = await packTar(entries);
   await engine.call({
@@ -32,15 +35,15 @@ export async function writeArchive(engine: Engine, entries: TarEntry[]): Promise
 }
 
 export interface LargeFile {
-  /** On this machine. */
+  /** Source path on this machine. */
   from: string;
   bytes: number;
-  /** On the node, below a mount of the file container. */
+  /** Destination path on the node, below a mount of the file container. */
   to: string;
   milliseconds: number;
 }
 
-/** Streams a file to the node. It is owned by root, with mode 0600. */
+/** Streams a file to the node. The copy is owned by root and has mode 0600. */
 export async function writeLargeFile(engine: Engine, { from, bytes, to, milliseconds }: LargeFile): Promise<void> {
   await engine.call({
     doing: `write ${to}`,
@@ -55,9 +58,9 @@ export async function writeLargeFile(engine: Engine, { from, bytes, to, millisec
 }
 
 export interface Download {
-  /** On the node, below a mount of the file container. */
+  /** Source path on the node, below a mount of the file container. */
   from: string;
-  /** Path on this machine. Only the file's owner may read it. */
+  /** Destination path on this machine. Only the file's owner may read the copy. */
   to: string;
   milliseconds: number;
 }
@@ -79,20 +82,20 @@ export async function readLargeFile(engine: Engine, { from, to, milliseconds }: 
   });
 }
 
-/** A file of the node; undefined when the file or the file container does not exist. */
+/** Reads a file from the node. Returns undefined if the file or the file container does not exist. */
 export async function readArchive(engine: Engine, path: string): Promise<Buffer | undefined> {
   return withArchive(engine, path, async (stream) => {
     const reader = stream.pipe(extract());
     for await (const entry of reader) {
       if (entry.header.type !== 'file') entry.resume();
-      else if ((entry.header.size ?? 0) <= longestFile) return buffer(entry);
-      else throw new Error(`${path} is larger than ${longestFile} bytes`);
+      else if ((entry.header.size ?? 0) <= maxFileBytes) return buffer(entry);
+      else throw new Error(`${path} is larger than ${maxFileBytes} bytes`);
     }
     return undefined;
   });
 }
 
-/** Whether a directory has an entry whose relative path matches. Stops the transfer at the first match. */
+/** Whether `fits` accepts the relative path of any entry in a directory. Stops the transfer at the first match. */
 export async function directoryHas(engine: Engine, path: string, fits: (entry: string) => boolean): Promise<boolean> {
   const found = await withArchive(engine, path, async (stream) => {
     for await (const entry of stream.pipe(extract())) {
@@ -127,7 +130,7 @@ async function withArchive<T>(
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
-/** Returns the stat of a path on the node. Throws when the file container is gone, since nothing is known then. */
+/** Stats a path on the node. Throws if the file container is gone, because the state of the path is then unknown. */
 export async function statArchive(engine: Engine, path: string): Promise<PathState> {
   const doing = `look at ${path}`;
   const answer = await engine.attempt({
@@ -142,13 +145,13 @@ export async function statArchive(engine: Engine, path: string): Promise<PathSta
   });
   if (answer.state === 'answered') return readStat(answer.value);
   // The answer to a HEAD request does not say whether the container or the path is missing.
-  if (answer.refusal.status === 404 && (await containerStands(engine))) return { state: 'absent' };
+  if (answer.refusal.status === 404 && (await fileContainerExists(engine))) return { state: 'absent' };
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
 const statSchema = z.object({ mode: z.number(), size: z.number(), mtime: z.string(), linkTarget: z.string() });
 
-/** Reads Docker's stat header: base64 of JSON, with Go's bits of a file mode. */
+/** Parses Docker's stat header. The header is base64-encoded JSON, and its `mode` uses the bits of Go's `os.FileMode`. */
 export function readStat(header: string): PathState {
   const { mode, size, mtime, linkTarget } = statSchema.parse(
     JSON.parse(Buffer.from(header, 'base64').toString('utf8')),
@@ -161,7 +164,7 @@ export function readStat(header: string): PathState {
   return special ? { state: 'other' } : { state: 'file', bytes: size, mode: permissions, modifiedAt: mtime };
 }
 
-async function containerStands(engine: Engine): Promise<boolean> {
+async function fileContainerExists(engine: Engine): Promise<boolean> {
   const answer = await engine.attempt({
     doing: 'look for the file container',
     repeat: 'when the channel broke',

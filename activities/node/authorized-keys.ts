@@ -2,21 +2,21 @@ import type { NodeConnection } from './connection.ts';
 import { nodeError } from './node-errors.ts';
 
 /**
- * Manages the SSH keys that log in to a server as our user. Throws CkeError as a login does, and NodeAuthentication when the file can't be
- * changed.
+ * Manages the authorized_keys file of our SSH user on a server. The methods throw the CkeErrors of a failed SSH login. They also throw
+ * NodeAuthentication if the file can't be changed.
  */
 export interface AuthorizedKeys {
   /** Adds a public key line, unless the file already contains that key. */
   add(publicKey: string): Promise<void>;
   /** Removes every line with this key. */
   remove(publicKey: string): Promise<void>;
-  /** Whether sshd accepts this private key, tried by a separate login. */
+  /** Tests with a separate login whether sshd accepts this private key. */
   tryKey(privateKey: string): Promise<'opens' | 'is refused'>;
 }
 
 /**
- * A constant script for `sh -c`, with verb, file and key line as its arguments. It keeps all other lines, and never leaves the file
- * without any key. If the directory is not writable, the file is rewritten in place.
+ * A fixed script for `sh -c` that adds or removes one key. Its arguments are the verb, the file and the key line. The script keeps all
+ * other lines, and never removes the last key. If the directory is not writable, the script rewrites the file in place.
  */
 const script = `exec 2>&1
 verb=$1 file=$2 line=$3
@@ -41,33 +41,33 @@ else
 fi`;
 
 /** Text that is safe between single quotes in a shell. */
-const plain = /^[A-Za-z0-9+/=@%_. -]+$/;
+const shellSafe = /^[A-Za-z0-9+/=@%_. -]+$/;
 
-/** The command for the login shell. Throws TypeError for a file or key with unexpected characters. */
+/** Builds the command for the login shell. Throws TypeError if the path or the key contains unexpected characters. */
 export function authorizedKeysCommand(verb: 'add' | 'remove', { file, line }: { file: string; line: string }): string {
-  if (![file, line].every((text) => plain.test(text))) throw new TypeError('not a path or a public key line');
+  if (![file, line].every((text) => shellSafe.test(text))) throw new TypeError('not a path or a public key line');
   return `sh -c '${script}' sh ${verb} '${file}' '${line}'`;
 }
 
-interface Access {
+interface AuthorizedKeysOptions {
   connection: NodeConnection;
   /** Logs in with another private key, on a separate connection. */
   withKey: (privateKey: string) => NodeConnection;
-  /** Path of the file, absolute or below the user's home. */
+  /** Path of the authorized_keys file, either absolute or relative to the user's home directory. */
   file: string;
   /** Called when a key was added, since a login that was refused before may now work. */
   added: () => void;
 }
 
-export function authorizedKeys({ connection, withKey, file, added }: Access): AuthorizedKeys {
+export function authorizedKeys({ connection, withKey, file, added }: AuthorizedKeysOptions): AuthorizedKeys {
   const change = async (verb: 'add' | 'remove', line: string) => {
-    const said = await connection.run(authorizedKeysCommand(verb, { file, line }));
-    if (said.trim() === 'done') return;
+    const output = await connection.run(authorizedKeysCommand(verb, { file, line }));
+    if (output.trim() === 'done') return;
     const { target } = connection;
     throw nodeError(target, {
       code: 'NodeAuthentication',
       sentence: `the keys in ${file} could not be changed`,
-      got: said,
+      got: output,
       want: `a file that ${target.user} may write, and that sshd reads`,
       fix: 'set ssh.authorized_keys_file in the declaration to the file that sshd reads',
       remedy: 'never',

@@ -5,12 +5,12 @@ import { inspect } from 'node:util';
 import { asError } from './dial.ts';
 
 export interface ChannelAgentOptions {
-  /** Maximum number of channels of this agent. The total of all agents on a connection stays below sshd's MaxSessions of 10. */
+  /** Maximum number of SSH channels for this agent. All agents on a connection together stay below sshd's MaxSessions of 10. */
   channels: number;
   open: () => Promise<Duplex>;
 }
 
-/** An HTTP agent whose sockets are channels to a Docker socket. They are reused. */
+/** An HTTP agent whose sockets are SSH channels to a Docker socket. The agent reuses the channels. */
 export class ChannelAgent extends Agent {
   readonly #open: () => Promise<Duplex>;
 
@@ -20,8 +20,8 @@ export class ChannelAgent extends Agent {
   }
 
   /**
-   * docker-modem prints its options into a debug string at each request, even if nobody reads it. Printing this agent, and the connections
-   * below it, took minutes of CPU time and gigabytes, so the agent prints as a constant.
+   * Prints the agent as a constant. docker-modem formats its options into a debug string for each request, even when debugging is off.
+   * Formatting this agent and its connections took minutes of CPU time and gigabytes of memory.
    */
   [inspect.custom](): string {
     return 'ChannelAgent';
@@ -33,7 +33,7 @@ export class ChannelAgent extends Agent {
   ): undefined {
     this.#open().then(
       (stream) => opened?.(null, stream),
-      // Node's type demands a stream here too; its own callers pass none.
+      // Node.js's types require a stream even with an error, but Node.js itself passes none.
       (error: unknown) => opened?.(asError(error), undefined as unknown as Duplex),
     );
   }

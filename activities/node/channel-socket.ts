@@ -2,8 +2,8 @@ import { Duplex } from 'node:stream';
 import type { ClientChannel } from 'ssh2';
 
 /**
- * An SSH channel that behaves as Node's HTTP client expects of a socket. ssh2's own channel only ends when the server confirms it, which a
- * dead server never does; this socket ends at once when it is destroyed.
+ * Wraps an SSH channel so that Node.js's HTTP client can use it as a socket. An ssh2 channel closes only when the server confirms the
+ * close, and a dead server never confirms. This wrapper closes as soon as it is destroyed.
  */
 export class ChannelSocket extends Duplex {
   readonly #channel: ClientChannel;
@@ -37,7 +37,7 @@ export class ChannelSocket extends Duplex {
     done(error);
   }
 
-  // Methods that http.Agent calls on idle sockets. All channels share one TCP connection with its own keepalive.
+  // http.Agent calls these methods on idle sockets. They do nothing, because all channels share one connection that has its own keepalive.
   setTimeout(): this {
     return this;
   }

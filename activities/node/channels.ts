@@ -3,19 +3,22 @@ import { within } from './deadlines.ts';
 import type { Deadlines } from './deadlines.ts';
 import { asError } from './dial.ts';
 
-/** Asks ssh2 for a channel. */
+/** A function that requests a channel from ssh2. */
 export type Ask = (client: Client, done: (error: Error | undefined, channel: ClientChannel) => void) => unknown;
 
-/** `refused` means that the server refused the channel. `lost` means that it did not answer, so the connection is dead. */
+/**
+ * The result of opening a channel. `refused` means that the server rejected the request. `lost` means that the server did not answer, so
+ * the connection is dead.
+ */
 export type Opened =
   | { outcome: 'open'; client: Client; channel: ClientChannel }
   | { outcome: 'refused'; client: Client; because: string; by: 'sshd' | 'the port' }
   | { outcome: 'lost'; client: Client; because: string };
 
-/** SSH_OPEN_CONNECT_FAILED (RFC 4254): sshd has tried to connect. */
+/** SSH_OPEN_CONNECT_FAILED (RFC 4254): sshd allowed the forwarding, but could not connect to the target. */
 const connectFailed = 2;
 
-/** sshd always refuses to connect to a directory, at once. The refusal proves that sshd still answers. */
+/** A liveness probe that requests a channel to the directory `/`. sshd always refuses at once, which proves that it still answers. */
 export const askNothing: Ask = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
 /** Opens a channel within `milliseconds`. Never throws. */
@@ -37,7 +40,7 @@ export async function openChannel(client: Client, ask: Ask, milliseconds: number
   }
 }
 
-/** Runs a command and returns what it printed. For the diagnosis and authorized_keys only: everything else goes through Docker's API. */
+/** Runs a command and returns its stdout. Only `diagnosis.ts` and `authorized-keys.ts` need commands: all other work uses Docker's API. */
 export function execute(client: Client, command: string, deadlines: Deadlines): Promise<string> {
   const answer = new Promise<string>((resolve, reject) => {
     client.exec(command, (error, channel) => {

@@ -8,12 +8,12 @@ import { hostPrefix } from './publish-script.ts';
 
 const containerName = 'cke-cni-programs';
 
-/** Time limit for copying the programs, some 80 MB, to a slow disk. */
+/** Time limit for copying the programs (about 80 MB). It allows for a slow disk. */
 const copyMilliseconds = 120_000;
 
 /**
- * Copies missing programs. Each program is hard-linked to its final name once it is complete and synced. A hard link can't overwrite a
- * program that a network add-on has installed meanwhile.
+ * Copies the programs that the node lacks. Each program is copied to a temporary name, synced, and then hard-linked to its final name.
+ * Unlike a rename, a hard link can't overwrite a program that a network add-on has installed during the copy.
  */
 export const cniProgramScript = `set -eu
 umask 022
@@ -30,7 +30,7 @@ for program in *; do
 done
 `;
 
-/** Copies the CNI programs with a short-lived container. The image has them at the same path as the node. */
+/** Copies the CNI programs to the node with a short-lived container. The programs have the same path in the image as on the node. */
 export async function installCniPrograms(engine: Engine, image: string): Promise<void> {
   const { id, outcome } = await createContainer(engine, containerName, requestOf(image));
   if (outcome === 'exists') {
@@ -41,8 +41,8 @@ export async function installCniPrograms(engine: Engine, image: string): Promise
     await startContainer(engine, id);
     const code = await awaitContainer(engine, id, copyMilliseconds);
     if (code === 0) return;
-    const said = await lastLines(engine, id, 3);
-    throw dockerFailed(engine.target, 'install CNI programs', `exit code ${code}: ${said.join(' | ')}`);
+    const logTail = await lastLines(engine, id, 3);
+    throw dockerFailed(engine.target, 'install CNI programs', `exit code ${code}: ${logTail.join(' | ')}`);
   } finally {
     await removeContainer(engine, id, 'running too');
   }
@@ -57,7 +57,7 @@ function requestOf(image: string): Docker.ContainerCreateOptions {
     HostConfig: {
       NetworkMode: 'host',
       LogConfig: rotatedLog,
-      // Programs of the node are not relabelled.
+      // Disables SELinux confinement, so that the node's programs do not have to be relabelled.
       SecurityOpt: ['label=disable'],
       Binds: [`${cniProgramDirectory}:${hostPrefix}${cniProgramDirectory}:rw`],
     },

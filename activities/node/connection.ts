@@ -21,30 +21,32 @@ export interface NodeConnectionOptions extends SshLoginOptions {
 
 export type LocalPort = Duplex | 'nobody listens' | 'not forwarded';
 
-/** One SSH connection to a server, shared by all callers. It is opened when first needed, and again after it was lost. */
+/** One SSH connection to a server, shared by all callers. It opens on first use, and reopens if it is lost. */
 export interface NodeConnection {
   readonly target: NodeTarget;
   /**
-   * A byte stream to the Docker socket. Throws CkeError NodeUnreachable, NodeAuthentication, NodeHostKeyChanged, DockerMissing, DockerDenied or
-   * DockerForwardingOff.
+   * Opens a stream to the Docker socket. Throws CkeError NodeUnreachable, NodeAuthentication or NodeHostKeyChanged if the login fails, and
+   * DockerMissing, DockerDenied or DockerForwardingOff if the socket can't be opened.
    */
   openDocker: (wantedBy: LoginTicket['wantedBy']) => Promise<Duplex>;
-  /** A byte stream to a TCP port as the server sees it. Throws CkeError as `openDocker`, and NodeUnreachable when nobody listens. */
+  /**
+   * Opens a stream from the server to a TCP port. Throws CkeError if the login fails, and NodeUnreachable if nothing listens on the port.
+   */
   openPort: (address: string, port: number) => Promise<Duplex>;
   /**
    * Opens a stream to a port on the server's loopback interface. Returns `nobody listens` if the port is closed, or `not forwarded` if
-   * sshd forbids forwarding. Throws CkeError as a login does.
+   * sshd forbids forwarding. Throws CkeError if the login fails.
    */
   openLocalPort: (port: number) => Promise<LocalPort>;
-  /** Runs one of our commands and returns its output; see `authorized-keys.ts`. Throws CkeError as a login does. */
+  /** Runs a command and returns its stdout; see `authorized-keys.ts`. Throws CkeError if the login fails. */
   run: (command: string) => Promise<string>;
-  /** Resolves when the next login succeeds, or when the signal ends the waiting. */
+  /** Resolves when the next login succeeds, or when the signal aborts. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
-  /** Whether a login is queued in this process. Then the server is not to blame for the silence. */
+  /** Whether the login is waiting in this process's login queue. If so, the delay is not the server's fault. */
   isQueued: () => boolean;
   /** Whether a connection is open. */
   isOpen: () => boolean;
-  /** Whether the server still answers on the open connection. If not, the connection is closed, long before keepalive notices. */
+  /** Checks whether the server still answers. If it does not, closes the connection, long before the keepalive would time out. */
   isAnswering: () => Promise<boolean>;
   close: () => void;
 }
@@ -57,7 +59,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   let dialling: Promise<Login> | undefined;
   let live: Login | undefined;
   let failure: Failure | undefined;
-  const awaited = new Set<() => void>();
+  const loginListeners = new Set<() => void>();
 
   const drop = (dead: Login) => {
     dead.client.destroy();
@@ -66,9 +68,12 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     dialling = undefined;
   };
 
-  /** Logs in. Keys are read from Vault and the management etcd only once the server answers, not at each attempt while it is down. */
+  /**
+   * Logs in. If the server was unreachable last time, first waits for its SSH banner. This avoids reading keys from Vault and the
+   * management etcd at every attempt while the server is down.
+   */
   const logIn = async (): Promise<Login> => {
-    if (!isSilence(failure)) return sshLogin({ ...options, ticket }, stream);
+    if (!wasUnreachable(failure)) return sshLogin({ ...options, ticket }, stream);
     const first = await openWhenGreeted(stream, options);
     const streams = [first];
     return sshLogin({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
@@ -82,33 +87,36 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     const lost = () => drop(fresh);
     fresh.client.on('close', lost).on('error', lost).on('end', lost);
     live = fresh;
-    for (const tell of awaited) tell();
+    for (const notify of loginListeners) notify();
     return fresh;
   };
 
   const connected = async (wantedBy: LoginTicket['wantedBy'] = 'a call'): Promise<Login> => {
     if (wantedBy === 'a call' && live === undefined) ticket.wantedBy = wantedBy;
     dialling ??= dialOnce();
-    const mine = dialling;
-    mine.then(
+    const pendingLogin = dialling;
+    pendingLogin.then(
       () => (failure = undefined),
       (error: unknown) => {
         failure = { error, at: Date.now() };
-        if (dialling === mine) dialling = undefined;
+        if (dialling === pendingLogin) dialling = undefined;
       },
     );
-    // A refusing server answers quickly, so wait for the new attempt: the cause may have been fixed.
-    const found = await (isFresh(failure) && !isRefusal(failure.error) ? soonOr(mine, failure.error) : mine);
+    // After a recent failure, fail fast. But if the server refused the login, wait for the new attempt: such a server answers quickly, and
+    // the cause may have been fixed.
+    const found = await (isRecent(failure) && !isRefusal(failure.error)
+      ? loginOrFailFast(pendingLogin, failure.error)
+      : pendingLogin);
     checkKey(found, options, () => drop(found));
     return found;
   };
 
   /** Opens a channel. If the connection turns out to be lost, reconnects once. */
   const channel = async (ask: Ask, wantedBy?: LoginTicket['wantedBy']): Promise<Opened> => {
-    const standing = await connected(wantedBy);
-    const first = await openChannel(standing.client, ask, deadlines.channel);
+    const current = await connected(wantedBy);
+    const first = await openChannel(current.client, ask, deadlines.channel);
     if (first.outcome !== 'lost') return first;
-    drop(standing);
+    drop(current);
     const fresh = await connected(wantedBy);
     const second = await openChannel(fresh.client, ask, deadlines.channel);
     if (second.outcome === 'lost') drop(fresh);
@@ -130,22 +138,22 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     nextLogin: (signal) =>
       new Promise((resolve) => {
         const done = () => {
-          awaited.delete(done);
+          loginListeners.delete(done);
           signal.removeEventListener('abort', done);
           resolve();
         };
-        awaited.add(done);
+        loginListeners.add(done);
         signal.addEventListener('abort', done);
         if (signal.aborted) done();
       }),
     isQueued: () => ticket.state === 'queued' || bastion?.isQueued() === true,
     isOpen: () => live !== undefined,
     isAnswering: async () => {
-      const asked = live;
-      if (asked === undefined) return false;
-      const answer = await openChannel(asked.client, askNothing, Math.min(deadlines.channel, answerMilliseconds));
+      const probed = live;
+      if (probed === undefined) return false;
+      const answer = await openChannel(probed.client, askNothing, Math.min(deadlines.channel, answerMilliseconds));
       if (answer.outcome !== 'lost') return true;
-      drop(asked);
+      drop(probed);
       failure = { error: unreachable(target, answer.because), at: Date.now() };
       return false;
     },
@@ -165,9 +173,9 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       const ask: Ask = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
       const result = await opened(ask, wantedBy);
       if ('stream' in result) return result.stream;
-      const said = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
-      const error = diagnose(target, said, result.refusal);
-      // sshd uses the user's groups and its own configuration as they were at the login, so a new login is needed.
+      const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
+      const error = diagnose(target, output, result.refusal);
+      // sshd fixes the user's groups and its own configuration at login. Drop the connection, so that the next login picks up a repair.
       if (live?.client === result.client && ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code))
         drop(live);
       throw error;
@@ -183,15 +191,15 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       if ('stream' in result) return result.stream;
       throw nodeError(target, {
         code: 'NodeUnreachable',
-        sentence: `${address} port ${port} cannot be reached through it`,
+        sentence: `${address} port ${port} cannot be reached through this server`,
         got: result.refusal,
-        want: 'a server listening there, and AllowTcpForwarding yes in sshd_config',
+        want: 'a server listening on that port, and AllowTcpForwarding yes in sshd_config',
       });
     },
   };
 }
 
-/** Milliseconds in which a server has to answer the liveness check of `isAnswering`, by refusing a channel. */
+/** Timeout of the liveness probe in `isAnswering`. */
 const answerMilliseconds = 2_000;
 
 interface Failure {
@@ -201,23 +209,25 @@ interface Failure {
 }
 
 /**
- * Milliseconds for which a silent server is only tried in the background, so that callers fail at once instead of after the deadline.
- * Longer than the pause between two attempts of the watch.
+ * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The period is
+ * longer than the pause between two reconnects of the watch that follows the node's Docker events.
  */
 const failureMilliseconds = 3 * 60_000;
-const patienceMilliseconds = 300;
 
-function isFresh(failure: Failure | undefined): failure is Failure {
+/** How long a caller waits for the new login before it fails fast. */
+const failFastMilliseconds = 300;
+
+function isRecent(failure: Failure | undefined): failure is Failure {
   return failure !== undefined && Date.now() - failure.at < failureMilliseconds;
 }
 
-function isSilence(failure: Failure | undefined): boolean {
+function wasUnreachable(failure: Failure | undefined): boolean {
   return failure?.error instanceof CkeError && failure.error.complaint.code === 'NodeUnreachable';
 }
 
-function soonOr(dialling: Promise<Login>, known: unknown): Promise<Login> {
+function loginOrFailFast(dialling: Promise<Login>, known: unknown): Promise<Login> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(known), patienceMilliseconds);
+    const timer = setTimeout(() => reject(known), failFastMilliseconds);
     dialling.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

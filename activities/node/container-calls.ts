@@ -9,7 +9,7 @@ import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
 import { imageMissing } from './node-errors.ts';
 
-/** Docker's calls about containers. All throw CkeError as NodeDocker does. */
+/** Lists the containers that have one of our names. Every function in this file throws the CkeErrors listed at NodeDocker. */
 export async function listContainers(engine: Engine): Promise<ListedContainer[]> {
   const found = await engine.call({
     doing: 'list containers',
@@ -59,13 +59,14 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
 }
 
 /**
- * Overrides settings of the daemon: with `userns-remap` Docker would refuse the host's namespaces and map root to another user, and with
- * another log driver the logs could not be read.
+ * Overrides two defaults of the Docker daemon. With `userns-remap`, Docker would refuse the host's namespaces and map root to another
+ * user. With another log driver, we could not read the logs.
  */
-const whateverTheDaemonSays: Docker.HostConfig = { UsernsMode: 'host', LogConfig: rotatedLog };
+const daemonOverrides: Docker.HostConfig = { UsernsMode: 'host', LogConfig: rotatedLog };
 
 /**
- * Creates a container. Names are unique on a node, so if the name is taken, returns that container as `exists`. Also throws ImageMissing.
+ * Creates a container. If the name is already taken, returns the id of the existing container with the outcome `exists`. Throws
+ * ImageMissing if the image is not on the node.
  */
 export async function createContainer(
   engine: Engine,
@@ -74,10 +75,10 @@ export async function createContainer(
 ): Promise<{ outcome: 'created' | 'exists'; id: string }> {
   const doing = `create container ${name}`;
   const use = (docker: Docker, abortSignal: AbortSignal) => {
-    // dockerode would also put the body into the URL.
+    // Without `_query` and `_body`, dockerode would also copy the body into the URL.
     const options: Docker.ContainerCreateOptions & { _query: object; _body: object } = {
       _query: { name },
-      _body: { ...request, HostConfig: { ...whateverTheDaemonSays, ...request.HostConfig } },
+      _body: { ...request, HostConfig: { ...daemonOverrides, ...request.HostConfig } },
       abortSignal,
     };
     return docker.createContainer(options);
@@ -99,8 +100,7 @@ export async function startContainer(engine: Engine, id: string): Promise<'start
   });
   if (answer.state === 'answered') return 'started';
   if (answer.refusal.status === 304) return 'already-running';
-  // A missing program or mount source also has status 404 or 400; only the message distinguishes that from a container that is already
-  // gone.
+  // Docker also returns 404 or 400 for a missing program or mount source. Only the message shows that the container itself is gone.
   if (answer.refusal.status === 404 && /no such container/i.test(answer.refusal.because)) return 'gone';
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
@@ -140,7 +140,7 @@ export async function removeContainer(
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
-/** Waits for the end of a container and returns its exit code. */
+/** Waits until a container exits, and returns its exit code. */
 export async function awaitContainer(engine: Engine, id: string, milliseconds: number): Promise<number> {
   const { StatusCode } = await engine.call<{ StatusCode: number }>({
     doing: `wait for container ${short(id)}`,
@@ -163,12 +163,12 @@ export async function lastLines(engine: Engine, id: string, lines: number): Prom
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
-/** docker-modem gives an empty log as an empty string. */
+/** docker-modem returns an empty string, not a Buffer, for an empty log. */
 function asBuffer(bytes: Buffer | string | Readable): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(typeof bytes === 'string' ? bytes : '');
 }
 
-/** An id as Docker prints it; a name stays as it is. */
+/** Shortens a container id to 12 characters, as Docker does. Returns a name unchanged. */
 function short(idOrName: string): string {
   return /^[0-9a-f]{64}$/.test(idOrName) ? idOrName.slice(0, 12) : idOrName;
 }

@@ -6,7 +6,7 @@ import { destroyable, readJsonLines } from './json-lines.ts';
 import { dockerFailed } from './node-errors.ts';
 import { containerNames } from './our-names.ts';
 
-/** An event of a container with one of our names. */
+/** A Docker event for a container whose name is one that we use (see `our-names.ts`). */
 export interface ContainerEvent {
   action: 'create' | 'start' | 'die' | 'oom' | 'kill' | 'pause' | 'unpause' | 'destroy';
   container: string;
@@ -20,17 +20,17 @@ export interface ContainerEvent {
 const actions = ['create', 'start', 'die', 'oom', 'kill', 'pause', 'unpause', 'destroy'] as const;
 
 export interface FollowEvents {
-  /** Ends the stream; the call then returns. */
+  /** Aborting this signal closes the stream and makes `followEvents` return. */
   signal: AbortSignal;
   onEvent: (event: ContainerEvent) => void;
-  /** Called once when the stream is open. Containers have to be listed after that, so that no change is missed. */
+  /** Called once when the stream is open. List the containers only after this call, so that no change is missed. */
   onOpen?: () => void;
 }
 
-/** Longer than any stream lives, and the longest time that a timer supports. */
+/** The longest delay that a timer supports, in milliseconds. No stream lives this long. */
 const forever = 2 ** 31 - 1;
 
-/** Follows Docker's events. Returns when the signal ends it; throws CkeError NodeUnreachable or DockerFailed when the stream ends by itself. */
+/** Follows Docker's events until the signal aborts. Throws CkeError NodeUnreachable or DockerFailed if the stream ends earlier. */
 export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: FollowEvents): Promise<void> {
   if (signal.aborted) return;
   const doing = 'stream container events';
@@ -48,7 +48,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
       onOpen?.();
       const end = () => stream.destroy();
       abortSignal.addEventListener('abort', end, { once: true });
-      await readJsonLines(stream, { onLine: told(onEvent) }).finally(() =>
+      await readJsonLines(stream, { onLine: lineHandler(onEvent) }).finally(() =>
         abortSignal.removeEventListener('abort', end),
       );
     },
@@ -62,7 +62,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
   if (!signal.aborted) throw dockerFailed(engine.target, doing, 'it ended the stream');
 }
 
-function told(onEvent: FollowEvents['onEvent']): (line: unknown) => void {
+function lineHandler(onEvent: FollowEvents['onEvent']): (line: unknown) => void {
   return (line) => {
     const event = readEvent(line);
     if (event !== undefined) onEvent(event);
@@ -75,13 +75,13 @@ const eventSchema = z.object({
   timeNano: z.number(),
 });
 
-/** Parses one line of Docker's event stream. Undefined for unknown events, and for containers that are not ours. */
+/** Parses one line of Docker's event stream. Returns undefined for unknown events, and for containers that are not ours. */
 export function readEvent(line: unknown): ContainerEvent | undefined {
   const parsed = eventSchema.safeParse(line);
   if (!parsed.success) return undefined;
   const { Action, Actor, timeNano } = parsed.data;
   const { name, exitCode } = Actor.Attributes;
-  // Docker's filter matches prefixes, so it also reports `etcd-backup`.
+  // Docker's filter matches prefixes: the filter for `etcd` also matches a container named `etcd-backup`.
   if (!containerNames.includes(name)) return undefined;
   return {
     action: Action,

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { collect } from '../collect.ts';
 import { containerNames } from './our-names.ts';
 
-/** Largest accepted answer. A list of our containers takes a fortieth of it. */
+/** Size limit of the response. A list of our containers is about 100 KB. */
 const mostBytes = 4 * 1024 * 1024;
 const tooLong = () => new Error(`its answer is longer than ${mostBytes / 1024 / 1024} MB`);
 
@@ -11,9 +11,10 @@ const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$
 const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
 /**
- * All containers with our names. Every look lists them on every node, so this function bypasses dockerode. dockerode would take a fifth of
- * a look's CPU time, and it reads responses of any size into memory. Throws for an answer above 4 MB, and an error with `statusCode` for a
- * refusal.
+ * Lists the containers whose name is one that we use. Throws if the response exceeds 4 MB. If Docker refuses the request, throws an error
+ * with `statusCode`.
+ * This function bypasses dockerode, because every observation calls it for every node. dockerode would take a fifth of an observation's
+ * CPU time, and it reads responses of any size into memory.
  */
 export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<Docker.ContainerInfo[]> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -24,7 +25,7 @@ export async function readContainerList(agent: Agent, signal: AbortSignal): Prom
   throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
 }
 
-/** Docker answers with JSON; a proxy in front of its socket may not. */
+/** Extracts the error message from a response. Docker sends JSON, but a proxy in front of its socket may send plain text. */
 function messageIn(text: string): string {
   try {
     return (JSON.parse(text) as { message?: string }).message ?? text;

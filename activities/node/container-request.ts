@@ -26,8 +26,8 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
         CapAdd: spec.capabilities,
         SecurityOpt: ['no-new-privileges'],
       }),
-      // With cgroup version 2 Docker gives each container a cgroup namespace, in which the kubelet would not find its own cgroup, and would
-      // limit no pod's swap.
+      // With cgroup v2, Docker gives each container its own cgroup namespace by default. In such a namespace the kubelet can't find its
+      // own cgroup, and then it does not limit the swap of pods.
       ...(spec.pid === 'host' ? { PidMode: 'host', CgroupnsMode: 'host' } : {}),
       Binds: spec.mounts
         .filter((mount) => mount.source_kind === 'created')

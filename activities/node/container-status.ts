@@ -4,7 +4,7 @@ type ContainerState = ContainerObservation['state'];
 
 const states: readonly ContainerState[] = ['created', 'running', 'restarting', 'exited', 'paused', 'dead', 'removing'];
 
-/** Docker's state of a container; an unknown state counts as not running. */
+/** Parses Docker's state of a container. An unknown state is treated as `dead`. */
 export function containerStateOf(word: string): ContainerState {
   return states.find((state) => state === word) ?? 'dead';
 }
@@ -20,29 +20,29 @@ const unitSeconds: Record<string, number> = {
 };
 
 /**
- * Seconds since a container started, from the status text in Docker's list (`Up 3 minutes (healthy)`): rounded down as Docker rounds, 0
- * when the container is not running. The exact time would cost one more request per container.
+ * Parses the uptime in seconds from the status text of Docker's container list, e.g. `Up 3 minutes (healthy)`. Returns 0 if the container
+ * is not running. The value is only as precise as that text, because the exact time would cost one more request per container.
  */
 export function upSeconds(status: string): number {
-  const spoken = /^Up (.*?)(?: \(.*\))?$/.exec(status)?.[1];
-  return spoken === undefined ? 0 : secondsIn(spoken);
+  const duration = /^Up (.*?)(?: \(.*\))?$/.exec(status)?.[1];
+  return duration === undefined ? 0 : secondsIn(duration);
 }
 
-function secondsIn(spoken: string): number {
-  if (/^less than a second$/i.test(spoken)) return 0;
+function secondsIn(duration: string): number {
+  if (/^less than a second$/i.test(duration)) return 0;
   const [, count = '', unit = ''] =
-    /^(\d+|about an?|an?) (second|minute|hour|day|week|month|year)s?$/i.exec(spoken) ?? [];
+    /^(\d+|about an?|an?) (second|minute|hour|day|week|month|year)s?$/i.exec(duration) ?? [];
   const number = /^\d+$/.test(count) ? Number(count) : 1;
   return number * (unitSeconds[unit.toLowerCase()] ?? 0);
 }
 
-/** Seconds since a container exited, from `Exited (0) 3 minutes ago`, rounded down as Docker rounds; undefined for any other status. */
+/** Parses the seconds since a container exited from a status like `Exited (0) 3 minutes ago`. Returns undefined for any other status. */
 export function endedSeconds(status: string): number | undefined {
-  const spoken = /^Exited \(-?\d+\) (.+) ago$/.exec(status)?.[1];
-  return spoken === undefined ? undefined : secondsIn(spoken);
+  const duration = /^Exited \(-?\d+\) (.+) ago$/.exec(status)?.[1];
+  return duration === undefined ? undefined : secondsIn(duration);
 }
 
-/** The exit code in `Exited (1) 3 seconds ago` or `Restarting (2) …`, undefined for others. */
+/** Parses the exit code from `Exited (1) 3 seconds ago` or `Restarting (2) …`. Returns undefined for any other status. */
 export function containerExitCode(status: string): number | undefined {
   const code = /^(?:Exited|Restarting) \((-?\d+)\)/.exec(status)?.[1];
   return code === undefined ? undefined : Number(code);

@@ -4,13 +4,16 @@ import { damageFile } from './publish-script.ts';
 
 /** An installed file that has changed since its installation. */
 export interface Damage {
-  /** Name of the file set, which is the name of its component. */
+  /** The component that the file belongs to. A component's files form a file set, which has the component's name. */
   set: string;
-  /** Path relative to the root of the set. */
+  /** Path of the file, relative to the root directory of the file set. */
   path: string;
   /**
-   * What is wrong: `content`, `link` (the public path leads elsewhere), `resolvers` (the file names other DNS servers than the node's), or
-   * a text with the file's present mode and owner.
+   * What is wrong with the file:
+   * - `content`: the content has changed.
+   * - `link`: the symbolic link through which the component reads the file points elsewhere.
+   * - `resolvers`: the DNS servers in the file differ from the node's.
+   * - Any other text: the mode or owner has changed, and the text gives the current values.
    */
   what: string;
 }

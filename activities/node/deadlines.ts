@@ -1,6 +1,6 @@
-/** Deadlines for the parts of talking to a node, in milliseconds. */
+/** Deadlines for each phase of communication with a node, in milliseconds. */
 export interface Deadlines {
-  /** TCP connection. */
+  /** Establishing the TCP connection. */
   connect: number;
   /** From the first SSH byte until the user is logged in. */
   handshake: number;
@@ -10,7 +10,7 @@ export interface Deadlines {
   idle: number;
   /** One ordinary Docker call, from the request to the end of the answer. */
   call: number;
-  /** Listing containers, which decides whether a node counts as observable. */
+  /** Listing containers. A node that misses this deadline counts as unobservable. */
   list: number;
   /** One image pull. */
   pull: number;
@@ -29,7 +29,7 @@ export const defaultDeadlines: Deadlines = {
   keyCheck: 5 * 60_000,
 };
 
-/** Thrown by `within`. The caller turns it into an error that fits. */
+/** Thrown by `within`. The caller converts it into a more specific error. */
 export class DeadlineExceeded extends Error {
   readonly milliseconds: number;
 
@@ -40,11 +40,12 @@ export class DeadlineExceeded extends Error {
   }
 }
 
-const parts = 10;
+const ticks = 10;
 
 /**
- * Settles as `promise` does, or throws DeadlineExceeded after `milliseconds`. The deadline is counted in ten timer ticks, so a period in
- * which this process is too busy to read an answer costs one tick at most. Ticks at which `isHeldUp` returns true don't count.
+ * Returns the result of `promise`, or throws DeadlineExceeded after `milliseconds`.
+ * The deadline is counted as ten timer ticks. If this process is too busy to read the answer, the whole stall therefore costs at most one
+ * tick. A tick does not count if `isHeldUp` returns true.
  */
 export function within<T>(
   milliseconds: number,
@@ -52,14 +53,14 @@ export function within<T>(
   isHeldUp: () => boolean = () => false,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    let left = parts;
+    let left = ticks;
     const timer = setInterval(() => {
       if (isHeldUp()) return;
       left -= 1;
       if (left > 0) return;
       clearInterval(timer);
       reject(new DeadlineExceeded(milliseconds));
-    }, milliseconds / parts);
+    }, milliseconds / ticks);
     promise.then(resolve, reject).finally(() => clearInterval(timer));
   });
 }

@@ -5,12 +5,15 @@ import type { NodeTarget } from './target.ts';
 export const dockerSocketPath = '/var/run/docker.sock';
 
 /**
- * sshd refuses the channel in the same way whether Docker is missing, the user may not use it, or sshd does not forward. This constant
- * command, which any login shell understands, distinguishes these cases. It prints `missing`, `idle`, `denied` or `usable`.
+ * Finds out why sshd refused a channel to the Docker socket. sshd's refusal looks the same whether Docker is missing, the user lacks
+ * permission, or forwarding is disabled. The command works in any login shell. It prints `missing`, `idle` (nothing listens), `denied` or
+ * `usable`, and then the user's groups.
  */
 export const diagnosticCommand = `sh -c 'if [ ! -S ${dockerSocketPath} ]; then echo missing; elif [ ! -r ${dockerSocketPath} ] || [ ! -w ${dockerSocketPath} ]; then echo denied; elif ! grep -q " 00010000 .*/run/docker.sock" /proc/net/unix; then echo idle; else echo usable; fi; id -nG'`;
 
-/** Turns the output of the diagnostic command into an explanation. `refusal` is ssh2's own text, quoted when nothing fits. */
+/**
+ * Turns the output of the diagnostic command into an error. If the output is not recognized, the error quotes ssh2's message `refusal`.
+ */
 export function diagnose(target: NodeTarget, output: string, refusal: string): CkeError {
   const [verdict = '', groups = ''] = output.trim().split('\n');
   switch (verdict.trim()) {

@@ -19,14 +19,17 @@ export interface DialOptions {
   deadlines: Deadlines;
   /** Opens the byte stream to the server; called once per handshake. */
   stream: () => Promise<Duplex>;
-  /** The server's last refusal of the same login. It is thrown again while the server blocks our address. */
+  /**
+   * The error from the last time that the server refused this login. While sshd blocks our address, this error is thrown again, because it
+   * shows the likely cause of the block.
+   */
   lastRefusal?: CkeError | undefined;
   ticket: LoginTicket;
 }
 
 export interface Dialled {
   client: Client;
-  /** The host key that the server has proved to own, in wire format. */
+  /** The server's verified host key, in SSH wire format. */
   hostKey: Buffer;
 }
 
@@ -37,8 +40,8 @@ const keepalive = ({ keepaliveSeconds = 5 }: NodeTarget) => ({
 });
 
 /**
- * Logs in to a server whose host key matches the policy. A server with another key gets only the key exchange. Throws CkeError
- * NodeUnreachable, NodeAuthentication or NodeHostKeyChanged.
+ * Logs in to a server whose host key matches the policy. If the host key does not match, disconnects before authentication. Throws
+ * CkeError NodeUnreachable, NodeAuthentication or NodeHostKeyChanged.
  */
 export async function dial(options: DialOptions): Promise<Dialled> {
   const { target, policy } = options;
@@ -55,7 +58,7 @@ export async function dial(options: DialOptions): Promise<Dialled> {
 
 type Handshake = Dialled | { other: string | undefined };
 
-/** Milliseconds of silence after which a server no longer delays the logins at other servers. */
+/** If a server sends nothing for this long, its login gives up its slot in the login queue, so that other logins are not delayed. */
 const silentMilliseconds = 500;
 
 interface Attempt {
@@ -72,7 +75,7 @@ function handshake(
   const client = new Client();
   let hostKey: Buffer | undefined;
   let greeting = '';
-  // Paused, so that no data are lost before ssh2 listens.
+  // Pause the stream, so that no data is lost before ssh2 starts reading.
   sock.pause().once('data', (first: Buffer) => (greeting = first.toString('latin1')));
   setTimeout(() => greeting === '' && giveWay(), silentMilliseconds).unref();
   return new Promise<Handshake>((resolve, reject) => {
@@ -115,14 +118,14 @@ function handshake(
 }
 
 /**
- * Whether sshd closed the connection before it sent its version. sshd does so for addresses that it has penalised, and for every client
- * while too many are logging in. sshd's explanation is often lost with the connection.
+ * Whether sshd closed the connection before it sent its version banner. sshd does this to addresses that it has penalised, and to every
+ * client while too many logins are in progress. sshd's explanation often does not arrive before the connection closes.
  */
 function isTurnedAway(greeting: string, { message }: Error): boolean {
   return !greeting.startsWith('SSH-') && /ECONNRESET|EPIPE|lost before handshake|was closed/.test(message);
 }
 
-/** ssh2's default list still has an algorithm based on SHA-1. */
+/** The MACs to offer. ssh2's default list still includes an algorithm based on SHA-1. */
 const strongMacs = [
   'hmac-sha2-256-etm@openssh.com' as const,
   'hmac-sha2-512-etm@openssh.com' as const,
@@ -136,7 +139,10 @@ function loginError(target: NodeTarget, error: Error & { level?: string }): CkeE
   return unreachable(target, error.message);
 }
 
-/** Sends all writes of one tick together. ssh2 writes each packet in three pieces, which would be three system calls and TCP segments. */
+/**
+ * Batches all writes of one tick. ssh2 writes each packet in three pieces, which would otherwise cost three system calls and three TCP
+ * segments.
+ */
 function corkEachTick(socket: Socket): Socket {
   socket.write = new Proxy(socket.write.bind(socket), {
     apply(write, _socket, written): unknown {
@@ -153,7 +159,7 @@ function corkEachTick(socket: Socket): Socket {
 /** Opens a TCP connection without Nagle's delay. Throws CkeError NodeUnreachable. */
 export async function openTcp(target: NodeTarget, deadlines: Deadlines): Promise<Duplex> {
   const socket = connect({ host: target.address, port: target.port, noDelay: true });
-  // ssh2 only listens for errors later; until then an error must not end this process.
+  // ssh2 adds its error listener later. Until then, an unhandled error would crash this process.
   socket.on('error', () => undefined);
   try {
     await within(deadlines.connect, once(socket, 'connect'));

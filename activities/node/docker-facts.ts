@@ -4,11 +4,11 @@ import type { Engine } from './engine.ts';
 
 export interface DockerFacts {
   version: string;
-  /** Podman answers on Docker's socket if the package podman-docker is installed. */
+  /** Podman can be behind Docker's socket if the package podman-docker is installed. */
   engine: 'Docker' | 'Podman';
-  /** Names such as `selinux` (containers are labelled), `rootless` and `userns` (containers have user ids of their own). */
+  /** Docker's security options, such as `selinux` (containers are labelled), `rootless` and `userns` (user ids are remapped). */
   securityOptions: string[];
-  /** Version of Docker's containerd, which may run pods, too; absent when an old Docker does not report it. */
+  /** Version of the containerd that Docker uses. The same containerd may also run the pods. Absent if Docker is too old to report it. */
   containerd?: string;
   apiVersion: string;
   cgroupDriver: string;
@@ -19,7 +19,7 @@ export interface DockerFacts {
   operatingSystem: string;
   processors: number;
   memoryBytes: number;
-  /** The node's clock minus ours, in milliseconds; the error is at most half the time of the request. */
+  /** The node's clock minus this machine's clock. `uncertainty` is half the duration of the request. Both values are in milliseconds. */
   clockOffset: { milliseconds: number; uncertainty: number };
 }
 
@@ -38,18 +38,18 @@ const engineSchema = z.object({
   SystemTime: z.string(),
 });
 
-/** dockerode's types have the signal for some calls only, but all calls accept it. */
+/** All dockerode calls accept `abortSignal`, but its types declare the option only for some calls. */
 type Abortable = Docker & {
   version(options: { abortSignal: AbortSignal }): Promise<Docker.DockerVersion>;
   info(options: { abortSignal: AbortSignal }): Promise<unknown>;
 };
 
-/** Facts about Docker and its machine, as Docker reports them. Throws CkeError as NodeDocker does. */
+/** Returns what Docker reports about itself and its machine. Throws the CkeErrors listed at NodeDocker. */
 export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
   const ask = { repeat: 'when the channel broke' } as const;
   const version = await engine.call({
     ...ask,
-    doing: 'tell its version',
+    doing: 'report its version',
     use: (docker: Abortable, abortSignal) => docker.version({ abortSignal }),
   });
   const before = Date.now();

@@ -21,17 +21,17 @@ import { withLessPatience } from './less-patience.ts';
 
 export type ContainerState = ContainerObservation['state'];
 
-/** A container with one of our names, as Docker lists it: one request returns all containers of a node. */
+/** An entry of Docker's container list. One request returns the entries for all of our containers on a node. */
 export interface ListedContainer {
   id: string;
   name: string;
   image: string;
   labels: Record<string, string>;
   state: ContainerState;
-  /** Seconds since the container was started, rounded down as Docker's list rounds; 0 when it is not running. */
+  /** Seconds since the container started, only as precise as Docker's status text (`Up 3 minutes`). 0 if it is not running. */
   upSeconds: number;
   exitCode?: number;
-  /** Seconds since the container ended by itself, rounded down as Docker's list rounds. */
+  /** Seconds since the container exited, only as precise as Docker's status text. */
   endedSeconds?: number;
 }
 
@@ -42,7 +42,7 @@ export interface InspectedContainer {
   image: string;
   labels: Record<string, string>;
   state: ContainerState;
-  /** RFC 3339; absent when it was never started. */
+  /** Start time in RFC 3339 format. Absent if the container was never started. */
   startedAt?: string;
   exitCode: number;
   /** Restarts by Docker's restart policy since the container was created. */
@@ -58,19 +58,22 @@ export interface CreateContainer {
 }
 
 /**
- * Docker on one node. All methods throw CkeError: NodeUnreachable, NodeAuthentication, NodeHostKeyChanged, DockerMissing, DockerDenied,
- * DockerForwardingOff, DockerFailed. A call that comes too late to have an effect returns a result such as `gone` instead of throwing.
+ * A client for Docker on one node. Every method can throw these CkeErrors: NodeUnreachable, NodeAuthentication, NodeHostKeyChanged,
+ * DockerMissing, DockerDenied, DockerForwardingOff, DockerFailed. If there is nothing left to do, a method returns a result such as `gone`
+ * or `already-stopped` instead of throwing.
  */
 export interface NodeDocker {
-  /** All containers with our names, running or not, ours or not. */
+  /** Lists all containers whose name is one that we use, including stopped containers and containers that somebody else created. */
   list: () => Promise<ListedContainer[]>;
   inspect: (idOrName: string) => Promise<InspectedContainer | undefined>;
-  /** Creates a container. If the name is taken, returns the existing container as `exists`. Throws ImageMissing too. */
+  /**
+   * Creates a container. If the name is taken, returns the existing container's id with the outcome `exists`. Can also throw ImageMissing.
+   */
   create: (wanted: CreateContainer) => Promise<{ outcome: 'created' | 'exists'; id: string }>;
   start: (id: string) => Promise<'started' | 'already-running' | 'gone'>;
   /** Sends SIGTERM, then SIGKILL after `graceSeconds`. */
   stop: (id: string, graceSeconds: number) => Promise<'stopped' | 'already-stopped' | 'gone'>;
-  /** Removes a stopped container; a running one is refused with DockerFailed. */
+  /** Removes a stopped container. Throws DockerFailed if the container is running. */
   remove: (id: string) => Promise<'removed' | 'being-removed' | 'gone'>;
   /** The last lines of stdout and stderr; empty when the container is gone. */
   logs: (id: string, lines: number) => Promise<string[]>;
@@ -78,19 +81,19 @@ export interface NodeDocker {
   /** Pulls an image. Throws ImageMissing when the image is not available, RegistryRefused when the login is not accepted. */
   pull: (image: string, options?: PullOptions) => Promise<void>;
   images: () => Promise<NodeImage[]>;
-  /** Removes a name from an image, and the image itself if that was its last name. Images of existing containers stay. */
+  /** Untags an image, and deletes the image if that was its last name. An image that a container still uses is kept. */
   removeImage: (image: string) => Promise<'removed' | 'in-use' | 'gone'>;
-  /** Follows what happens to containers with our names until the signal aborts; throws CkeError when the stream breaks. */
+  /** Follows the events of our containers until the signal aborts. Throws CkeError if the stream breaks. */
   events: (follow: FollowEvents) => Promise<void>;
   facts: () => Promise<DockerFacts>;
 }
 
-/** Docker's calls over one engine. */
+/** Creates the Docker client for one node. All requests go through `engine`. */
 export function createNodeDocker(engine: Engine): NodeDocker {
   let last: ListedContainer[] = [];
   /**
-   * Reuses the labels of the last list: they never change, and take kilobytes. The new copies then become garbage at once, which is cheap
-   * to collect.
+   * Lists the containers, and reuses the label objects of the previous list. A container's labels take kilobytes and never change.
+   * Dropping the new copies at once makes them cheap to garbage-collect.
    */
   const list = async () => {
     const found = await listContainers(engine);

@@ -10,21 +10,21 @@ import { dockerFailed, unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface Call<T> {
-  /** Completes "Docker could not …". */
+  /** The action for error messages. It completes the sentence "Docker could not …". */
   doing: string;
-  /** `agent` is for a request that bypasses dockerode. */
+  /** Sends the request. Only requests that bypass dockerode need `agent`. */
   use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
   /** Deadline for the whole call, in milliseconds; `deadlines.call` by default. */
   milliseconds?: number;
   /** Cancels the call. */
   signal?: AbortSignal;
-  /** Set for reads: they are repeated when the connection broke. */
+  /** Whether to retry once if the channel breaks. Enable this for reads. */
   repeat?: 'never' | 'when the channel broke';
   /** Use `stream` for answers that Docker streams, such as events and pulls. */
   channel?: 'call' | 'stream';
 }
 
-/** An error answer of Docker, with its status and message. Never leaves this folder. */
+/** An error response from Docker, with its status and message. Only code in this folder sees this type. */
 export interface DockerRefusal {
   status: number;
   because: string;
@@ -32,13 +32,16 @@ export interface DockerRefusal {
 
 export type DockerAnswer<T> = { state: 'answered'; value: T } | { state: 'refused'; refusal: DockerRefusal };
 
-/** The only place that calls dockerode, so that deadlines, cancellation and errors are the same for all calls. */
+/** Runs all Docker API calls for a node, so that they handle deadlines, cancellation and errors in the same way. */
 export interface Engine {
   readonly target: NodeTarget;
   readonly deadlines: Deadlines;
-  /** Returns error answers of Docker instead of throwing them, since the caller knows which are harmless. Throws CkeError otherwise. */
+  /**
+   * Runs a call. Returns an error response from Docker instead of throwing, because only the caller knows which statuses are harmless.
+   * Throws CkeError for any other failure.
+   */
   attempt: <T>(call: Call<T>) => Promise<DockerAnswer<T>>;
-  /** As `attempt`, but any refusal is a CkeError DockerFailed. */
+  /** Like `attempt`, but throws CkeError DockerFailed for an error response from Docker. */
   call: <T>(call: Call<T>) => Promise<T>;
   close: () => void;
 }
@@ -54,16 +57,16 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
 
   const attempt = async <T>(call: Call<T>): Promise<DockerAnswer<T>> => {
     const { channel = 'call' } = call;
-    const way = { docker: clients[channel], agent: agents[channel], connection, deadlines };
+    const transport = { docker: clients[channel], agent: agents[channel], connection, deadlines };
     try {
-      return { state: 'answered', value: await once(call, way) };
+      return { state: 'answered', value: await once(call, transport) };
     } catch (error) {
       if (call.repeat !== 'when the channel broke' || !isBroken(error))
         return await refusalOrThrow(connection, call, error);
       await sleep(50);
     }
     try {
-      return { state: 'answered', value: await once(call, way) };
+      return { state: 'answered', value: await once(call, transport) };
     } catch (error) {
       return await refusalOrThrow(connection, call, error);
     }
@@ -85,7 +88,7 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
   };
 }
 
-/** Turns an error answer of Docker into an error for people. */
+/** Turns an error response from Docker into an error for operators. */
 export function dockerRefused(target: NodeTarget, doing: string, { status, because }: DockerRefusal): CkeError {
   return dockerFailed(target, doing, `${because} (HTTP ${status})`);
 }
@@ -103,7 +106,7 @@ function client(agent: ChannelAgent): Docker {
   return new Docker(options);
 }
 
-interface Way {
+interface Transport {
   docker: Docker;
   agent: ChannelAgent;
   connection: NodeConnection;
@@ -112,7 +115,7 @@ interface Way {
 
 async function once<T>(
   { use, milliseconds, signal }: Call<T>,
-  { docker, agent, connection, deadlines }: Way,
+  { docker, agent, connection, deadlines }: Transport,
 ): Promise<T> {
   const limit = milliseconds ?? deadlines.call;
   const own = new AbortController();
@@ -138,23 +141,23 @@ async function refusalOrThrow<T>(
   const { target } = connection;
   if (error instanceof CkeError) throw error;
   const status = statusOf(error);
-  if (status !== undefined) return { state: 'refused', refusal: { status, because: sentence(error) } };
+  if (status !== undefined) return { state: 'refused', refusal: { status, because: dockerMessage(error) } };
   if (signal?.aborted === true) throw signal.reason;
-  // Finds out whether only Docker does not answer, or the whole node.
+  // After a timeout, check whether the whole node is unresponsive or only Docker.
   if (error instanceof DeadlineExceeded && !(await connection.isAnswering())) throw unreachable(target, error.message);
   if (isBroken(error) && !connection.isOpen())
-    throw unreachable(target, `the connection broke while Docker was to ${doing}`);
+    throw unreachable(target, `the connection broke during the request to ${doing}`);
   throw dockerFailed(target, doing, isBroken(error) ? 'it closed the connection' : asError(error).message);
 }
 
-/** docker-modem's errors about an answer have its status. */
+/** Returns the HTTP status that docker-modem attaches to an error, or undefined if there was no response. */
 function statusOf(error: unknown): number | undefined {
   const has = typeof error === 'object' && error !== null && 'statusCode' in error;
   return has && typeof error.statusCode === 'number' ? error.statusCode : undefined;
 }
 
 /** Docker's own message, without docker-modem's prefix. */
-function sentence(error: unknown): string {
+function dockerMessage(error: unknown): string {
   return asError(error)
     .message.replace(/^\(HTTP code \d+\) .*? - /, '')
     .trim();

@@ -16,27 +16,28 @@ import { fileContainerName } from './our-names.ts';
 import { damagedCode, hostPrefix, publishScript, setRoots } from './publish-script.ts';
 
 export interface FileContainerOptions {
-  /** The image of rivers, which has a POSIX shell and coreutils. */
+  /** The container's image. We use the rivers image, because it has a POSIX shell and coreutils. */
   image: string;
   cluster: string;
-  /** Directories to mount in addition to the roots of file sets, e.g. the directory of etcd's data. */
+  /** Extra directories to mount, e.g. etcd's data directory. The directories of the components' files (`setRoots`) are always mounted. */
   directories: string[];
 }
 
 const digestLabel = 'cke.files';
 
-/** Milliseconds for one run: a slow disk may take long to sync. */
+/** Time limit for one run of the container. A slow disk may take a long time to sync. */
 const runMilliseconds = 60_000;
 
 /**
- * Creates the container through which files are installed. The container only runs while files are published. Returns the container's id.
+ * Ensures that the file container exists and is up to date, and returns its id. We read and write a node's files through this container's
+ * mounts. The container runs only briefly, to publish uploaded files or to do another file operation.
  */
 export async function ensureFileContainer(engine: Engine, options: FileContainerOptions): Promise<string> {
-  const standing = await inspectContainer(engine, fileContainerName);
+  const existing = await inspectContainer(engine, fileContainerName);
   const request = fileContainerRequest(options);
-  if (standing !== undefined) {
-    if (standing.labels[digestLabel] === request.Labels?.[digestLabel]) return standing.id;
-    await removeContainer(engine, standing.id, 'running too');
+  if (existing !== undefined) {
+    if (existing.labels[digestLabel] === request.Labels?.[digestLabel]) return existing.id;
+    await removeContainer(engine, existing.id, 'running too');
   }
   return (await createContainer(engine, fileContainerName, request)).id;
 }
@@ -57,7 +58,7 @@ export function fileContainerRequest({
       NetworkMode: 'host',
       LogConfig: rotatedLog,
       RestartPolicy: { Name: 'no' },
-      // `z`: with `selinux-enabled` Docker labels our directories, so that containers of components can read them.
+      // `z` makes a Docker with `selinux-enabled` relabel our directories, so that the components' containers can read them.
       Binds: [
         ...[...setRoots, ...directories].map((path) => `${path}:${hostPrefix}${path}:rw,z`),
         `${cniProgramDirectory}:${hostPrefix}${cniProgramDirectory}:ro`,
@@ -69,8 +70,9 @@ export function fileContainerRequest({
 }
 
 /**
- * Runs the container once, after any run that is under way, and waits for its end. Returns `damaged` if the last check found damaged files
- * that were not installed again since. Throws CkeError DockerFailed with the script's message.
+ * Runs the container once and waits until it exits. If the container is already running, waits for that run first. Returns `damaged` if
+ * the last check found damaged files and they have not been reinstalled since. If the script fails, throws CkeError DockerFailed with the
+ * script's output.
  */
 export async function runFileContainer(engine: Engine, id: string): Promise<'sound' | 'damaged'> {
   // A run that another worker started may have missed our pending files, so the container has to run again.
@@ -78,6 +80,6 @@ export async function runFileContainer(engine: Engine, id: string): Promise<'sou
   const code = await awaitContainer(engine, id, runMilliseconds);
   if (code === 0) return 'sound';
   if (code === damagedCode) return 'damaged';
-  const said = await lastLines(engine, id, 3);
-  throw dockerFailed(engine.target, 'publish files', `exit code ${code}: ${said.join(' | ')}`);
+  const logTail = await lastLines(engine, id, 3);
+  throw dockerFailed(engine.target, 'publish files', `exit code ${code}: ${logTail.join(' | ')}`);
 }

@@ -5,22 +5,26 @@ import { CkeError } from '../../cluster/errors.ts';
 import { hostPrefix } from './publish-script.ts';
 import type { TarEntry } from './tar.ts';
 
-/** One file of a set with its content. Some files are private keys, so none of this is ever logged. */
+/** One file of a file set, with its content. Never log this object: some files are private keys. */
 export interface FileToInstall {
-  /** Public path of the file, below the set's root. */
+  /** The path at which the component reads the file. It must be below the root directory of the set. */
   path: string;
   mode: '0600' | '0644';
   bytes: Buffer;
 }
 
-/** Manifest beside the files of a generation. A retry reads it, and adopts what is already published. */
+/** Stored with each generation. A retried installation reads the manifest, and reuses the files if they are already published. */
 export interface Manifest {
   digest: string;
   certificates: IssuedCertificate[];
 }
 
+/**
+ * The files of one component, which are replaced together. Each upload of the set goes into a new directory, called a generation. To
+ * publish a generation means to point the set's `..data` link at it.
+ */
 export interface FileSet {
-  /** Name of the set: sets of one root don't share files. */
+  /** The component's name, which is also the name of the set. Two sets under the same root never share a file. */
   component: string;
   root: string;
   files: FileToInstall[];
@@ -29,7 +33,7 @@ export interface FileSet {
   by: Writer;
 }
 
-/** The operation for which something is written. */
+/** Identifies the operation that writes files. Newer operations of a cluster have higher epochs. */
 export interface Writer {
   cluster: string;
   epoch: number;
@@ -49,22 +53,22 @@ export function setDirectory({ root, component }: SetName): string {
 }
 
 /**
- * Builds the generation of a set: its files, its manifest, and a marker file that requests publication. The marker comes last, so that an
- * interrupted upload publishes nothing. Throws CkeError InvalidRequest for a path outside of the set's root.
+ * Builds the archive for a new generation: the set's files, the manifest, and a marker file that requests publication. The marker comes
+ * last, so that an interrupted upload publishes nothing. Throws CkeError InvalidRequest for a path outside the set's root.
  */
 export function generationOf(set: FileSet): Generation {
   const { root, files, manifest, by } = set;
   const home = setDirectory(set);
   const name = `..gen-${manifest.digest.slice(0, 8)}-${randomBytes(4).toString('hex')}`;
   const placed = files.map(({ path, bytes, mode }) => ({
-    path: below(root, path),
+    path: relativePath(root, path),
     bytes,
     mode: Number.parseInt(mode, 8),
   }));
   placed.push({ path: 'manifest.json', bytes: Buffer.from(JSON.stringify(manifest)), mode: 0o600 });
-  const links = files.map(({ path }) => `${below(root, path)} ${linkTarget(set, path)}\n`).join('');
+  const links = files.map(({ path }) => `${relativePath(root, path)} ${linkTarget(set, path)}\n`).join('');
   placed.push({ path: '.paths', bytes: Buffer.from(links), mode: 0o600 });
-  const modes = files.map(({ path, mode }) => `${mode.slice(1)} 0:0 ${below(root, path)}\n`).join('');
+  const modes = files.map(({ path, mode }) => `${mode.slice(1)} 0:0 ${relativePath(root, path)}\n`).join('');
   placed.push({ path: '.modes', bytes: Buffer.from(modes), mode: 0o600 });
   placed.push({ path: '.epoch', bytes: Buffer.from(`${writerText(by)}\n`), mode: 0o600 });
   placed.push({ path: '.sums', bytes: Buffer.from(placed.map(sumLine).join('')), mode: 0o600 });
@@ -87,19 +91,22 @@ export function generationOf(set: FileSet): Generation {
   };
 }
 
-/** The writer as the publishing script reads it: cluster name and epoch. */
+/** Formats a writer for the publishing script: the cluster name, a space, and the epoch. */
 export const writerText = ({ cluster, epoch }: Writer): string => `${cluster} ${epoch}`;
 
 /**
- * Target of the symbolic link at a public path. The target never changes: it leads through `..data` into whichever generation is
- * published.
+ * Returns the target of the symbolic link at `path`, where the component reads the file. The target never changes, because it goes through
+ * `..data`, which always points to the published generation.
  */
 function linkTarget({ root, component }: SetName, path: string): string {
   return posix.relative(posix.dirname(path), `${root}/.sets/${component}/..data/${posix.relative(root, path)}`);
 }
 
-/** Path below the root. The publishing script separates words by spaces, and names that begin with a dot are reserved for us. */
-function below(root: string, path: string): string {
+/**
+ * Returns `path` relative to `root`, or throws if the path is not allowed. Spaces are forbidden, because the publishing script splits on
+ * them. Top-level names that begin with a dot are reserved for our own metadata.
+ */
+function relativePath(root: string, path: string): string {
   const inside = posix.relative(root, path);
   const plain = /^[A-Za-z0-9_][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_][A-Za-z0-9._-]*)*$/;
   if (plain.test(inside) && posix.normalize(path) === path && inside !== 'manifest.json') return inside;

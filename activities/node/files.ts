@@ -29,24 +29,28 @@ import { hostPrefix, operationsFile, resolversFile, setRoots } from './publish-s
 import type { Turns } from './turns.ts';
 
 /**
- * Files on one node, managed without installing a tool there. A set is uploaded as a new generation and published by renaming a symbolic
- * link: readers see the old set or the new one, never a mix (C-02). Calls for one node run one after the other. All throw CkeError as
- * NodeDocker does; paths are those of the node.
+ * Manages files on one node, without installing any tool there. A helper container, the file container, mounts our top-level directories
+ * (the roots), and all access goes through these mounts.
+ *
+ * A file set holds the files of one component. Each version of a set is uploaded into a new directory, called a generation. Renaming a
+ * symbolic link then publishes the generation, so readers see either the old files or the new files, never a mix (C-02).
+ *
+ * Calls that change a node run one at a time. All paths are paths on the node. Every method can throw the CkeErrors listed at NodeDocker.
  */
 export interface NodeFiles {
-  /** Creates the file container, or recreates it when its image has changed. Throws ImageMissing too. */
+  /** Creates the file container, or recreates it if its image has changed. Can also throw ImageMissing. */
   prepare(): Promise<void>;
-  /** Publishes a file set. Returns the name of its generation. Throws Fenced when a newer operation has published it. */
+  /** Publishes a file set and returns the name of the new generation. Throws Fenced if a newer operation has already published the set. */
   installFileSet(set: FileSet): Promise<{ generation: string }>;
-  /** Manifest of the published generation; undefined when there is none. */
+  /** Returns the manifest of the published generation, or undefined if there is none. */
   readManifest(set: SetName): Promise<Manifest | undefined>;
-  /** Compares every published file with what was installed: content, mode, owner and link. Publishes nothing. */
+  /** Checks that every published file still has the content, mode, owner and link that it was installed with. Publishes nothing. */
   check(): Promise<Damage[]>;
-  /** Damage that the last check found, without files that were installed again since. */
+  /** Returns the damaged files that the last check found, except files that have been reinstalled since. */
   damage(): Promise<Damage[]>;
-  /** Path on the node of the file that lists its DNS servers. */
+  /** Returns the path of the resolv.conf file that lists the node's DNS servers. */
   resolvConf(): Promise<string>;
-  /** Copies missing CNI programs from an image to the node; existing ones stay. Throws ImageMissing too. */
+  /** Copies missing CNI programs from an image to the node, and keeps existing programs. Can also throw ImageMissing. */
   installCniPrograms(image: string): Promise<void>;
   makeDirectories(directories: { path: string; mode: '0700' | '0755' }[]): Promise<void>;
   /** State of an etcd data directory: `intact` when it has a write-ahead log. */
@@ -57,16 +61,18 @@ export interface NodeFiles {
   fetchFile(file: { from: string; to: string }): Promise<void>;
   stat(path: string): Promise<PathState>;
   readFile(path: string): Promise<Buffer | undefined>;
-  /** Renames within one of our roots, and creates parents of `to`. Returns `absent` if there was nothing to rename. */
+  /** Renames a path within one of our roots, and creates the parent directories of `to`. Returns `absent` if neither path exists. */
   renamePath(paths: { from: string; to: string }): Promise<'renamed' | 'already-renamed' | 'absent'>;
-  /** Removes all our file sets from the node, with their public paths. Files of others, and of newer operations, stay. */
+  /**
+   * Removes all our file sets from the node, including their symbolic links. Keeps foreign files, and files written by a newer operation.
+   */
   removeFileSets(by: Writer): Promise<void>;
   /** Removes everything at a path below one of our roots. */
   removeTree(path: string): Promise<'removed' | 'absent'>;
 }
 
-/** Time limit for a database of several gigabytes over a slow line. */
-const longestTransfer = 25 * 60_000;
+/** Time limit for one file transfer, in milliseconds. It allows for a database of several gigabytes on a slow network. */
+const transferMilliseconds = 25 * 60_000;
 
 export function createNodeFiles(engine: Engine, options: FileContainerOptions, turns: Turns): NodeFiles {
   const { inTurn } = turns;
@@ -109,9 +115,10 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
       inTurn(async () => {
         demandOneRoot(options, [to]);
         await ensureFileContainer(engine, options);
-        await writeLargeFile(engine, { from, bytes, to: hostPrefix + to, milliseconds: longestTransfer });
+        await writeLargeFile(engine, { from, bytes, to: hostPrefix + to, milliseconds: transferMilliseconds });
       }),
-    fetchFile: ({ from, to }) => readLargeFile(engine, { from: hostPrefix + from, to, milliseconds: longestTransfer }),
+    fetchFile: ({ from, to }) =>
+      readLargeFile(engine, { from: hostPrefix + from, to, milliseconds: transferMilliseconds }),
     stat,
     readFile: (path) => readArchive(engine, hostPrefix + path),
     renamePath: ({ from, to }) =>
@@ -145,29 +152,29 @@ interface Installation {
   turns: Turns;
 }
 
-/** Uploads a generation, publishes it with all other pending ones, and checks that this generation is the published one. */
+/** Uploads a generation and publishes it, together with any other pending generations. Then verifies that this generation is live. */
 async function install({ engine, options, turns }: Installation, set: FileSet): Promise<{ generation: string }> {
   const { name, entries } = generationOf(set);
   const id = await turns.inTurn(async () => {
-    const standing = await ensureFileContainer(engine, options);
+    const containerId = await ensureFileContainer(engine, options);
     await writeArchive(engine, entries);
-    return standing;
+    return containerId;
   });
   const publish = async () => void (await runFileContainer(engine, id));
   const run = await turns.shared(publish).catch((error: unknown) => ({ error }));
   const published = await statArchive(engine, `${setDirectory(set)}/..data`);
   if (published.state === 'link' && published.target.endsWith(name)) return { generation: name };
   await demandNotOutdated(engine, set);
-  // Checked last: the failure may concern another set.
+  // Report the script's failure only now, because the script may have failed on another set.
   if (run !== undefined) throw run.error;
   throw dockerFailed(
     engine.target,
     `publish the files of ${set.component}`,
-    'another generation was published meanwhile',
+    'another version of these files was published at the same time',
   );
 }
 
-/** E-02 on the node: files that a newer operation has published stay. */
+/** Throws Fenced if a newer operation has published this set. The files of a newer operation are never replaced (E-02). */
 async function demandNotOutdated(engine: Engine, set: FileSet): Promise<void> {
   const text = (await readArchive(engine, `${setDirectory(set)}/..data/.epoch`))?.toString().trim() ?? '';
   const [cluster, epoch] = text.split(' ');
@@ -194,14 +201,14 @@ async function readManifest(engine: Engine, set: SetName): Promise<Manifest | un
   }
 }
 
-/** Only our own directories are renamed or removed, and never across file systems. */
+/** Throws unless all paths are below the same root. We change only our own directories, and never rename across file systems. */
 function demandOneRoot({ directories }: FileContainerOptions, paths: string[]): void {
   const plain = paths.every((path) => posix.normalize(path) === path && /^[A-Za-z0-9._/-]+$/.test(path));
   const root = [...setRoots, ...directories].find((one) => paths.every((path) => path.startsWith(`${one}/`)));
   if (plain && root !== undefined) return;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${paths.join(' and ')}: not below one of the directories that are ours`,
+    message: `${paths.join(' and ')}: not below one of the directories that cke manages`,
     remedy: 'never',
   });
 }

@@ -8,28 +8,28 @@ import type { NodeTarget } from './target.ts';
 const greetingMilliseconds = 1_000;
 
 /**
- * Opens a stream for a login, once the server has shown that it answers: a frozen machine still accepts TCP connections. Needs no keys.
- * Throws CkeError NodeUnreachable.
+ * Opens a stream for a login, but returns it only after the server has sent data. A TCP connection alone proves nothing, because a frozen
+ * machine still accepts connections. Needs no SSH keys. Throws CkeError NodeUnreachable.
  */
 export async function openWhenGreeted(
   open: () => Promise<Duplex>,
   { target, deadlines }: { target: NodeTarget; deadlines: Deadlines },
 ): Promise<Duplex> {
   const stream = await open();
-  if (await isHeard(stream, greetingMilliseconds)) return stream;
+  if (await sendsDataWithin(stream, greetingMilliseconds)) return stream;
   stream.write('SSH-2.0-cke\r\n');
-  const answers = await isHeard(stream, deadlines.handshake);
+  const answers = await sendsDataWithin(stream, deadlines.handshake);
   stream.destroy();
   if (answers) return open();
-  // The same message as ssh2's, so that the node's blocker stays the same.
+  // Use ssh2's wording, so that the node's blocker has the same text whether this check or the login times out.
   throw unreachable(target, 'Timed out while waiting for handshake');
 }
 
 /**
- * Whether the server sends something in time; consumes no data. A stream that ends or breaks counts as heard: the login then finds out
- * why.
+ * Whether the server sends data in time. Consumes no data. Also returns true if the stream ends or breaks, because the login that follows
+ * then reports the cause.
  */
-function isHeard(stream: Duplex, milliseconds: number): Promise<boolean> {
+function sendsDataWithin(stream: Duplex, milliseconds: number): Promise<boolean> {
   return within(milliseconds, once(stream, 'readable')).then(
     () => true,
     (error: unknown) => !(error instanceof DeadlineExceeded),

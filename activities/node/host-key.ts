@@ -12,19 +12,19 @@ const rsa: ServerHostKeyAlgorithm[] = ['rsa-sha2-512', 'rsa-sha2-256'];
 const families = [ed25519, ecdsa, rsa];
 
 /**
- * Key type by fingerprint. An entry is added once a server has proved to own the key, so that the next login requests the right type at
- * once. sshd penalises our address for failed handshakes.
+ * Maps a fingerprint to its key type. An entry is added once a server has proved that it owns the key. The next login then requests the
+ * right type first, which matters because sshd penalises our address for failed handshakes.
  */
-const typesMet = new Map<string, string>();
+const knownKeyTypes = new Map<string, string>();
 
 /** Remembers the type of a server's host key. */
 export function rememberHostKey(blob: Buffer): void {
-  typesMet.set(fingerprintOf(blob), keyType(blob));
+  knownKeyTypes.set(fingerprintOf(blob), keyType(blob));
 }
 
 /**
- * Parses `SHA256:…` or an OpenSSH public key line (`ssh-ed25519 AAAA… comment`); undefined for a server that was never contacted. Throws
- * CkeError DeclarationRefused for any other text.
+ * Parses `SHA256:…` or an OpenSSH public key line (`ssh-ed25519 AAAA… comment`). Pass undefined for a server that was never contacted.
+ * Throws CkeError DeclarationRefused for any other text.
  */
 export function hostKeyPolicy(text: string | undefined): HostKeyPolicy {
   if (text === undefined) return { kind: 'unknown' };
@@ -38,7 +38,7 @@ export function hostKeyPolicy(text: string | undefined): HostKeyPolicy {
       message: 'A host key could not be read',
       got: text.slice(0, 80),
       want: 'SHA256:<43 characters>, or a line of an OpenSSH public key file',
-      fix: 'ssh-keyscan -t ed25519 ADDRESS prints the line (compare it with the console of the server)',
+      fix: 'ssh-keyscan -t ed25519 ADDRESS prints such a line (check the key on the server console before you trust it)',
       remedy: 'never',
     });
   }
@@ -52,14 +52,14 @@ export function acceptsHostKey(policy: HostKeyPolicy, blob: Buffer): boolean {
 }
 
 /**
- * The host key algorithms to offer, as alternatives to try in turn: a fingerprint does not reveal the type of its key, and a server shows
- * only one key per handshake. No algorithm based on SHA-1 is offered.
+ * Returns lists of host key algorithms to try in turn, one list per handshake. Several handshakes may be needed, because a fingerprint
+ * does not reveal the key type and a server presents only one key per handshake. No list contains an algorithm based on SHA-1.
  */
 export function hostKeyAlgorithms(policy: HostKeyPolicy): ServerHostKeyAlgorithm[][] {
   if (policy.kind === 'unknown') return [families.flat()];
   if (policy.kind === 'fingerprint') {
-    const met = familyOf(typesMet.get(spoken(policy.sha256)));
-    return met === undefined ? families : [met, ...families.filter((one) => one !== met)];
+    const knownFamily = familyOf(knownKeyTypes.get(formatFingerprint(policy.sha256)));
+    return knownFamily === undefined ? families : [knownFamily, ...families.filter((one) => one !== knownFamily)];
   }
   const family = familyOf(policy.algorithm);
   if (family === rsa) return [rsa];
@@ -75,10 +75,10 @@ export const fingerprintCommand = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.
 
 /** `SHA256:…` as ssh-keygen -l prints it. */
 export function fingerprintOf(blob: Buffer): string {
-  return spoken(sha256(blob));
+  return formatFingerprint(sha256(blob));
 }
 
-function spoken(digest: Buffer): string {
+function formatFingerprint(digest: Buffer): string {
   return `SHA256:${digest.toString('base64').replace(/=+$/, '')}`;
 }
 
@@ -87,10 +87,10 @@ export function publicKeyLine(blob: Buffer): string {
   return `${keyType(blob)} ${blob.toString('base64')}`;
 }
 
-/** The expected key in the format of ssh-keygen, for people. */
+/** Describes the expected key for an error message, as a fingerprint in the format of ssh-keygen. */
 export function describePolicy(policy: HostKeyPolicy): string {
   if (policy.kind === 'unknown') return 'any key, pinned on first contact';
-  return policy.kind === 'key' ? fingerprintOf(policy.blob) : spoken(policy.sha256);
+  return policy.kind === 'key' ? fingerprintOf(policy.blob) : formatFingerprint(policy.sha256);
 }
 
 function keyType(blob: Buffer): string {

@@ -23,14 +23,14 @@ export interface RegistryLogin {
 
 export interface PullOptions {
   auth?: RegistryLogin;
-  /** The fix for a refused login. */
+  /** The advice to show the operator if the registry refuses the login. */
   cure?: string;
   signal?: AbortSignal;
-  /** Called with Docker's progress messages, often. */
+  /** Called for each of Docker's frequent progress messages. */
   onProgress?: (status: string) => void;
 }
 
-/** dockerode's types lack the signal here. */
+/** dockerode's types do not declare the `abortSignal` option of `listImages`. */
 type Abortable = Docker & { listImages(options: { abortSignal: AbortSignal }): Promise<Docker.ImageInfo[]> };
 
 export async function hasImage(engine: Engine, image: string): Promise<boolean> {
@@ -71,17 +71,17 @@ export async function removeImage(engine: Engine, image: string): Promise<'remov
 const progressSchema = z.object({ status: z.string().optional(), error: z.string().optional() });
 
 /**
- * Messages for a wrong or missing login, from registries and from Docker: often a single word such as `denied`, or the HTTP status.
- * `permission denied`, which is about files, is excluded.
+ * Matches the messages that registries and Docker give for a wrong or missing login. Such a message is often just a word like `denied`, or
+ * an HTTP status. Does not match `permission denied`, which is a file system error.
  */
-const wantsLogin =
+const loginRequired =
   /unauthorized|unauthenticated|authentication required|no basic auth credentials|incorrect username or password|(^|: )denied(:|$)|access denied|insufficient_scope|not authorized|403 forbidden|http 40[13]|authorization token/i;
 
-/** Registries answer the same for a private repository and for one that does not exist. */
+/** Matches the messages that registries give both for a private repository and for a repository that does not exist. */
 const mayBeMissing = /repository does not exist|requested access to the resource is denied/i;
 
-/** Docker Hub limits pulls without a login per address. */
-const pulledTooMuch = /toomanyrequests|pull rate limit/i;
+/** Matches Docker Hub's rate limit, which counts anonymous pulls per IP address. */
+const rateLimited = /toomanyrequests|pull rate limit/i;
 
 /**
  * Pulls one image by tag or digest. Throws CkeError ImageMissing when the image is not available, RegistryRefused when the login is not
@@ -117,8 +117,8 @@ export async function pullImage(
 /** Turns Docker's message about a failed pull into an error. */
 export function pullFailed(target: NodeTarget, refusal: RegistryRefusal): CkeError {
   const { image, got, cure = 'docker login' } = refusal;
-  if (pulledTooMuch.test(got)) return imageMissing(target, { image, got, fix: `wait some hours, or ${cure}` });
-  if (!wantsLogin.test(got)) return imageMissing(target, { image, got });
+  if (rateLimited.test(got)) return imageMissing(target, { image, got, fix: `wait some hours, or ${cure}` });
+  if (!loginRequired.test(got)) return imageMissing(target, { image, got });
   if (!mayBeMissing.test(got)) return registryRefused(target, refusal);
   return registryRefused(target, { ...refusal, cure: `if ${image} is the right name, ${cure}` });
 }

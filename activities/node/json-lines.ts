@@ -25,8 +25,8 @@ export async function readJsonLines(stream: Readable, { idle, onLine }: JsonLine
   }
 }
 
-/** dockerode's type of an answer lacks `destroy`, which frees the channel. */
+/** Narrows a dockerode response to `Readable`. dockerode's own type lacks `destroy`, which we need to free the SSH channel. */
 export function destroyable(stream: NodeJS.ReadableStream): Readable {
   if (stream instanceof Readable) return stream;
-  throw new TypeError('the answer is no stream');
+  throw new TypeError('the response is not a stream');
 }

@@ -1,19 +1,22 @@
 import { DeadlineExceeded, within } from './deadlines.ts';
 
-/** After this many failures in a row, the next call is expected to fail, too. A single failure may come from our own busy process. */
-const expectedAfter = 2;
+/**
+ * After this many consecutive failures, the next call is expected to fail too. One failure is not enough, because it may only mean that
+ * this process was busy.
+ */
+const failureThreshold = 2;
 
 const patienceMilliseconds = 1_000;
 
 /**
- * Wraps a request to a server. After two failures in a row, callers wait only one second and then get the last failure, so that a slow
- * node does not delay all others. The next successful answer, however late, restores the normal deadline.
+ * Wraps a request so that a slow node does not delay the other nodes. After two consecutive failures, callers wait at most one second. If
+ * no answer arrives in that second, they get the previous error. Any successful answer, even a late one, restores the normal deadline.
  */
 export function withLessPatience<T>(ask: () => Promise<T>): () => Promise<T> {
   let failures = 0;
   let last: unknown;
   return async () => {
-    const isExpected = failures >= expectedAfter;
+    const isExpected = failures >= failureThreshold;
     const answer = ask();
     answer.then(
       () => (failures = 0),

@@ -1,6 +1,6 @@
 /**
- * The lines in Docker's log stream, in which each frame has an 8-byte header: stream number, three zeros, length. If a frame was cut off,
- * the part that arrived is used.
+ * Splits Docker's log stream into lines. Each frame of the stream has an 8-byte header: the stream number, three zeros, and the length. If
+ * a frame is truncated, the part that arrived is used.
  */
 export function logLines(bytes: Buffer): string[] {
   const parts: Buffer[] = [];

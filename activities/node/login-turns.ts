@@ -1,25 +1,25 @@
-/** Maximum number of concurrent logins. Each blocks this process for about 6 ms. */
-const atOnce = 20;
+/** Maximum number of concurrent SSH logins. Each login blocks this process for about 6 ms. */
+const maxConcurrentLogins = 20;
 
-/** A queued login. */
+/** The priority and state of an SSH login in the queue. */
 export interface LoginTicket {
-  /** A login comes last if only a stream needs it, such as the watch's event stream. */
+  /** What needs the login. A login for a Docker call goes before a login that only a stream needs, such as Docker's event stream. */
   wantedBy: 'a stream' | 'a call';
   /** While the login is queued, deadlines of the calls that wait for it are suspended. */
   state: 'queued' | 'not queued';
 }
 
-interface Waiting {
+interface QueuedLogin {
   ticket: LoginTicket;
   begin: () => void;
 }
 
-const waiting: Waiting[] = [];
+const waiting: QueuedLogin[] = [];
 let running = 0;
 
 /**
- * Runs logins a few at a time, beginning with the logins that a call is waiting for. `giveWay` lets the next login begin before the
- * current login has ended, because a silent server costs this process nothing.
+ * Runs a login when a slot is free. Logins that a call is waiting for go first. A login can call `giveWay` to free its slot early, which
+ * is useful when the server is silent, because waiting costs this process no CPU time.
  */
 export async function loginInTurn<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
   ticket.state = 'queued';
@@ -39,7 +39,7 @@ export async function loginInTurn<T>(ticket: LoginTicket, login: (giveWay: () =>
 }
 
 function beginNext(): void {
-  if (running >= atOnce) return;
+  if (running >= maxConcurrentLogins) return;
   const urgent = waiting.findIndex(({ ticket }) => ticket.wantedBy === 'a call');
   const [next] = waiting.splice(Math.max(0, urgent), 1);
   if (next === undefined) return;
