@@ -5,37 +5,38 @@ import { createTurn, takingTurn } from './turn.ts';
 
 const beatMilliseconds = 2_000;
 
-/** Longest message of an unexpected error that is stored; the rest stays in this process. */
-const unforeseenLength = 200;
+/** Maximum number of characters that are stored of an unexpected error's message. The rest never leaves this process. */
+const maxUnexpectedMessageLength = 200;
 
 type AnyActivity = (input: never) => Promise<unknown>;
 
 /** Limit on the attempts of an activity. Attempts whose worker crashed don't count. */
-const mostAttempts = 4;
+const defaultMaxAttempts = 4;
 
 interface Attempts {
   attempts?: number;
-  /** Limit on attempts while Vault is sealed or unreachable. It is low, so that the operation soon ends and names the reason. */
+  /** Limit on attempts while Vault is sealed or unreachable. A low limit lets the operation fail early and report the reason. */
   withoutVault?: number;
 }
 
 /**
- * Wraps every activity. The wrapper sends heartbeats, so that a crashed worker is noticed within seconds, and turns errors into failures:
- * our error code as the type, a message for people, and no cause. A failure is final once the attempt number reaches `attempts`.
- * Temporal's own limit is higher, because it also counts attempts whose worker crashed.
+ * Wraps every activity. The wrapper sends heartbeats, so that Temporal notices a crashed worker within seconds. It also converts errors
+ * into Temporal failures, which have our error code as their type, a readable message, and no `cause`.
+ * A failure is not retried once the attempt number reaches `attempts`. Temporal's own limit is higher, because Temporal also counts
+ * attempts whose worker crashed.
  */
 export function asActivities<T extends object>(
   activities: T,
-  { attempts = mostAttempts, withoutVault = attempts }: Attempts = {},
+  { attempts = defaultMaxAttempts, withoutVault = attempts }: Attempts = {},
 ): T {
   const wrapped = Object.entries(activities).map(([name, activity]) => [
     name,
-    beating(activity as AnyActivity, { attempts, withoutVault }),
+    wrapActivity(activity as AnyActivity, { attempts, withoutVault }),
   ]);
   return Object.fromEntries(wrapped) as T;
 }
 
-function beating(activity: AnyActivity, { attempts, withoutVault }: Required<Attempts>): AnyActivity {
+function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<Attempts>): AnyActivity {
   return async (input) => {
     const context = Context.current();
     const turn = createTurn();
@@ -58,7 +59,7 @@ function isWithoutVault(error: unknown): boolean {
   return error instanceof CkeError && ['VaultSealed', 'VaultUnreachable'].includes(error.complaint.code);
 }
 
-/** Turns what an activity threw into what Temporal stores. For an unexpected error, only one redacted line is stored. */
+/** Converts an activity's error into the failure that Temporal stores. Of an unexpected error, only the redacted first line is kept. */
 export function asFailure(error: unknown, turn: 'may retry' | 'last attempt' = 'may retry'): Error {
   if (error instanceof ApplicationFailure) return error;
   if (error instanceof Error && error.name === 'CancelledFailure') return error;
@@ -82,5 +83,5 @@ function redact(text: string): string {
   return line
     .replace(/hv[sbr]\.[\w-]+/g, '<token>')
     .replace(/-----BEGIN.*/g, '<pem>')
-    .slice(0, unforeseenLength);
+    .slice(0, maxUnexpectedMessageLength);
 }

@@ -1,13 +1,13 @@
-/** Alarms within this time become one signal. */
+/** Alarms that are raised within this time are merged into one signal to the cluster's workflow. */
 const debounceMilliseconds = 30;
 
-/** Longest delay of repeated alarms. */
+/** Upper limit on the delay of a repeated alarm. */
 const longestDelayMilliseconds = 60_000;
 
 /** After this time without an alarm, the next alarm with the same key is not delayed. */
 const forgetMilliseconds = 120_000;
 
-/** A container that ran this long is not in a crash loop. After the same time Docker resets its restart delay. */
+/** A container that ran for this long is not in a crash loop. Docker uses the same time to reset its restart delay. */
 const steadyMilliseconds = 10_000;
 
 export interface Alarm {
@@ -16,23 +16,23 @@ export interface Alarm {
   because: string;
 }
 
-interface Source {
+interface AlarmHistory {
   raised: number;
   lastAt: number;
 }
 
 export interface Alarms {
   raise: (alarm: Alarm) => void;
-  /** Notes a start, so that a crash after a long healthy run is not taken for a crash loop. */
+  /** Records that a container started, so that a crash after a long healthy run is not mistaken for a crash loop. */
   started: (key: string) => void;
 }
 
 /**
- * Collects alarms and wakes the cluster: at once for the first alarms of a key, with a growing delay for repeated alarms, since a crash
- * loop must not make the cluster reconcile without end.
+ * Collects alarms and wakes the cluster's workflow. The first alarms with a given key wake the workflow at once. Further alarms with that
+ * key are delayed more and more, so that a crash loop does not cause endless reconciliation.
  */
 export function createAlarms(wake: (because: string) => void, now: () => number = Date.now): Alarms {
-  const sources = new Map<string, Source>();
+  const sources = new Map<string, AlarmHistory>();
   const startedAt = new Map<string, number>();
   const waiting = new Map<string, string>();
   let timer: NodeJS.Timeout | undefined;
@@ -69,7 +69,7 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
   };
 }
 
-/** The first four alarms are not delayed: a few restarts, by hand or by a reboot, are not a crash loop yet. */
+/** The first four alarms are not delayed, because a few restarts (manual, or caused by a reboot) are not a crash loop yet. */
 function delayAfter(raised: number): number {
   if (raised < 4) return debounceMilliseconds;
   return Math.min(longestDelayMilliseconds, 1_000 * 2 ** (raised - 3));

@@ -20,15 +20,15 @@ import { isOpen, type AnswerInput, type ApprovalRecord } from './store/approvals
 import type { StoredDeclaration } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 
-/** Length of a fingerprint in hexadecimal digits (80 bits). People may have to compare fingerprints. */
+/** Length of a fingerprint in hexadecimal digits (80 bits). It is short because people may have to compare fingerprints by eye. */
 const fingerprintLength = 20;
 
-/** A short hash of a text, for people. */
+/** Hashes a text into a fingerprint that is short enough for people to read. */
 export function shortHashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, fingerprintLength);
 }
 
-/** The recorded answers that are valid now, as decide() takes them. */
+/** Converts the approval records that are still valid into the input of decide(). */
 export function approvalFacts(
   records: ApprovalRecord[],
   revision: number,
@@ -52,16 +52,16 @@ export function approvalFacts(
   };
 }
 
-/** A recorded question without its answer, for plans and reports. */
+/** Returns a recorded approval request without its answer, for use in plans and reports. */
 export function pendingOf(record: ApprovalRecord): PendingApproval {
   const { requestedAt: _at, answer: _answer, spentAt: _spent, ...pending } = record;
   return pending;
 }
 
-/** Campaigns go on after the cluster has converged, so approvals that they wait for are kept. */
+/** A campaign (a long-running workflow, such as a CA rotation) continues after the cluster has converged, so its approvals are kept. */
 const kindsOfCampaigns = [rotationKind, exclusionKind];
 
-/** Approvals that are not needed any more once the cluster has converged. */
+/** Returns the fingerprints of granted approvals that are no longer needed because the cluster has converged. */
 export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = [] }: Plan, now: Date): string[] {
   if (phase !== 'converged' || pending.length > 0) return [];
   return records
@@ -69,11 +69,11 @@ export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = 
     .map(({ fingerprint }) => fingerprint);
 }
 
-/** Records people's answers to questions. */
+/** Creates the activities that request approvals and record people's answers. */
 export function approvalActivities({ store }: { store: AnswerStore }): ApprovalActivities {
   return {
     answerApproval: async ({ cluster, ...answer }) => {
-      if (answer.answer === 'approved') await demandAnother(store, cluster, answer);
+      if (answer.answer === 'approved') await demandOtherApprover(store, cluster, answer);
       return pendingOf(await store.approvals.answer(cluster, answer));
     },
 
@@ -103,13 +103,17 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
 type AnswerStore = Pick<Store, 'approvals' | 'declarations' | 'inventory'>;
 
 /** @throws CkeError ApprovalRefused when the policy in force forbids people to approve a change that they requested */
-async function demandAnother(store: AnswerStore, cluster: string, { fingerprint, by }: AnswerInput): Promise<void> {
+async function demandOtherApprover(
+  store: AnswerStore,
+  cluster: string,
+  { fingerprint, by }: AnswerInput,
+): Promise<void> {
   if ((await store.approvals.policy(cluster))?.by_another_person !== true) return;
   const question = (await store.approvals.list(cluster)).find((one) => one.fingerprint === fingerprint);
   if (question === undefined) return;
-  const askers = await askersOf(store, cluster, question);
-  if (askers.length === 0) throw unknownAsker(question);
-  if (!askers.includes(by)) return;
+  const requesters = await requestersOf(store, cluster, question);
+  if (requesters.length === 0) throw unknownRequester(question);
+  if (!requesters.includes(by)) return;
   throw new CkeError({
     code: 'ApprovalRefused',
     message: `${by} can’t approve this change: ${by} asked for it`,
@@ -121,33 +125,36 @@ async function demandAnother(store: AnswerStore, cluster: string, { fingerprint,
 }
 
 /**
- * The people who requested the change that awaits approval: they ran the command, or last edited that part of the declaration. Edits of
- * other parts don't count. The list is empty when nobody is on record.
+ * Returns the people who requested the change that awaits approval. A requester either ran the command, or was the last to edit the
+ * affected part of the declaration. Edits of other parts don't count. The list is empty if no requester is on record.
  */
-async function askersOf(store: AnswerStore, cluster: string, question: ApprovalRecord): Promise<string[]> {
+async function requestersOf(store: AnswerStore, cluster: string, question: ApprovalRecord): Promise<string[]> {
   if (question.askedBy !== undefined) return [question.askedBy];
   const latest = await store.declarations.get(cluster, question.revision);
   if (latest === undefined) return [];
-  const askers: string[] = [];
+  const requesters: string[] = [];
   let opened: Declaration | undefined;
   let parts = partsAskedAbout(question);
   let authors = await authorsOf(store, cluster, latest);
   for (let revision = latest.revision - 1; parts.length > 0; revision -= 1) {
     const before = await store.declarations.get(cluster, revision);
-    if (before === undefined) return [...askers, ...authors];
+    if (before === undefined) return [...requesters, ...authors];
     const others = await authorsOf(store, cluster, before);
-    // Skips revisions by the same people: opening a declaration of a thousand nodes takes seconds.
+    // Skip revisions with the same authors, because parsing a declaration of a thousand nodes takes seconds.
     if (isDeepStrictEqual(others, authors)) continue;
     const is = (opened ??= declarationOf(cluster, latest));
     const was = declarationOf(cluster, before);
     const unchanged = parts.filter((part) => isDeepStrictEqual(part(is), part(was)));
-    if (unchanged.length < parts.length) askers.push(...authors);
+    if (unchanged.length < parts.length) requesters.push(...authors);
     [parts, authors] = [unchanged, others];
   }
-  return askers;
+  return requesters;
 }
 
-/** The people who applied a revision. If an inventory generated it, they include whoever set the template or approved the removals. */
+/**
+ * Returns the people who applied a revision. If the revision was generated from an inventory, the list includes the person who set the
+ * template and the person who approved the node removals.
+ */
 async function authorsOf(
   { inventory }: AnswerStore,
   cluster: string,
@@ -159,13 +166,13 @@ async function authorsOf(
   return [appliedBy, setBy, generated.groups?.['approver']].filter((name) => name !== undefined);
 }
 
-function unknownAsker(question: ApprovalRecord): CkeError {
+function unknownRequester(question: ApprovalRecord): CkeError {
   return new CkeError({
     code: 'ApprovalRefused',
     message: 'nobody can approve this change: there is no record of who requested it',
     got: describeSubject(question),
     want: 'the approval of another person (approvals.by_another_person)',
-    fix: 'ask for it again with cke-client: apply the declaration with a changed comment, or set the resource and delete it again',
+    fix: 'request the change again with cke-client: apply the declaration with a changed comment, or set the resource and delete it again',
     remedy: 'never',
   });
 }

@@ -24,9 +24,12 @@ export interface RestorePorts extends DownloadPorts {
   credentials: OwnCredentials;
 }
 
-type Begun = Exclude<EtcdRecord, { state: 'never' }>;
+type ExistingEtcdRecord = Exclude<EtcdRecord, { state: 'never' }>;
 
-/** Orders a restore by changing the record. The next operation carries out the restore, and a later operation can resume it. */
+/**
+ * Creates the activity that requests a restore. The activity only writes the request into the cluster's etcd record in the store. The next
+ * operation carries out the restore, and a later operation can resume it.
+ */
 export function restoreActivities(ports: RestorePorts): RestoreActivities {
   return {
     async beginRestore(order) {
@@ -37,13 +40,13 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
   };
 }
 
-/** A restore from the bucket: the snapshot is downloaded, and kept until the restore is done or refused. */
+/** Begins a restore from the bucket. The downloaded snapshot is kept until the restore is done or refused. */
 async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
   const place = placeHere(pathOfDownload(ports, declaration, order.place));
   const known = demandBorn(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
   const isOrdered = known.state === 'started' && known.restore?.place === place;
-  // Checked before gigabytes are downloaded.
+  // Check the quorum first, so that gigabytes are not downloaded for a restore that is then refused.
   if (!isOrdered) await demandLostQuorum(ports, declaration, { order, known });
   const snapshot = await download(ports, declaration, order.place);
   try {
@@ -54,64 +57,78 @@ async function beginFromBucket(ports: RestorePorts, declaration: Declaration, or
   }
 }
 
-interface Beginning {
+interface RestoreInput {
   order: RestoreOrder;
   snapshot: SnapshotFile;
 }
 
-async function begin(ports: RestorePorts, declaration: Declaration, { order, snapshot }: Beginning): Promise<void> {
+async function begin(ports: RestorePorts, declaration: Declaration, { order, snapshot }: RestoreInput): Promise<void> {
   const { cluster, place, by } = order;
   const { store } = ports;
   const { record, version } = await store.records.getEtcdRecord(cluster);
   const known = demandBorn(cluster, record);
   if (known.state === 'started' && known.restore?.digest === snapshot.digest) {
     if (known.restore.place === place) return;
-    // The same snapshot in another place: another worker restores, or the file was moved.
+    // The same snapshot is now at another location, because another worker took over the restore or the file was moved.
     const moved: EtcdRecord = { ...known, restore: { ...known.restore, place } };
     await store.records.putEtcdRecord(cluster, moved, { version, epoch: await store.epochs.current(cluster) });
     return;
   }
   await demandLostQuorum(ports, declaration, { order, known });
-  // The new epoch locks out running operations: their changes would be lost in the restore.
+  // Acquiring a new fencing epoch locks out running operations, whose changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
   const { token, memberships } = founding(declaration);
   const restored: EtcdRecord = {
     state: 'started',
     token,
-    memberships: { ...leftBehind(declaration, known), ...memberships },
+    memberships: { ...formerMemberships(declaration, known), ...memberships },
     restore: { place, digest: snapshot.digest, by, at: new Date().toISOString(), before: directoriesOf(known) },
   };
   await store.records.putEtcdRecord(cluster, restored, { version, epoch });
 }
 
-/** Members on nodes that are not control planes any more count as removed. They are cleaned when their nodes can be reached. */
-function leftBehind(declaration: Declaration, { memberships }: Begun): Record<string, Membership> {
+/** Marks the members on former control planes as removed. They are cleaned up once their nodes are reachable. */
+function formerMemberships(declaration: Declaration, { memberships }: ExistingEtcdRecord): Record<string, Membership> {
   const masters = new Set(controlPlaneNames(declaration));
   const others = Object.entries(memberships).filter(([name]) => !masters.has(name));
   return Object.fromEntries(others.map(([name, one]) => [name, { ...one, state: 'removed' as const }]));
 }
 
-/** The data directories that held the cluster's data before the restore. The new directories of an unfinished restore hold no data. */
-function directoriesOf({ state, memberships, restore }: Begun): Record<string, string> {
+/**
+ * Returns the directories that held the cluster's data before the restore. If an earlier restore is unfinished, returns the directories
+ * from before that restore, because its new directories hold no data.
+ */
+function directoriesOf({ state, memberships, restore }: ExistingEtcdRecord): Record<string, string> {
   if (state === 'started' && restore !== undefined) return restore.before;
   return Object.fromEntries(Object.entries(memberships).map(([node, { directory }]) => [node, directory]));
 }
 
-interface Asked {
+interface QuorumCheck {
   order: Omit<RestoreOrder, 'place' | 'by'>;
-  known: Begun;
-}
-
-/** @throws CkeError QuorumAtRisk with the numbers, or an error of a node that can't be reached */
-export async function demandLostQuorum(ports: RestorePorts, declaration: Declaration, asked: Asked): Promise<void> {
-  demandAllowed(asked.order, await factsOf(ports, declaration, asked));
+  known: ExistingEtcdRecord;
 }
 
 /**
- * What is known of the quorum. Unreachable control planes are tolerated only if the other members form a quorum.
+ * Checks that etcd may be restored: its quorum must be lost, and a person must have accepted the loss of writes.
+ * @throws CkeError QuorumAtRisk with the member counts, or an error that names the unreachable nodes
+ */
+export async function demandLostQuorum(
+  ports: RestorePorts,
+  declaration: Declaration,
+  check: QuorumCheck,
+): Promise<void> {
+  demandAllowed(check.order, await factsOf(ports, declaration, check));
+}
+
+/**
+ * Collects the facts about etcd's quorum. Unreachable control planes are tolerated only if the other members form a quorum.
  * @throws CkeError that names the unreachable control planes
  */
-async function factsOf(ports: RestorePorts, declaration: Declaration, { order, known }: Asked): Promise<RestoreFacts> {
+async function factsOf(
+  ports: RestorePorts,
+  declaration: Declaration,
+  { order, known }: QuorumCheck,
+): Promise<RestoreFacts> {
   const { loss, lost = [] } = order;
   const rest = { snapshotRevision: undefined, currentRevision: undefined, loss };
   const { running, silent } = await runningMembers(ports, declaration, lost);
@@ -121,13 +138,16 @@ async function factsOf(ports: RestorePorts, declaration: Declaration, { order, k
     throw silentControlPlanes(declaration.name, silent, lost);
   if (voters !== undefined) return { ...rest, voters };
   const total = Object.values(known.memberships).filter(({ state }) => state !== 'removed').length;
-  // If a majority runs but can't be queried, it may still have a quorum, so a person has to check first. One of the recorded members may
-  // be a learner without a vote.
+  // If a majority of the members is running but can't be queried, etcd may still have a quorum, so a person has to check first. The
+  // majority is computed from `total - 1`, because one of the recorded members may be a learner, which has no vote.
   if (running.length >= quorum(Math.max(1, total - 1))) return { ...rest, voters: undefined, running };
   return { ...rest, voters: { synced: running.length, total } };
 }
 
-/** The member list was just read through a quorum. So a member that runs, but can't be reached from here, is not lost. */
+/**
+ * Counts the voters. A running member counts as in sync even if this worker can't reach it, unless it has a CORRUPT alarm. Such a member
+ * is not considered lost, because the member list was just read through a quorum.
+ */
 function votersIn(members: readonly EtcdMember[], running: readonly string[]): { synced: number; total: number } {
   const voters = members.filter(({ role }) => role === 'voter');
   const alive = voters.filter(
@@ -138,7 +158,7 @@ function votersIn(members: readonly EtcdMember[], running: readonly string[]): {
 }
 
 /** @throws CkeError QuorumAtRisk */
-function demandAllowed({ cluster }: Asked['order'], facts: RestoreFacts): void {
+function demandAllowed({ cluster }: QuorumCheck['order'], facts: RestoreFacts): void {
   const verdict = mayRestore(facts);
   if (verdict.kind === 'allowed') return;
   throw new CkeError({
@@ -147,17 +167,17 @@ function demandAllowed({ cluster }: Asked['order'], facts: RestoreFacts): void {
     fix:
       mayRestore({ ...facts, loss: 'accepted' }).kind === 'allowed'
         ? 'add --accept-loss, if writes made after the snapshot may be lost'
-        : 'cke-client status shows the state of the members; etcd that still has its quorum needs no restore',
+        : 'cke-client status shows the state of the members; no restore is needed while etcd has its quorum',
     remedy: 'never',
   });
 }
 
-export function demandBorn(cluster: string, record: EtcdRecord): Begun {
+export function demandBorn(cluster: string, record: EtcdRecord): ExistingEtcdRecord {
   if (record.state === 'done' || (record.state === 'started' && record.restore !== undefined)) return record;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${cluster} has no etcd yet that could be restored`,
-    fix: 'cke-client reconcile --wait builds one',
+    message: `${cluster} has no etcd to restore yet`,
+    fix: 'cke-client reconcile --wait builds the cluster, including its etcd',
     remedy: 'never',
   });
 }

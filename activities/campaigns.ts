@@ -18,8 +18,9 @@ interface CampaignPorts {
 }
 
 /**
- * Activities of campaigns: they change the cluster's desired state, and watch the progress. Only reconcile acts on the cluster, so that
- * the safety rules are checked in one place.
+ * Creates the activities of campaigns. A campaign is a long-running workflow, such as a reboot or a certificate renewal. It only changes
+ * the cluster's desired state and watches the progress. Reconciliation alone acts on the cluster, so that the safety rules are checked in
+ * one place.
  */
 export function campaignActivities({ store, declarations, observe }: CampaignPorts): CampaignActivities {
   return {
@@ -34,8 +35,14 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async askForRenewal({ cluster, kind, node, by, id }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       if (node !== undefined && nodeNamed(declaration, node) === undefined) throw notDeclared(cluster, node);
-      const wish = { by, id, at: new Date().toISOString(), ...(kind && { kind }), ...(node !== undefined && { node }) };
-      return { generation: await store.rotations.ask(cluster, wish) };
+      const request = {
+        by,
+        id,
+        at: new Date().toISOString(),
+        ...(kind && { kind }),
+        ...(node !== undefined && { node }),
+      };
+      return { generation: await store.rotations.ask(cluster, request) };
     },
 
     async lookAtRenewal({ cluster, generation, ...scope }) {
@@ -47,7 +54,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async lookAtReplacement({ cluster, old, replacement }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       if (nodeNamed(declaration, old) !== undefined || nodeNamed(declaration, replacement) === undefined)
-        throw overtaken({ old, replacement });
+        throw replacementSuperseded({ old, replacement });
       const observation = await observeCluster(observe, declaration);
       const { steps, waits, blockers, pending = [], notes = [] } = decide({ declaration, observation, setAside: [] });
       const open = steps.length + waits.length + blockers.length + pending.length;
@@ -83,13 +90,13 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
       await store.reboots.cancel(cluster, node);
     },
 
-    async askForRepair({ cluster, machine, ...wish }) {
+    async askForRepair({ cluster, machine, ...request }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      if (operationOf(declaration, wish) === undefined)
-        throw new CkeError({ code: 'InvalidRequest', message: `${cluster}: ${undeclared(wish)}`, remedy: 'never' });
+      if (operationOf(declaration, request) === undefined)
+        throw new CkeError({ code: 'InvalidRequest', message: `${cluster}: ${undeclared(request)}`, remedy: 'never' });
       const address = machineAddress(declaration, machine);
-      const standing = await store.repairs.ask(cluster, { ...wish, address, source: 'person' });
-      demandSameRepair({ cluster, machine }, standing, wish);
+      const queued = await store.repairs.ask(cluster, { ...request, address, source: 'person' });
+      demandSameRepair({ cluster, machine }, queued, request);
     },
 
     async lookAtRepair({ cluster, machine }) {
@@ -101,7 +108,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
       if (one === undefined) return { stage: 'deleted', because: 'its entry was deleted', isNext: false };
       const isActive = Object.values(records.repairs ?? {}).some(hasTurn);
       const isFirst = !isActive && all.find(({ stage }) => stage === 'queued') === one;
-      const isNext = isFirst || isForgotten(records.repairs?.[address]);
+      const isNext = isFirst || isCheckOverdue(records.repairs?.[address]);
       return { stage: one.stage, because: one.because, isNext };
     },
 
@@ -113,9 +120,10 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
 }
 
 /**
- * Whether a machine under repair was not checked for two minutes. Then the cluster's workflow has to be woken, since its interval is long.
+ * Whether a machine under repair has not been checked for two minutes. If so, the cluster's workflow must be woken, because its next
+ * periodic run may be a long time away.
  */
-function isForgotten(record: RepairRecord | undefined): boolean {
+function isCheckOverdue(record: RepairRecord | undefined): boolean {
   if (record === undefined || !hasTurn(record)) return false;
   return Date.now() - Date.parse(record.unhealthyAt ?? record.at) > 120_000;
 }
@@ -126,7 +134,7 @@ function rotationState({ certificates, unknown }: CertificatesView, generation: 
   if (first !== undefined)
     return {
       state: 'going on',
-      because: `${certificates.length - old.length} of ${certificates.length} are new; next ${first.kind} on ${first.node}`,
+      because: `${certificates.length - old.length} of ${certificates.length} are new; next is ${first.kind} on ${first.node}`,
     };
   const [unseen] = unknown;
   if (unseen !== undefined) return { state: 'going on', because: unseen.because };
@@ -142,11 +150,11 @@ function notDeclared(cluster: string, node: string): CkeError {
   });
 }
 
-function overtaken({ old, replacement }: { old: string; replacement: string }): CkeError {
+function replacementSuperseded({ old, replacement }: { old: string; replacement: string }): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `the declaration was changed meanwhile: it no longer replaces ${old} with ${replacement}`,
-    fix: 'cke-client status shows what is wanted now',
+    message: `the declaration was changed during the replacement: it no longer replaces ${old} with ${replacement}`,
+    fix: 'cke-client status shows the current desired state',
     remedy: 'never',
   });
 }

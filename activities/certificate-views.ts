@@ -13,7 +13,7 @@ interface CertificateViewPorts {
   observe: ObservePorts;
 }
 
-/** Read-only activities about certificates and files. */
+/** Creates the read-only activities that list certificates and check the files on nodes. */
 export function certificateViewActivities({
   declarations,
   observe,
@@ -45,7 +45,9 @@ export function certificateViewActivities({
   };
 }
 
-/** The result of a check is stored on the node, where every worker can read it. */
+/**
+ * Checks a node's files, and returns `because` if the check could not run. The findings are stored on the node for every worker to read.
+ */
 async function check(
   { nodes }: ObservePorts,
   declaration: Declaration,

@@ -21,11 +21,11 @@ export interface DeclarationChange {
   /** Absent for the first declaration of a cluster. */
   accepted: Declaration | undefined;
   wished: Declaration;
-  /** Names of control planes whose machines are gone for good, so that etcd has lost its quorum. */
+  /** Names of the control planes whose machines are permanently lost. Their loss has cost etcd its quorum. */
   lost?: readonly string[] | undefined;
 }
 
-/** What the rules read; `view` and `operation` are called only when a rule needs them. */
+/** The data sources of the change rules. `view` and `operation` are called only when a rule needs them. */
 export interface ChangePorts {
   store: Pick<Store, 'declarations' | 'records'>;
   view(): Promise<ClusterView>;
@@ -34,8 +34,8 @@ export interface ChangePorts {
 }
 
 /**
- * Returns the reasons to refuse a change, or an empty list if it may be accepted. Looks at both declarations, at other clusters, and at
- * the running cluster.
+ * Returns the reasons to refuse a change, or an empty list if the change may be accepted. The rules check the old and the new declaration,
+ * the other clusters, and the running cluster.
  */
 export async function findChangeProblems(
   ports: ChangePorts,
@@ -43,12 +43,12 @@ export async function findChangeProblems(
 ): Promise<Problem[]> {
   const elsewhere = judgeEnrolment(wished, await otherClusters(ports.store, wished.name));
   if (accepted === undefined) return elsewhere;
-  const written = [...judgeChange(accepted, lost ? allExchanged(wished) : wished), ...elsewhere];
+  const written = [...judgeChange(accepted, lost ? withRollingReplace(wished) : wished), ...elsewhere];
   const standing = await withoutRefuted(ports, written, { accepted, wished });
   return [...standing, ...(await observedProblems(ports, { accepted, wished, lost }))];
 }
 
-/** New control planes without a declared SSH host key. Pure. */
+/** Returns the new control planes that have no declared SSH host key. This is a pure function. */
 export function withoutHostKey({
   accepted,
   wished,
@@ -57,14 +57,14 @@ export function withoutHostKey({
   return controlPlanes(wished).filter(({ ssh, address }) => ssh.host_key === undefined && !standing.has(address));
 }
 
-/** Switches off the rule that a majority of control planes must stay: with lost machines `judgeLostMachines` decides instead. */
-function allExchanged(wished: Declaration): Declaration {
+/** Disables the rule that a majority of the control planes must stay. When machines are lost, `judgeLostMachines` decides instead. */
+function withRollingReplace(wished: Declaration): Declaration {
   return { ...wished, update_strategy: { ...wished.update_strategy, rolling_replace: true } };
 }
 
 /**
- * Drops version problems that the running versions disprove. A downgrade stays refused while an operation runs: the operation may start
- * the newer version.
+ * Drops the problems about a downgrade or a skipped version that don't apply to the versions that are actually running. A downgrade stays
+ * refused while an operation is running, because the operation may start the newer version.
  */
 async function withoutRefuted(
   ports: ChangePorts,
@@ -76,20 +76,25 @@ async function withoutRefuted(
   const problems = withoutOvertaken(written, { wished, view });
   const standing = withoutPreparedEtcd(withoutTakenBack(problems, { wished, view }), { accepted, wished, view });
   if (operation === 'none') return standing;
-  return problems.map((problem) => (standing.includes(problem) ? problem : { ...problem, hint: stopFirst }));
+  return problems.map((problem) => (standing.includes(problem) ? problem : { ...problem, hint: pauseFirstHint }));
 }
 
-const stopFirst =
-  'a downgrade is still possible, but an operation runs and may start the newer version: cke-client pause --reason "…", apply again, cke-client resume';
+const pauseFirstHint =
+  'a downgrade is still possible, but a running operation may start the newer version: ' +
+  'run cke-client pause --reason "…", apply again, then run cke-client resume';
 
-/** Problems that only the running cluster shows: control planes that leave, minor upgrades, fields that a running kubelet can't change. */
+/**
+ * Returns the problems that can only be found by observing the running cluster. They concern removed control planes, minor upgrades, and
+ * fields that a running kubelet can't change.
+ */
 async function observedProblems(
   ports: ChangePorts,
   { accepted, wished, lost }: DeclarationChange & { accepted: Declaration },
 ): Promise<Problem[]> {
   const after = new Set(controlPlaneNames(wished));
-  const takesAway = controlPlanes(accepted).some(({ name }) => !after.has(name));
-  if (!takesAway && !isMinorUpgrade(accepted, wished) && !changesFrozenFields({ accepted, wished })) return [];
+  const removesControlPlane = controlPlanes(accepted).some(({ name }) => !after.has(name));
+  if (!removesControlPlane && !isMinorUpgrade(accepted, wished) && !changesFrozenFields({ accepted, wished }))
+    return [];
   const view = await ports.view();
   return [
     ...(lost
@@ -100,7 +105,7 @@ async function observedProblems(
   ];
 }
 
-/** The machines of all other clusters: declared, or removed from the declaration and not cleaned yet. */
+/** Returns the machines of all other clusters. This includes machines that are no longer declared but have not been cleaned up yet. */
 async function otherClusters(
   { declarations, records }: Pick<Store, 'declarations' | 'records'>,
   name: string,

@@ -7,15 +7,15 @@ import { promisify } from 'node:util';
 import { CkeError } from '../cluster/errors.ts';
 
 interface CommandOptions {
-  /** Field of the declaration that the command comes from, for error messages. */
+  /** The declaration field that the command comes from. Error messages name this field. */
   field: string;
-  /** Name of the node, or address of the machine, for error messages; absent for a command without a machine. */
+  /** The node name or machine address to put in error messages. Absent if the command does not concern a machine. */
   machine?: string;
   /** Time limit for one attempt; 0 means no limit. */
   timeoutSeconds: number;
-  /** Field of the declaration that can raise this limit. */
+  /** The declaration field that sets `timeoutSeconds`. The error message for a timeout suggests raising this field. */
   timeoutField?: string;
-  /** Attempts after the first one. */
+  /** How many times a failed command is retried. */
   retries: number;
   intervalSeconds: number;
   /** Called before each retry. Returns true if the previous attempt did its work, although it seemed to fail. */
@@ -27,8 +27,8 @@ interface CommandOptions {
 const execute = promisify(execFile);
 
 /**
- * Runs a command of the declaration on the worker's machine, without a shell. Returns its standard output.
- * @throws CkeError NotHealthy; with the remedy `never` when the worker can't run the program at all
+ * Runs a command from the declaration on the worker's machine, without a shell. Returns the command's standard output.
+ * @throws CkeError NotHealthy. Its remedy is `never` (no retry) if the worker can't run the program at all.
  */
 export async function runCommand(argv: readonly string[], options: CommandOptions): Promise<string> {
   const { timeoutSeconds, retries, intervalSeconds, mostBytes: maxBuffer = 1024 * 1024 } = options;
@@ -51,8 +51,8 @@ export async function runCommand(argv: readonly string[], options: CommandOption
 }
 
 /**
- * Checks that the command's program is executable, without running it. @throws CkeError NotHealthy, as `runCommand` does, when the worker
- * can't run the program at all
+ * Checks that the command's program is executable, without running it.
+ * @throws CkeError NotHealthy if the worker can't run the program. `runCommand` throws the same error.
  */
 export async function demandProgram(
   argv: readonly string[],
@@ -76,17 +76,19 @@ const noProgram = {
 function failed(argv: readonly string[], options: CommandOptions, error: unknown): CkeError {
   const { field, machine, timeoutSeconds, timeoutField } = options;
   const { code, killed, stderr = '' } = error as { code?: string | number; killed?: boolean; stderr?: string };
-  const [lastWords = ''] = stderr.trim().split('\n').slice(-1);
+  const [lastStderrLine = ''] = stderr.trim().split('\n').slice(-1);
   const cannotRun = code === 'ENOENT' || code === 'EACCES';
-  const isLate = killed === true;
-  const what = isLate ? `took longer than ${timeoutSeconds} s` : 'failed';
-  const ending = cannotRun ? noProgram[code] : isLate ? 'it was killed' : `exit code ${code}`;
+  const timedOut = killed === true;
+  const what = timedOut ? `took longer than ${timeoutSeconds} s` : 'failed';
+  const ending = cannotRun ? noProgram[code] : timedOut ? 'it was killed' : `exit code ${code}`;
   return new CkeError({
     code: 'NotHealthy',
     message: `${machine === undefined ? '' : `${machine}: `}${field} ${what}: ${argv.join(' ')}`,
-    got: lastWords === '' ? ending : `${ending}: ${lastWords.slice(0, 200)}`,
-    ...(isLate && timeoutField && { fix: `make the command faster, or raise ${timeoutField}` }),
-    ...(cannotRun && { fix: `install it where the worker runs (in its container), or correct ${field} and apply` }),
+    got: lastStderrLine === '' ? ending : `${ending}: ${lastStderrLine.slice(0, 200)}`,
+    ...(timedOut && timeoutField && { fix: `make the command faster, or raise ${timeoutField}` }),
+    ...(cannotRun && {
+      fix: `install the program where the worker runs (in its container), or correct ${field} and apply`,
+    }),
     remedy: cannotRun ? 'never' : 'retry',
   });
 }

@@ -50,16 +50,16 @@ import { vaultUpkeepActivities } from './vault-upkeep.ts';
 import type { Vault } from './vault/vault.ts';
 import { watchActivities, type WatchPorts } from './watch.ts';
 
-/** The outside world, one port per system. */
+/** The external systems that activities use. Each system has one interface, called a port. */
 export interface Ports {
   store: Store;
   vault: Vault;
   nodes: Nodes;
   etcd: EtcdClusters;
   kubernetes: Kubernetes;
-  /** Directory of this machine where snapshots of etcd are kept, unless a declaration names another. */
+  /** Directory for etcd snapshots on this machine. It is used unless a declaration sets `etcd_backup.directory`. */
   snapshots: string;
-  /** Called with each observation of an operation, for the worker's gauges. */
+  /** Called with each observation that an operation makes, to update the worker's metrics. */
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
   /** Signals a cluster's workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
@@ -68,7 +68,7 @@ export interface Ports {
   endUpkeep: (cluster: string) => Promise<void>;
 }
 
-/** Creates everything that a worker registers. */
+/** Creates all activities that a worker registers with Temporal. */
 export function createActivities(ports: Ports): Activities {
   const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, endUpkeep } = ports;
   const declarations = acceptedDeclarations(store.declarations);
@@ -76,11 +76,11 @@ export function createActivities(ports: Ports): Activities {
   const fence = createFence(store.epochs);
   const pause = (seconds: number) => sleep(seconds * 1000);
   const places = createPlaces({ declarations, nodes, store, vault });
-  const onEtcd = { places, fence, declarations, store, etcd, credentials, pause };
+  const etcdPorts = { places, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
   const quiet = createQuietNodes();
   const judgingUpgrades = (declaration: Declaration) => observeCluster(observe, declaration, { upgrades: 'judged' });
-  const campaigning = {
+  const campaignPorts = {
     store,
     declarations,
     vault,
@@ -89,7 +89,7 @@ export function createActivities(ports: Ports): Activities {
     look: (declaration: Declaration) => observeCluster(observe, declaration),
     now: () => new Date(),
   };
-  const looking = {
+  const observingActivities = {
     ...operationActivities({ store, declarations, observe, quiet, ...(seen && { seen }) }),
     ...viewActivities({ store, declarations, observe }),
     ...certificateViewActivities({ declarations, observe }),
@@ -99,7 +99,7 @@ export function createActivities(ports: Ports): Activities {
       ...rest,
       servers: async () => serversOf(credentials, (await declarations.get(cluster, 'latest')).declaration),
     });
-  const patient = {
+  const longRetryActivities = {
     ...approvalActivities({ store }),
     ...peopleActivities({ store }),
     ...notifyActivities({ declarations, vault }),
@@ -108,8 +108,8 @@ export function createActivities(ports: Ports): Activities {
     ...etcdUserActivities({ declarations, store, etcd, credentials }),
     ...restoreActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots }),
     ...sshKeyActivities({ declarations, nodes, vault }),
-    ...rotationActivities(campaigning),
-    ...keyChangeActivities({ ...campaigning, etcd }),
+    ...rotationActivities(campaignPorts),
+    ...keyChangeActivities({ ...campaignPorts, etcd }),
   };
   const steps = {
     ...nodeFileActivities({ places, fence, vault, store }),
@@ -118,11 +118,11 @@ export function createActivities(ports: Ports): Activities {
     ...awaitHealthyActivity({ places, credentials, kubernetes }),
     ...certificateActivities({ places, fence, store }),
     ...etcdActivities({
-      ...onEtcd,
+      ...etcdPorts,
       recordEncryption: (declaration) => recordEncryption({ store, vault }, declaration),
     }),
     ...membershipActivities({
-      ...onEtcd,
+      ...etcdPorts,
       snapshotBeforeChange: (declaration) => snapshotBeforeChange({ store, etcd, credentials, snapshots }, declaration),
     }),
     ...departureActivities({ places, fence, store, kubernetes, credentials }),
@@ -135,8 +135,8 @@ export function createActivities(ports: Ports): Activities {
     ...signingActivities({ declarations, fence, kubernetes, credentials, vault }),
   };
   return {
-    ...asActivities(looking, { attempts: 20, withoutVault: 4 }),
-    ...asActivities(patient, { attempts: 20 }),
+    ...asActivities(observingActivities, { attempts: 20, withoutVault: 4 }),
+    ...asActivities(longRetryActivities, { attempts: 20 }),
     ...asActivities(backupActivities({ declarations, store, etcd, vault, credentials, snapshots }), { attempts: 10 }),
     ...asActivities(recoveryActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots, pause })),
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),

@@ -21,23 +21,23 @@ export interface OwnCredentials {
 /** The worker's user name in audit logs. */
 const workerUser = 'cke:worker';
 
-interface Held {
+interface CachedCredentials {
   credentials: ClientCredentials;
   /** When half of the certificate's lifetime is over, in milliseconds since 1970. */
   renewAt: number;
 }
 
 /**
- * Vault issues these certificates when they are first needed, and again after half of their lifetime. The cluster's own certificates are
- * not used, since they may have expired.
+ * Caches the worker's client certificates. Vault issues each certificate when it is first needed, and again after half of its lifetime.
+ * The certificates on the cluster's nodes are not used, because they may have expired.
  */
 export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnCredentials {
-  const held = new Map<string, Promise<Held>>();
-  const hold = async (key: string, issue: () => Promise<ClientCredentials>): Promise<ClientCredentials> => {
-    const known = await held.get(key)?.catch(() => undefined);
+  const cache = new Map<string, Promise<CachedCredentials>>();
+  const getOrIssue = async (key: string, issue: () => Promise<ClientCredentials>): Promise<ClientCredentials> => {
+    const known = await cache.get(key)?.catch(() => undefined);
     if (known !== undefined && known.renewAt > now()) return known.credentials;
     const fresh = issue().then((credentials) => ({ credentials, renewAt: halfLife(credentials.certificate, now()) }));
-    held.set(key, fresh);
+    cache.set(key, fresh);
     return (await fresh).credentials;
   };
   const bundle = ({ name, trust }: Declaration, authority: Authority) => {
@@ -46,7 +46,7 @@ export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnC
   };
   return {
     etcd: (declaration) =>
-      hold(keyOf('etcd', declaration, ['server', 'etcd-client']), async () => ({
+      getOrIssue(cacheKey('etcd', declaration, ['server', 'etcd-client']), async () => ({
         ca: await bundle(declaration, 'server'),
         ...(await vault.issue({
           cluster: declaration.name,
@@ -54,7 +54,7 @@ export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnC
         })),
       })),
     kubernetes: (declaration) =>
-      hold(keyOf('kubernetes', declaration, ['kubernetes']), async () => ({
+      getOrIssue(cacheKey('kubernetes', declaration, ['kubernetes']), async () => ({
         ca: await bundle(declaration, 'kubernetes'),
         ...(await vault.issue({
           cluster: declaration.name,
@@ -64,8 +64,8 @@ export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnC
   };
 }
 
-/** During the rotation of a CA, each stage needs certificates of its own. */
-function keyOf(purpose: string, { name, trust }: Declaration, authorities: Authority[]): string {
+/** Builds the cache key. The key includes the issuers, because each stage of a CA rotation needs its own certificates. */
+function cacheKey(purpose: string, { name, trust }: Declaration, authorities: Authority[]): string {
   const pins = authorities.map((one) => [signingIssuer(trust, one) ?? '', ...(trustedIssuers(trust, one) ?? [])]);
   return [purpose, name, ...pins.flat()].join(' ');
 }

@@ -15,7 +15,7 @@ export interface Accepted {
   revision: number;
 }
 
-/** Declarations by revision, parsed once: a revision never changes. */
+/** Reads accepted declarations by revision. Each revision is parsed only once, because a revision never changes. */
 export interface AcceptedDeclarations {
   /** @throws CkeError DeclarationMissing, DeclarationRefused */
   get(cluster: string, revision: number | 'latest'): Promise<Accepted>;
@@ -32,7 +32,8 @@ export function acceptedDeclarations(stored: Pick<StoredDeclarations, 'get'>): A
       if (known) return known;
       const found = await stored.get(cluster, revision);
       if (found === undefined) throw missing(cluster, revision);
-      // After a restore of the management etcd from a backup, a revision number may have another text.
+      // Compare the whole content: after the management etcd is restored from a backup, the same revision number may have a different
+      // text.
       const same = parsed.get(cluster)?.find((one) => isDeepStrictEqual(one.found, found));
       if (same) return same;
       const accepted = { declaration: declarationOf(cluster, found), revision: found.revision, found };
@@ -44,7 +45,7 @@ export function acceptedDeclarations(stored: Pick<StoredDeclarations, 'get'>): A
 }
 
 /**
- * A stored revision with its trusted CAs. The revision is not validated again against the rules of this release.
+ * Parses a stored revision, and attaches its trusted CAs. The revision is not validated again against the rules of this release.
  * @throws CkeError DeclarationRefused if this release can't read the revision's format
  */
 export function declarationOf(
@@ -60,7 +61,7 @@ export function declarationOf(
   return { ...opening.declaration, ...(trust && { trust }) };
 }
 
-/** The declared content of a revision, without the state of CA rotations, for comparison with a file. */
+/** Parses a stored revision without the state of CA rotations, so that the result can be compared with a declaration file. */
 export function declaredBy(cluster: string, { trust: _trust, ...rest }: StoredDeclaration): Declaration {
   return declarationOf(cluster, rest);
 }
@@ -69,23 +70,23 @@ export interface NextDeclaration {
   cluster: string;
   /** The revision in force; undefined for a new cluster. */
   latest: StoredDeclaration | undefined;
-  /** As the user wrote it. */
+  /** The text of the new declaration, as the user wrote it. */
   text: string;
 }
 
-/** Judges a text as the next revision, by this release's rules. Versions and defaults that the text omits keep their current values. */
+/** Validates a text as the next revision, by this release's rules. Versions and defaults that the text omits keep their current values. */
 export function parseNext({ cluster, latest, text }: NextDeclaration): DeclarationParsing {
   if (latest === undefined) return parseDeclaration(text);
   return parseDeclaration(text, versionsInForce(cluster, latest));
 }
 
-/** Versions and defaults for a text that names none. */
+/** Returns the current versions and defaults. They apply if the text of the next revision omits them. */
 export function versionsInForce(cluster: string, latest: StoredDeclaration): InForce {
   const { kubernetes_version: kubernetesVersion, defaults } = declarationOf(cluster, latest);
   return { kubernetesVersion, defaults, ...(latest.etcd !== undefined && { etcd: latest.etcd }) };
 }
 
-/** Judges a new text by this release's rules. @throws CkeError DeclarationRefused with every problem */
+/** Validates a new text by this release's rules. @throws CkeError DeclarationRefused with every problem */
 export function judgeDeclaration(next: NextDeclaration): Declaration {
   const parsing = parseNext(next);
   if (parsing.outcome === 'accepted') return parsing.declaration;
@@ -93,21 +94,21 @@ export function judgeDeclaration(next: NextDeclaration): Declaration {
 }
 
 /**
- * Validates an accepted text after this program has replaced a node in it. Only problems that the edit causes count: rules of a later
- * release must not prevent the replacement of a dead control plane.
+ * Validates an accepted text after this program has edited it to replace a node. Only problems that the edit introduced count. Otherwise a
+ * rule that was added in a later release could prevent the replacement of a dead control plane.
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
 export function judgeEdit({ cluster, latest, text }: NextDeclaration): Declaration {
   const parsing = parseNext({ cluster, latest, text });
   if (parsing.outcome === 'accepted') return parsing.declaration;
   const before = latest && parseNext({ cluster, latest, text: latest.text });
-  const inherited = new Set(before?.outcome === 'refused' ? before.problems.map(placeOf) : []);
-  const brought = parsing.problems.filter((problem) => !inherited.has(placeOf(problem)));
-  if (brought.length === 0) return declarationOf(cluster, { ...latest, text });
-  throw manyProblems(cluster, brought);
+  const inherited = new Set(before?.outcome === 'refused' ? before.problems.map(problemKey) : []);
+  const introduced = parsing.problems.filter((problem) => !inherited.has(problemKey(problem)));
+  if (introduced.length === 0) return declarationOf(cluster, { ...latest, text });
+  throw manyProblems(cluster, introduced);
 }
 
-const placeOf = ({ code, path }: Problem): string => `${code} ${path}`;
+const problemKey = ({ code, path }: Problem): string => `${code} ${path}`;
 
 function manyProblems(cluster: string, problems: Problem[]): CkeError {
   return refused(problems, {
@@ -116,10 +117,10 @@ function manyProblems(cluster: string, problems: Problem[]): CkeError {
   });
 }
 
-function refused(problems: Problem[], said: { message: string; fix: string }): CkeError {
+function refused(problems: Problem[], wording: { message: string; fix: string }): CkeError {
   return new CkeError({
     code: 'DeclarationRefused',
-    ...said,
+    ...wording,
     got: problems
       .map(({ path, want }) => `${path}: want ${want}`)
       .join('; ')
@@ -128,7 +129,7 @@ function refused(problems: Problem[], said: { message: string; fix: string }): C
   });
 }
 
-/** Nothing was applied under this name, or the revision is not kept any more. */
+/** Builds the error for a cluster that has no declaration, or for a revision that is no longer stored. */
 export function missing(cluster: string, revision: number | 'latest'): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',

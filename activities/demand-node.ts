@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { exit, stderr, versions } from 'node:process';
 import satisfies from 'semver/functions/satisfies.js';
 
-// Imported first by each program. npm only warns about an old Node.js, and the program would then fail in the middle of its work.
+// Each program imports this module first, to exit at once if Node.js is too old. npm only warns about an old version, so without this
+// check the program would fail in the middle of its work.
 const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 if (!satisfies(versions.node, engines.node, { includePrerelease: true })) {
   stderr.write(

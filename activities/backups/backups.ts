@@ -9,7 +9,7 @@ interface Ports extends BackupPorts {
   vault: Pick<Vault, 'bucketCredentials'>;
 }
 
-/** Backs up a cluster's etcd, by schedule or on request. The cluster is only read. */
+/** Creates the activities that back up a cluster's etcd, on a schedule or on request. They change nothing in the cluster. */
 export function backupActivities({ declarations, ...ports }: Ports): BackupActivities {
   const { records, backups } = ports.store;
   return {

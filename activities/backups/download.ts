@@ -16,7 +16,7 @@ import {
 
 export interface DownloadPorts {
   vault: Pick<Vault, 'bucketCredentials'>;
-  /** Directory for snapshots on this machine, if the declaration names none. */
+  /** Directory for snapshots on this machine. It is used unless the declaration sets `etcd_backup.directory`. */
   snapshots: string;
 }
 
@@ -24,14 +24,17 @@ export function isInBucket(place: string): boolean {
   return place.startsWith('s3://');
 }
 
-/** Path for the download of `s3://bucket/key`: in the directory of the snapshots, but not counted as one of them. */
+/**
+ * Returns the local path that `s3://bucket/key` is downloaded to. The file is in the snapshot directory, but its suffix excludes it from
+ * the retention count.
+ */
 export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, place: string): string {
   return join(snapshotDirectory(declaration, snapshots), `${basename(place)}${downloadEnding}`);
 }
 
 /**
- * Downloads a snapshot from the declared bucket to this machine, unless an earlier attempt did. The file gets its final name once it is
- * complete and verified.
+ * Downloads a snapshot from the declared bucket to this machine, unless an earlier attempt has downloaded it. The file gets its final name
+ * only after it is complete and verified.
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
 export async function download(ports: DownloadPorts, declaration: Declaration, place: string): Promise<SnapshotFile> {
@@ -41,7 +44,7 @@ export async function download(ports: DownloadPorts, declaration: Declaration, p
   const { copyFromS3, sizeInS3 } = await import('./s3.ts');
   const home = snapshotDirectory(declaration, ports.snapshots);
   await mkdir(home, { recursive: true, mode: 0o700 });
-  await demandRoom({ place, home, bytes: await sizeInS3(wanted) });
+  await demandDiskSpace({ place, home, bytes: await sizeInS3(wanted) });
   // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
@@ -65,7 +68,7 @@ export async function demandSnapshot(ports: DownloadPorts, declaration: Declarat
   await sizeInS3(await objectAt(ports, declaration, place));
 }
 
-/** An object in the declared bucket, with the credentials to read it. */
+/** Returns the S3 settings and the credentials that are needed to read the object at `place`. */
 async function objectAt({ vault }: DownloadPorts, declaration: Declaration, place: string) {
   const target = declaration.etcd_backup?.s3;
   if (target === undefined) throw noBucket(declaration, place);
@@ -73,7 +76,7 @@ async function objectAt({ vault }: DownloadPorts, declaration: Declaration, plac
   return { target, credentials: await vault.bucketCredentials({ cluster: declaration.name, entry }), place };
 }
 
-async function demandRoom({ place, home, bytes }: { place: string; home: string; bytes: number }): Promise<void> {
+async function demandDiskSpace({ place, home, bytes }: { place: string; home: string; bytes: number }): Promise<void> {
   const { bavail, bsize } = await statfs(home);
   if (bavail * bsize >= bytes) return;
   throw new CkeError({
@@ -81,7 +84,7 @@ async function demandRoom({ place, home, bytes }: { place: string; home: string;
     message: `the snapshot ${place} does not fit into ${home} on ${hostname()}`,
     got: `${megabytes(bavail * bsize)} free`,
     want: megabytes(bytes),
-    fix: 'free room on this disk, or declare another etcd_backup.directory',
+    fix: 'free up space on this disk, or declare another etcd_backup.directory',
     remedy: 'never',
   });
 }

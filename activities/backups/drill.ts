@@ -32,7 +32,7 @@ interface WithDeclarations {
   declarations: AcceptedDeclarations;
 }
 
-/** Restore drills, by schedule or on request. The cluster itself is not contacted. */
+/** Creates the activities for restore drills, which test a snapshot by restoring it. A drill never contacts the cluster itself. */
 export function drillActivities({ declarations, ...ports }: DrillPorts & WithDeclarations): DrillActivities {
   const { backups } = ports.store;
   return {
@@ -52,14 +52,15 @@ export function drillActivities({ declarations, ...ports }: DrillPorts & WithDec
   };
 }
 
-/** Deadline of one call: enough to count the keys of one prefix in a large database. */
+/** Timeout of one etcd call. It is long enough to count the keys under one prefix in a large database. */
 const callMs = 60_000;
 
 /** Disk space that etcd needs besides the database: two files of its write-ahead log. */
 const logBytes = 256e6;
 
 /**
- * Restores the newest snapshot of this machine into a temporary etcd, and compares its keys with the cluster's.
+ * Restores the newest snapshot on this machine into a temporary etcd. Then compares the key counts with the counts that the cluster had
+ * when the snapshot was taken.
  * @throws CkeError BackupFailed, or an error from Vault
  */
 async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
@@ -71,7 +72,7 @@ async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promi
   const at = new Date().toISOString();
   if (newest === undefined) return { outcome: 'skipped', at, because: `${hostname()} has no snapshot of this cluster` };
   const { backup, path } = newest;
-  const obstacle = (await missingPrograms()) ?? (await missingRoom(path, backup));
+  const obstacle = (await missingPrograms()) ?? (await resourceShortage(path, backup));
   if (obstacle !== undefined) return { outcome: 'skipped', at, because: obstacle };
   const credentials = await ports.credentials.etcd(declaration);
   const found = await inThrowAwayEtcd({ path, server: await serverCertificate(ports, declaration) }, (endpoint) => {
@@ -83,7 +84,7 @@ async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promi
   if (counted?.place !== backup.place)
     return { ...passed, uncompared: 'the keys of the cluster were not counted when the snapshot was taken' };
   const wrong = keyCountDifferences(counted.keys, found);
-  if (wrong.length > 0) throw otherKeys(backup, wrong);
+  if (wrong.length > 0) throw keyCountMismatch(backup, wrong);
   return passed;
 }
 
@@ -97,9 +98,10 @@ async function missingPrograms(): Promise<string | undefined> {
 }
 
 /**
- * The drill must leave disk space for the next snapshot. In memory etcd needs an index of the keys, which is smaller than the database.
+ * Returns a message if disk space or memory is too low for a drill. The drill must leave enough disk space for the next snapshot. The
+ * snapshot's size is a safe estimate for memory, because etcd needs only an index of the keys, which is smaller than the database.
  */
-async function missingRoom(path: string, { bytes }: Backup): Promise<string | undefined> {
+async function resourceShortage(path: string, { bytes }: Backup): Promise<string | undefined> {
   const { bavail, bsize } = await statfs(dirname(path));
   const room = [
     { what: `${dirname(path)} on ${hostname()}`, free: bavail * bsize, needed: 2 * bytes + logBytes },
@@ -109,13 +111,13 @@ async function missingRoom(path: string, { bytes }: Backup): Promise<string | un
   return short && `${short.what} has ${megabytes(short.free)} free, and a drill needs ${megabytes(short.needed)}`;
 }
 
-/** Name and address in the drill's certificate. No node has this name. */
+/** Used as both the name and the address in the drill's server certificate. No node has this name. */
 const serverAddress = '127.0.0.1';
 
 /** Builds the request for a server certificate like an etcd member's, but valid for two hours. */
 export function drillCertificate(declaration: Declaration): CertificateRequest {
   const [node] = controlPlanes(declaration);
-  if (node === undefined) throw new RangeError('a declaration has control planes');
+  if (node === undefined) throw new RangeError('the declaration has no control plane');
   const certificates = { ...declaration.certificates, lifetime_hours: 2, renew_before_hours: 1 };
   return certificateRequest({
     kind: 'etcd-server',
@@ -132,7 +134,7 @@ async function serverCertificate({ vault }: DrillPorts, declaration: Declaration
   return { ca, ...(await vault.issue({ cluster, request })) };
 }
 
-function otherKeys({ place, revision }: Backup, wrong: string[]): CkeError {
+function keyCountMismatch({ place, revision }: Backup, wrong: string[]): CkeError {
   const more = wrong.length > 5 ? ` and ${wrong.length - 5} more` : '';
   return new CkeError({
     code: 'BackupFailed',

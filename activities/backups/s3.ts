@@ -25,31 +25,31 @@ interface Copy extends Access {
   cluster: string;
   path: string;
   bytes: number;
-  /** How many copies of this cluster are kept; at least one. */
+  /** How many snapshots of this cluster the bucket keeps; at least one. */
   keep: number;
 }
 
 interface Copied {
   place: string;
-  /** Places of older copies that were deleted. */
+  /** The `s3://` URLs of the older snapshots that were deleted. */
   dropped: string[];
-  /** Why copies beyond `keep` are still there. */
+  /** The reason why old snapshots beyond `keep` could not be deleted. */
   undeleted?: string;
 }
 
-/** Size of one part of an upload. S3 accepts 10,000 parts, so a snapshot can have up to 160 GB. */
+/** Size of one part of a multipart upload. S3 accepts 10,000 parts, so a snapshot can be up to 160 GB. */
 const partBytes = 16 * 1024 * 1024;
 
 /**
- * Copies a snapshot into the bucket, checks its size there, and deletes the oldest copies beyond `keep`. A failed deletion does not fail
- * the backup: it is returned as `undeleted`.
+ * Uploads a snapshot to the bucket, checks the uploaded size, and deletes all but the newest `keep` snapshots. A failed deletion does not
+ * fail the backup; its reason is returned in `undeleted`.
  * @throws CkeError BackupFailed
  */
 export async function copyToS3(copy: Copy): Promise<Copied> {
-  const key = `${homeOf(copy)}${basename(copy.path)}`;
+  const key = `${keyPrefixOf(copy)}${basename(copy.path)}`;
   const client = clientOf(copy, 'WHEN_REQUIRED');
   try {
-    await uploadAsAccepted(client, copy, key);
+    await uploadWithChecksumFallback(client, copy, key);
     return { place: placeOf(copy.target, key), ...(await dropOld(client, copy)) };
   } catch (error) {
     throw error instanceof CkeError ? error : refused(copy, error);
@@ -58,32 +58,32 @@ export async function copyToS3(copy: Copy): Promise<Copied> {
   }
 }
 
-interface Wanted extends Access {
+interface ObjectAccess extends Access {
   /** `s3://bucket/key`. */
   place: string;
 }
 
 /** Size in bytes of an object. @throws CkeError BackupFailed */
-export async function sizeInS3(wanted: Wanted): Promise<number> {
-  const { ContentLength: bytes = 0 } = await ask(wanted, (client) =>
+export async function sizeInS3(wanted: ObjectAccess): Promise<number> {
+  const { ContentLength: bytes = 0 } = await readFromBucket(wanted, (client) =>
     client.send(new HeadObjectCommand(objectAt(wanted.place))),
   );
   return bytes;
 }
 
 /** Downloads an object to a new file with mode 0600. When this throws, the file may be incomplete. @throws CkeError BackupFailed */
-export async function copyFromS3({ path, ...wanted }: Wanted & { path: string }): Promise<void> {
-  await ask(wanted, async (client) => {
+export async function copyFromS3({ path, ...wanted }: ObjectAccess & { path: string }): Promise<void> {
+  await readFromBucket(wanted, async (client) => {
     const { Body } = await client.send(new GetObjectCommand(objectAt(wanted.place)));
-    if (!(Body instanceof Readable)) throw new TypeError('an object is read as a stream');
+    if (!(Body instanceof Readable)) throw new TypeError('the body of the S3 response is not a stream');
     await pipeline(Body, createWriteStream(path, { mode: 0o600 }));
   });
 }
 
-async function ask<T>(wanted: Wanted, question: (client: S3Client) => Promise<T>): Promise<T> {
+async function readFromBucket<T>(wanted: ObjectAccess, read: (client: S3Client) => Promise<T>): Promise<T> {
   const client = clientOf(wanted, 'WHEN_REQUIRED');
   try {
-    return await question(client);
+    return await read(client);
   } catch (error) {
     const isAbsent = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 404;
     throw new CkeError({
@@ -103,7 +103,9 @@ function objectAt(place: string): { Bucket: string; Key: string } {
   return { Bucket, Key };
 }
 
-/** The SDK adds checksum headers to every upload with `WHEN_SUPPORTED`, but with `WHEN_REQUIRED` only if the API demands them. */
+/**
+ * With `WHEN_SUPPORTED`, the SDK adds checksum headers to every upload. With `WHEN_REQUIRED`, it adds them only if the API demands them.
+ */
 type Checksums = 'WHEN_REQUIRED' | 'WHEN_SUPPORTED';
 
 function clientOf({ target: { endpoint, region }, credentials }: Access, checksums: Checksums): S3Client {
@@ -113,8 +115,11 @@ function clientOf({ target: { endpoint, region }, credentials }: Access, checksu
   return new S3Client({ endpoint, region, credentials, ...options });
 }
 
-/** Backblaze B2 refuses uploads with checksum headers; buckets with Object Lock refuse uploads without them. */
-async function uploadAsAccepted(client: S3Client, copy: Copy, key: string): Promise<void> {
+/**
+ * Uploads without checksum headers first, and retries with the headers if the service demands them. Backblaze B2 refuses uploads that have
+ * checksum headers, whereas buckets with Object Lock require the headers.
+ */
+async function uploadWithChecksumFallback(client: S3Client, copy: Copy, key: string): Promise<void> {
   try {
     await upload(client, copy, key);
   } catch (error) {
@@ -124,7 +129,7 @@ async function uploadAsAccepted(client: S3Client, copy: Copy, key: string): Prom
   }
 }
 
-/** The service verifies each part by the SHA-256 in its signature; the object's size shows that no part is missing. */
+/** The service verifies each part against the SHA-256 in the request's signature. The final size check shows that no part is missing. */
 async function upload(client: S3Client, { target, path, bytes, cluster }: Copy, key: string): Promise<void> {
   const { bucket: Bucket } = target;
   const params = { Bucket, Key: key, Body: createReadStream(path), ContentLength: bytes };
@@ -140,7 +145,7 @@ async function upload(client: S3Client, { target, path, bytes, cluster }: Copy, 
   });
 }
 
-/** Deletes one object per request: services that demand a Content-MD5 refuse the SDK's bulk deletion. */
+/** Deletes one object per request, because services that require a Content-MD5 header refuse the SDK's bulk deletion. */
 async function dropOld(client: S3Client, copy: Copy): Promise<Pick<Copied, 'dropped' | 'undeleted'>> {
   const { target, keep } = copy;
   const dropped: string[] = [];
@@ -155,16 +160,16 @@ async function dropOld(client: S3Client, copy: Copy): Promise<Pick<Copied, 'drop
   }
 }
 
-/** Keys of this cluster's snapshots, the oldest first: their names begin with the time. */
+/** Returns the keys of this cluster's snapshots, oldest first. Sorting by name suffices, because each name begins with a timestamp. */
 async function copiesIn(client: S3Client, copy: Copy): Promise<string[]> {
   const keys: string[] = [];
-  const pages = paginateListObjectsV2({ client }, { Bucket: copy.target.bucket, Prefix: homeOf(copy) });
+  const pages = paginateListObjectsV2({ client }, { Bucket: copy.target.bucket, Prefix: keyPrefixOf(copy) });
   for await (const { Contents: found = [] } of pages)
     keys.push(...found.flatMap(({ Key }) => (Key?.endsWith('.db') ? [Key] : [])));
   return keys.toSorted();
 }
 
-function homeOf({ target, cluster }: Copy): string {
+function keyPrefixOf({ target, cluster }: Copy): string {
   const { prefix } = target;
   return `${prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`}${cluster}/`;
 }

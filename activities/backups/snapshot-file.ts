@@ -9,7 +9,7 @@ import { checksumBytes, checksumFits, endsInChecksum } from '../../cluster/etcd/
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { fileTrouble } from '../../cluster/file-trouble.ts';
 
-/** File name suffix of snapshots that were downloaded for one restore. They don't count as kept snapshots. */
+/** File name suffix of snapshots that were downloaded for a restore. These files don't count towards the retention limit. */
 export const downloadEnding = '.downloaded';
 
 /** A verified snapshot on this machine. */
@@ -28,7 +28,10 @@ export async function openSnapshotFile(place: string): Promise<SnapshotFile> {
   return verifiedFile(place, pathHere(place));
 }
 
-/** Checks only the place and the size of a snapshot file, without reading gigabytes. @throws CkeError BackupFailed */
+/**
+ * Checks that the snapshot file is on this machine and has a plausible size. Does not read the file, which may be gigabytes.
+ * @throws CkeError BackupFailed
+ */
 export async function demandSnapshotFile(place: string): Promise<void> {
   demandUsable(place, endsInChecksum(await sizeOf(place, pathHere(place))));
 }
@@ -39,7 +42,10 @@ function pathHere(place: string): string {
   return path;
 }
 
-/** Verifies the checksum of the snapshot at `path`. Errors name the snapshot's origin, `place`. @throws CkeError BackupFailed */
+/**
+ * Verifies the checksum of the snapshot at `path`. `place` is where the snapshot came from, and is used in error messages.
+ * @throws CkeError BackupFailed
+ */
 export async function verifiedFile(place: string, path: string): Promise<SnapshotFile> {
   const bytes = await sizeOf(place, path);
   demandUsable(place, endsInChecksum(bytes));
@@ -54,17 +60,17 @@ export async function verifiedFile(place: string, path: string): Promise<Snapsho
   return { path, bytes, digest: whole.digest('hex') };
 }
 
-/** Directory of this machine for the snapshots of a cluster; `snapshots` is the base directory if the declaration names none. */
+/** Returns the local directory for a cluster's snapshots. `snapshots` is the base directory unless the declaration sets its own. */
 export function snapshotDirectory({ name, etcd_backup: wanted }: Declaration, snapshots: string): string {
   return join(wanted?.directory ?? snapshots, name);
 }
 
-/** `machine:/path` of a file of this machine. */
+/** Formats a local path as `machine:/path`. */
 export function placeHere(path: string): string {
   return `${hostname()}:${path}`;
 }
 
-/** The path in `machine:/path` if `machine` is this machine; undefined for another machine or a bucket. */
+/** Returns the path part of `machine:/path` if `machine` is this machine. Returns undefined for another machine or a bucket. */
 export function pathOnThisMachine(place: string): string | undefined {
   const here = placeHere('');
   const path = place.startsWith(here) ? place.slice(here.length) : place;

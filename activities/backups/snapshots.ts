@@ -14,33 +14,36 @@ export interface BackupPorts {
   store: Pick<Store, 'records' | 'backups'>;
   etcd: Pick<EtcdClusters, 'snapshot'>;
   credentials: OwnCredentials;
-  /** Directory of this machine for snapshots, if the declaration names none. */
+  /** Directory for snapshots on this machine. It is used unless the declaration sets `etcd_backup.directory`. */
   snapshots: string;
 }
 
-/** Number of kept snapshots, if the declaration names none. */
+/** How many snapshots are kept if the declaration sets no retention. */
 const keptSnapshots = 10;
 
-/** Time limits. Steps wait for the snapshot before a change, so its limit is short; a backup may fetch gigabytes over a slow link. */
+/**
+ * Time limits for taking a snapshot. The limit before a membership change is short, because steps wait for that snapshot. The limit for a
+ * backup is long, because a backup may fetch gigabytes over a slow link.
+ */
 const beforeChangeMs = 100_000;
 const backupMs = 20 * 60_000;
 
 /**
- * Takes a verified snapshot before members are changed, keeps it on this machine, and records it.
+ * Takes a verified snapshot before an etcd membership change, keeps it on this machine, and records it.
  * @throws CkeError EtcdUnavailable, QuorumAtRisk, SettingsInvalid, StoreConflict
  */
 export async function snapshotBeforeChange(ports: BackupPorts, declaration: Declaration): Promise<void> {
-  await keepHere(ports, declaration, { withinMs: beforeChangeMs, otherwise: 'its members are not changed' });
+  await takeLocalSnapshot(ports, declaration, { withinMs: beforeChangeMs, otherwise: 'its members are not changed' });
 }
 
 /**
- * Takes a verified snapshot, no older than the one before it (W-10), keeps it on this machine, and records it.
- * @throws CkeError as snapshotBeforeChange
+ * Takes a verified snapshot, keeps it on this machine, and records it. Its data must not be older than the previous snapshot's (W-10).
+ * @throws CkeError with the same codes as `snapshotBeforeChange`
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {
   const [previous] = (await ports.store.backups.get(declaration.name)).kept;
   const order = { withinMs: backupMs, otherwise: 'the current state is not backed up', ...(previous && { previous }) };
-  return keepHere(ports, declaration, order);
+  return takeLocalSnapshot(ports, declaration, order);
 }
 
 interface CopyPorts {
@@ -49,7 +52,7 @@ interface CopyPorts {
 }
 
 /**
- * Copies a snapshot from this machine to the declared bucket, and records the copy, or else the failure.
+ * Copies a snapshot from this machine to the declared bucket. Records either the copy or the failure.
  * @throws CkeError BackupFailed, NotInitialised
  */
 export async function copyToBucket(ports: CopyPorts, declaration: Declaration, backup: Backup): Promise<Backup> {
@@ -60,9 +63,9 @@ export async function copyToBucket(ports: CopyPorts, declaration: Declaration, b
   const { backups } = ports.store;
   try {
     const path = pathOnThisMachine(backup.place);
-    if (path === undefined) throw elsewhere(backup);
+    if (path === undefined) throw snapshotOnOtherMachine(backup);
     const credentials = await ports.vault.bucketCredentials({ cluster, entry: target.credentials_secret });
-    // The S3 client takes 10 MB, so it is loaded only for clusters that back up to S3.
+    // The S3 client needs 10 MB of memory, so it is loaded only for clusters that back up to S3.
     const { copyToS3 } = await import('./s3.ts');
     const { place, ...pruned } = await copyToS3({ target, credentials, cluster, path, bytes: backup.bytes, keep });
     const copied = { ...backup, at: new Date().toISOString(), place };
@@ -77,7 +80,7 @@ export async function copyToBucket(ports: CopyPorts, declaration: Declaration, b
 }
 
 /** This error is retryable: with several workers, the next attempt may run on the machine that has the snapshot. */
-function elsewhere({ place }: Backup): CkeError {
+function snapshotOnOtherMachine({ place }: Backup): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `the snapshot ${place} was not copied to the bucket`,
@@ -87,7 +90,7 @@ function elsewhere({ place }: Backup): CkeError {
 }
 
 /** Takes a snapshot, keeps it on this machine, and records it. */
-async function keepHere(
+async function takeLocalSnapshot(
   { store, etcd, credentials, snapshots }: BackupPorts,
   declaration: Declaration,
   order: Omit<SnapshotOrder, 'directory' | 'keep'>,

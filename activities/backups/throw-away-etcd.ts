@@ -6,16 +6,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { CkeError } from '../../cluster/errors.ts';
 
-/** PEM texts of an etcd that listens on 127.0.0.1. */
+/** The TLS files, in PEM, for an etcd that listens on 127.0.0.1. */
 export interface ServerCertificate {
-  /** The CA of this server's clients. */
+  /** The CA that verifies client certificates. */
   ca: string;
   certificate: string;
   privateKey: string;
 }
 
 interface Throwaway {
-  /** Path of the snapshot; the data are unpacked beside it. */
+  /** Path of the snapshot. The data directory is restored next to this file. */
   path: string;
   server: ServerCertificate;
 }
@@ -27,12 +27,15 @@ const unpackMs = 30 * 60_000;
 const startMs = 5 * 60_000;
 const pollMs = 200;
 
-/** The shell kills etcd when its standard input is closed, which also happens when this process is killed. */
-const endsWithUs = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
+/**
+ * Shell arguments that run etcd and kill it when the shell's standard input closes. The input also closes if this process is killed, so
+ * etcd never outlives this process.
+ */
+const killOnStdinClose = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
 
 /**
- * Restores a snapshot into a temporary etcd with one member, on a random port of 127.0.0.1, and calls `read` with it. The process and its
- * files are removed afterwards; if an attempt is killed, the next attempt removes its files.
+ * Restores a snapshot into a temporary single-member etcd on a random port of 127.0.0.1, and calls `read` with its endpoint. Afterwards
+ * etcd is stopped and its files are removed. If an attempt is killed, the next attempt removes the leftover files.
  * @throws CkeError BackupFailed
  */
 export async function inThrowAwayEtcd<T>(given: Throwaway, read: (endpoint: string) => Promise<T>): Promise<T> {
@@ -42,7 +45,7 @@ export async function inThrowAwayEtcd<T>(given: Throwaway, read: (endpoint: stri
   const directory = await mkdtemp(join(home, directoryPrefix));
   try {
     await unpack(given.path, directory);
-    return await serve(directory, given.server, read);
+    return await withRunningEtcd(directory, given.server, read);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
@@ -57,7 +60,7 @@ async function unpack(path: string, directory: string): Promise<void> {
   }
 }
 
-async function serve<T>(
+async function withRunningEtcd<T>(
   directory: string,
   { ca, certificate, privateKey }: ServerCertificate,
   read: (endpoint: string) => Promise<T>,
@@ -76,7 +79,10 @@ async function serve<T>(
     '--key-file=server.key',
     '--log-outputs=etcd.log',
   ];
-  const etcd = spawn('sh', [...endsWithUs, 'etcd', ...flags], { cwd: directory, stdio: ['pipe', 'ignore', 'ignore'] });
+  const etcd = spawn('sh', [...killOnStdinClose, 'etcd', ...flags], {
+    cwd: directory,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
   const ended = once(etcd, 'exit');
   try {
     return await read(`https://${await addressIn(join(directory, 'etcd.log'))}`);

@@ -7,9 +7,9 @@ import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 import type { Mandate, NodeMandate } from './mandates.ts';
 import type { DepartureActivities } from './steps.ts';
 
-/** Destroys a whole cluster. Every activity is refused unless a person's order is on record. */
+/** Activities that destroy a whole cluster. Each of them fails unless the store records that a person requested the destruction. */
 export interface DestructionActivities {
-  /** Records the order with an epoch of its own. An unfinished destruction is continued. */
+  /** Records the request to destroy the cluster, and acquires a new fencing epoch. Resumes an unfinished destruction. */
   beginDestruction(input: {
     cluster: string;
     by: string;
@@ -17,21 +17,27 @@ export interface DestructionActivities {
   }): Promise<{ epoch: number; revision: number; data: DataFate } & Condemned>;
   /** Stops and removes the container of the node's etcd member. */
   stopCondemnedMember(input: NodeMandate): Promise<void>;
-  /** Moves the node's etcd data into the trash, or deletes data and trash, and drops the membership (W-01, W-02). */
+  /**
+   * Moves the node's etcd data into the trash directory, or deletes both the data and the trash, depending on `data`. Then deletes the
+   * node's membership record (W-01, W-02).
+   */
   giveUpData(input: NodeMandate & { data: DataFate }): Promise<void>;
-  /** Throws NotHealthy while a container of this program is left on the node. */
+  /** Throws NotHealthy if any container that this program created is still on the node. */
   confirmClean(input: NodeMandate): Promise<void>;
   /** Clears the cluster's records, and adds the result to its history. */
   concludeDestruction(input: Mandate & { by: string; done: string[]; left: LeftNode[] }): Promise<void>;
 }
 
-/** The activities on each node of a cluster that is being destroyed. */
+/** The activities that run for each node of a cluster that is being destroyed. */
 export type DismantlingActivities = DestructionActivities &
   Pick<DepartureActivities, 'removeContainer' | 'removeFiles' | 'removeFileContainer' | 'forgetNode'>;
 
-/** A campaign changes the cluster's desired state, then watches until reconcile has reached that state. */
+/** A campaign is a long-running workflow. It changes the cluster's desired state, then waits until reconciliation reaches that state. */
 export interface CampaignActivities {
-  /** Accepts a declaration that was edited from revision `baseRevision`. Idempotent: a text that is accepted already is no conflict. */
+  /**
+   * Accepts a declaration that is an edit of revision `baseRevision`. Idempotent: if the latest revision has this text already, the call
+   * returns that revision instead of reporting a conflict.
+   */
   acceptDeclaration(input: {
     cluster: string;
     text: string;
@@ -48,8 +54,8 @@ export interface CampaignActivities {
   /** Takes a node out of the reboot queue; the node becomes schedulable again. */
   cancelReboot(input: { cluster: string; node: string }): Promise<void>;
   /**
-   * Adds a machine to the repair queue. Throws InvalidRequest when the declaration has no such operation for its machine type, or when the
-   * machine has another unfinished repair.
+   * Adds a machine to the repair queue. Throws InvalidRequest if the declaration does not define this repair operation for the machine
+   * type, or if the machine has another unfinished repair.
    */
   askForRepair(input: RepairOrder): Promise<void>;
   lookAtRepair(input: MachinePlace): Promise<RepairLook>;
@@ -74,7 +80,7 @@ export interface RepairOrder extends MachinePlace {
 export interface RepairLook {
   stage: RepairStage | 'deleted';
   because: string;
-  /** The repair may begin or continue now, but the cluster's workflow has not noticed: it should be woken. */
+  /** True if the repair may begin or continue, but the cluster's workflow has not noticed yet. The caller should wake that workflow. */
   isNext: boolean;
 }
 
@@ -82,7 +88,7 @@ export interface RepairLook {
 export interface RebootLook {
   stage: RebootStage | 'done';
   because: string;
-  /** The reboot may begin now, but the cluster's workflow has not noticed: it should be woken. */
+  /** True if the reboot may begin, but the cluster's workflow has not noticed yet. The caller should wake that workflow. */
   isNext: boolean;
 }
 
@@ -96,50 +102,50 @@ export interface RotationPlace {
   of: Rotatable;
 }
 
-/** A person's instructions for a running rotation. */
+/** A person's instructions for a running CA rotation. */
 export interface RotationWish {
   by: string;
   /** Nodes that the rotation does not wait for. */
   without: string[];
-  /** What happens to pods that know only the old CA. If absent, the policy stays unchanged. */
+  /** How to handle pods that trust only the old CA. If absent, the current policy is kept. */
   pods?: PodPolicy;
-  /** `back` rolls back: the old issuer signs again, and the new one is dropped. */
+  /** Set to `back` to roll the rotation back: the old issuer signs again, and the new issuer is dropped. */
   turn?: 'back';
 }
 
 export interface RotationLook {
-  /** `over`: no rotation is under way. */
+  /** `complete` and `going on` describe the current stage. `over` means that no rotation is in progress. */
   state: 'complete' | 'going on' | 'over';
   rotation?: Rotation;
-  /** The first reasons why the stage is not complete, as sentences; `more` counts the others. */
+  /** The first few reasons why the stage is not complete, as sentences. `more` is the number of omitted reasons. */
   missing: string[];
   more: number;
 }
 
 /**
- * The campaign changes which CAs are trusted and which one signs. Reconcile installs the CAs; `settleHolders` updates the holders of a CA
- * that reconcile does not manage.
+ * Activities of a CA rotation. The rotation changes which CAs are trusted and which CA signs. Reconciliation installs the CAs.
+ * `settleHolders` updates the copies of a CA that reconciliation does not manage.
  */
 export interface RotationActivities {
-  /** Creates the new issuer and begins the rotation; a running rotation is continued. Throws RotationRefused. */
+  /** Creates the new issuer and begins the rotation, or resumes a running rotation. Throws RotationRefused. */
   beginRotation(input: RotationPlace & RotationWish & { to: string }): Promise<Rotation>;
   directRotation(input: RotationPlace & RotationWish): Promise<Rotation>;
   lookAtRotation(input: RotationPlace): Promise<RotationLook>;
   /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last stage. Idempotent. */
   advanceRotation(input: RotationPlace & { stage: RotationStage }): Promise<void>;
   /**
-   * Depending on the stage, restarts workloads, removes the old CA from the CAs that API servers publish, or updates the CAs that Vault
-   * trusts for the plugins' login.
+   * Does one of three things, depending on the stage: restarts workloads, removes the old CA from the bundle that the API servers publish,
+   * or updates the CAs that Vault trusts when the KMS plugins log in.
    */
   settleHolders(input: RotationPlace): Promise<void>;
 }
 
-/** State of a change of the key for Secrets. */
+/** Progress of a rotation of the key that encrypts Secrets. */
 export interface KeyChangeLook {
   state: 'moved' | 'waiting' | 'done';
-  /** The present stage; absent when no change is under way. */
+  /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;
-  /** `complete`: every API server has the keys of this stage, also on nodes that the change does not wait for. */
+  /** `complete` means that every API server has the keys of this stage, even on nodes that a person has excluded from the key change. */
   servers: 'complete' | 'open';
   because: string;
 }
@@ -153,15 +159,18 @@ export interface RewriteInput {
   rewritten: number;
 }
 
-/** The campaign that changes the key for Secrets. It only records the stage; reconcile updates the API servers. */
+/** Activities that rotate the key that encrypts Secrets. They only record the stage; reconciliation updates the API servers. */
 export interface EncryptionActivities {
-  /** Creates the new key in Vault, and records the change; a change that is under way is continued. */
+  /** Creates the new key in Vault and records the key change, or resumes a key change that is in progress. */
   beginKeyChange(input: { cluster: string; by: string }): Promise<{ change: string }>;
-  /** Records the next stage if the present one is complete. `clean`: a pass over all Secrets found none with the old key. */
+  /**
+   * Records the next stage if the current stage is complete. Pass `secrets: 'clean'` if a pass over all Secrets found none that is
+   * encrypted with the old key.
+   */
   advanceKeyChange(input: { cluster: string; secrets: 'clean' | 'unknown' }): Promise<KeyChangeLook>;
   /**
-   * Rewrites Secrets that the old key encrypts, for some seconds. `after` in the result is the key to continue from; it is absent when the
-   * pass is complete.
+   * Rewrites Secrets that are still encrypted with the old key, and returns after some seconds. In the result, `after` is the etcd key to
+   * continue from. `after` is absent when the pass is complete.
    */
   rewriteSecrets(input: RewriteInput): Promise<RewriteInput>;
 }

@@ -6,18 +6,18 @@ export interface InventoryOrder {
   cluster: string;
   /** Who requested the run, such as `alice@bastion`. Absent for a scheduled run, which never builds a new cluster. */
   by?: string;
-  /** Fingerprint of the withheld node removals that `by` approves. */
+  /** Fingerprint of the node removals that were held back for approval, and that `by` now approves. */
   approved?: string;
 }
 
-/** A template that is not stored, and the person who wants to know what it would do. */
+/** A request by the person `by` to preview the effect of an inventory template, without storing the template. */
 export interface TemplateOrder {
   cluster: string;
   by: string;
   text: string;
 }
 
-/** The notifications to send after a run, and the webhooks that may want them. */
+/** The result of an inventory run, with the notifications to send (`stories`) and the webhooks that may subscribe to them. */
 export interface InventoryNews {
   run: InventoryRun;
   stories: Story[];
@@ -27,7 +27,10 @@ export interface InventoryNews {
 export interface InventoryActivities {
   /** Returns what `applyInventory` would change, and changes nothing. */
   planFromInventory(input: InventoryOrder): Promise<InventoryRun>;
-  /** Like `planFromInventory`, for a template that is not stored. Queries the template's inventory, which may run a command. */
+  /**
+   * Like `planFromInventory`, but for a template that is not stored. Queries the inventory that the template names, which may involve
+   * running a command.
+   */
   planFromTemplate(input: TemplateOrder): Promise<InventoryRun>;
   /**
    * Generates the declaration from the inventory, accepts it as the next revision, and records the run. `repairs` lists the machines that

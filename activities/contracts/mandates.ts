@@ -1,6 +1,6 @@
 import type { Component } from '../../cluster/components/component.ts';
 
-/** What every mutating activity carries: which declaration it acts for, and the fencing epoch (rule E-02). */
+/** The input that every mutating activity receives: the cluster, the revision of its declaration, and the fencing epoch (rule E-02). */
 export interface Mandate {
   cluster: string;
   revision: number;

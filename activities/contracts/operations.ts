@@ -14,16 +14,19 @@ import type { AnswerInput } from '../store/approvals.ts';
 
 export interface Round {
   cluster: string;
-  /** Fencing epoch. Absent in an operation's first round, which takes the next epoch and so locks out earlier operations (E-03). */
+  /**
+   * The fencing epoch. Absent in an operation's first round. That round acquires the next epoch, which locks out earlier operations
+   * (E-03).
+   */
   epoch?: number;
   setAside: SetAside[];
-  /** Only in the first round: a saved plan. Its declaration is accepted if this round would plan the same steps. */
+  /** A saved plan, passed only in the first round. The plan's declaration is accepted if this round would plan the same steps. */
   planned?: PlannedChange;
-  /** Shown to people who are asked for an approval. */
+  /** Who requested the operation. The name is shown to people who are asked for an approval. */
   requestedBy?: string;
   /** Fingerprints of approvals whose steps were done since the last round. */
   spent?: string[];
-  /** Only in the first round: results of `lookAtShare`, which has just looked at these nodes. */
+  /** The digests of the nodes that `lookAtShare` has just observed. They are passed only in the first round. */
   nodeDigests?: string[];
 }
 
@@ -36,20 +39,23 @@ export interface Decision {
   intervalSeconds: number;
   /** How many nodes a batch may change at the same time. */
   lanes: number;
-  /** Number of shares that a look at all nodes is split into; absent for a small cluster. */
+  /** The nodes of a large cluster are observed in groups, called shares. This is the number of shares; absent for a small cluster. */
   shares?: number;
-  /** RFC 3339. The decision covers everything that happened before this time. */
+  /** Time of the observation, in RFC 3339 format. The decision takes into account everything that happened before this time. */
   observedAt: string;
-  /** Webhooks with the events they want; absent when none is declared. */
+  /** The webhooks and the events that each subscribes to. Absent if no webhook is declared. */
   webhooks?: Subscription[];
   paused?: { by: string; because: string };
 }
 
-/** Plans a round, and records the end of an operation. Changes nothing on nodes. */
+/** Activities that plan a round and record the end of an operation. They change nothing on nodes. */
 export interface OperationActivities {
   /** @throws CkeError StalePlan when a saved plan differs from what would be done now */
   observeAndDecide(input: Round): Promise<Decision>;
-  /** Looks at the worker nodes of one share (counted from 0) of a large cluster. Returns a short digest of each node's observation. */
+  /**
+   * Observes one group of a large cluster's worker nodes. `share` is the group's index, from 0 to `shares - 1`. Returns a short digest of
+   * each node's observation.
+   */
   lookAtShare(input: Pick<Round, 'cluster' | 'requestedBy'> & { share: number; shares: number }): Promise<string[]>;
   finishOperation(input: {
     cluster: string;
@@ -64,9 +70,9 @@ export interface ApprovalActivities {
   /** @throws CkeError ApprovalRefused with the reason */
   answerApproval(input: { cluster: string } & AnswerInput): Promise<PendingApproval>;
   /**
-   * Asks for the approval of another person before a CA is rotated, if the policy in force demands it. Returns what is missing, as part of
-   * a sentence, or undefined when the rotation may begin. `to` is the name of the new CA.
-   * @throws CkeError RotationRefused when somebody has rejected the rotation
+   * Requests another person's approval before a CA is rotated, if the current policy requires it. `to` is the name of the new CA. Returns
+   * a phrase that describes the missing approval, or undefined if the rotation may begin.
+   * @throws CkeError RotationRefused if somebody has rejected the rotation
    */
   missingForRotation(input: { cluster: string; of: Rotatable; to: string; by: string }): Promise<string | undefined>;
 }
@@ -76,7 +82,7 @@ export interface TellWebhook {
   /** Name of the webhook in the declaration. */
   webhook: string;
   story: Story;
-  /** When it happened, RFC 3339. */
+  /** When the event happened, in RFC 3339 format. */
   at: string;
 }
 
@@ -87,16 +93,16 @@ export interface NotifyActivities {
   tellWebhook(input: TellWebhook): Promise<void>;
 }
 
-/** Result of a check of one node's files; `damage` has a sentence for each component. */
+/** The result of checking one node's files. `damage` has one sentence for each component with damaged files. */
 export type FileCheck =
   { node: string; state: 'checked'; damage: string[] } | { node: string; state: 'unknown'; because: string };
 
 /** Read-only activities for `plan`, `status` and `why`. */
 export interface ViewActivities {
   view(input: { cluster: string }): Promise<ClusterView>;
-  /** The certificates that nodes hold. */
+  /** Lists the certificates that are installed on the nodes. */
   certificates(input: { cluster: string } & Scope): Promise<CertificatesView>;
-  /** Compares the files on one node, or on all, with what was installed. The next operation repairs damaged ones. */
+  /** Compares the files on one node, or on all nodes, with the files that were installed. The next operation repairs damaged files. */
   checkFiles(input: { cluster: string; node?: string }): Promise<FileCheck[]>;
   /** Plans for the declaration `text`, or for the accepted one when `text` is absent. */
   preview(input: { cluster: string; text?: string }): Promise<PlanPreview>;
@@ -104,9 +110,9 @@ export interface ViewActivities {
 
 /** Daily maintenance of Vault. */
 export interface VaultUpkeepActivities {
-  /** Deletes expired certificates of one authority from Vault. Does nothing for the CA of vault-kms if the cluster has no such CA. */
+  /** Deletes one CA's expired certificates from Vault. Does nothing for the vault-kms CA if the cluster does not have that CA. */
   tidyAuthority(input: { cluster: string; authority: Authority }): Promise<void>;
-  /** Replaces the secret-id of this machine when less than a third of its lifetime is left. */
+  /** Replaces this machine's Vault AppRole secret-id if less than a third of its lifetime is left. */
   renewSecretId(input: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }>;
 }
 
@@ -117,7 +123,7 @@ export type BackupOutcome = { outcome: 'kept'; backup: Backup; copy?: 'to come' 
 export interface BackupActivities {
   /** Takes a snapshot, verifies it and keeps it on the worker's machine. */
   backUpEtcd(input: { cluster: string }): Promise<BackupOutcome>;
-  /** Copies a snapshot of this worker's machine to the declared bucket; returns the copy. Throws BackupFailed. */
+  /** Copies a snapshot from this worker's machine to the declared bucket, and returns the record of the copy. Throws BackupFailed. */
   copyBackup(input: { cluster: string; backup: Backup }): Promise<Backup>;
   /** Records a failed backup; returns the webhooks to notify. */
   recordFailedBackup(input: { cluster: string; because: string }): Promise<Subscription[]>;
@@ -125,7 +131,7 @@ export interface BackupActivities {
 
 /** Restore drills: snapshots are restored on the worker's machine, as a test. */
 export interface DrillActivities {
-  /** Restores the newest snapshot, and records the result unless it throws. @throws CkeError BackupFailed */
+  /** Restores the newest snapshot and records the result. If the activity throws, nothing is recorded. @throws CkeError BackupFailed */
   restoreForTest(input: { cluster: string }): Promise<Drill>;
   /** Records a failed drill; returns the webhooks to notify. */
   recordFailedDrill(input: { cluster: string; because: string }): Promise<Subscription[]>;
@@ -133,24 +139,27 @@ export interface DrillActivities {
 
 export interface RestoreOrder {
   cluster: string;
-  /** `machine:/path` of a snapshot on the worker's machine, or `s3://bucket/key` of one in the declared bucket. */
+  /** The snapshot's location: `machine:/path` on the worker's machine, or `s3://bucket/key` in the declared bucket. */
   place: string;
   /** Whether a person has accepted that writes after the snapshot are lost. */
   loss: 'accepted' | 'not accepted';
-  /** Former control planes whose machines are gone for good: their etcd members count as lost if they don't answer. */
+  /** Former control planes whose machines are permanently lost. Their etcd members count as lost if they don't answer. */
   lost?: string[];
   by: string;
 }
 
 export interface RestoreActivities {
   /**
-   * Orders a restore of etcd from a snapshot. Locks out a running operation.
-   * @throws CkeError BackupFailed, NodeUnreachable, QuorumAtRisk when the quorum is not lost or the loss of writes was not accepted
+   * Requests a restore of etcd from a snapshot, and locks out any running operation.
+   * @throws CkeError BackupFailed, NodeUnreachable, or QuorumAtRisk if the quorum is not lost or the loss of writes was not accepted
    */
   beginRestore(input: RestoreOrder): Promise<void>;
 }
 
-/** Before a restore, `place` names the snapshot; before a recovery, `from` names the node whose data are used. */
+/**
+ * The input of `lookAtSurvivors`. For a restore from a snapshot, `place` is the snapshot's location. For a recovery from a surviving
+ * member, `from` is the node whose data are used.
+ */
 export interface SurvivorsOrder extends Pick<RestoreOrder, 'cluster' | 'lost' | 'by'> {
   from?: string;
   place?: string;
@@ -160,23 +169,27 @@ export interface RecoveryOrder extends Omit<SurvivorsOrder, 'place'> {
   from: string;
 }
 
-/** For a cluster that has lost its quorum, but has a member with intact data. */
+/** Activities that recover an etcd that has lost its quorum, but still has a member with intact data. */
 export interface RecoveryActivities {
   /**
-   * Lists the data of each member.
-   * @throws CkeError NodeUnreachable, QuorumAtRisk when the quorum is not lost or `from` must not be used, BackupFailed without a snapshot in
-   * `place`
+   * Reports which data each etcd member still has.
+   * @throws CkeError NodeUnreachable
+   * @throws CkeError QuorumAtRisk if the quorum is not lost, or if the member `from` must not be used
+   * @throws CkeError BackupFailed if there is no snapshot at `place`
    */
   lookAtSurvivors(input: SurvivorsOrder): Promise<Survivor[]>;
   /**
-   * Copies the data of member `from` to the worker's machine, and orders a restore from them. @throws the errors of `lookAtSurvivors` and
-   * `beginRestore`
+   * Copies the data of the member `from` to the worker's machine, and requests a restore from that copy.
+   * @throws the errors of `lookAtSurvivors` and `beginRestore`
    */
   beginRecovery(input: RecoveryOrder): Promise<void>;
 }
 
 export interface ImageActivities {
-  /** Pulls the `images` that the node runs, or will run, and does not have yet. Stops nothing, and needs no epoch. Throws ImageMissing. */
+  /**
+   * Pulls each of the `images` that the node needs and does not have yet. The activity stops no container, and needs no fencing epoch.
+   * Throws ImageMissing.
+   */
   bringImages(input: {
     cluster: string;
     revision: number;
@@ -189,8 +202,9 @@ export type WatchBegun = 'at first' | 'again';
 
 export interface WatchActivities {
   /**
-   * Watches the management etcd and the nodes' Docker events, and wakes the cluster's workflow; ends when it is cancelled or its worker
-   * stops. `again` means that the watch was interrupted and may have missed events, so the workflow is woken at once.
+   * Watches the management etcd and the nodes' Docker events, and wakes the cluster's workflow on a change. Runs until the activity is
+   * cancelled or its worker stops. `begun: 'again'` means that an earlier watch was interrupted. Events may have been missed, so the
+   * workflow is woken at once.
    */
   watchCluster(input: { cluster: string; begun: WatchBegun }): Promise<void>;
 }

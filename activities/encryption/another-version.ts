@@ -8,9 +8,10 @@ interface VersionPorts {
 }
 
 /**
- * Rotates the transit key once more during a key change. Needed when Vault wrapped an API server's data key in the middle of the rotation:
- * with the old version, under the new version's key id. The API server replaces its data key only when the key id changes.
- * @throws CkeError StoreConflict, or an error of Vault
+ * Rotates the transit key once more during a key change. This is needed after a race with the first rotation, in which Vault wrapped an
+ * API server's data key with the old key version, but the API server stored the new version's key id. Only another rotation repairs this,
+ * because the API server replaces its data key only when the key id changes.
+ * @throws CkeError StoreConflict, or an error from Vault
  */
 export async function wantAnotherVersion({ store, vault }: VersionPorts, cluster: string): Promise<void> {
   const stored = await store.encryption.get(cluster);

@@ -16,7 +16,7 @@ export interface RecordPorts {
   vault: Pick<Vault, 'firstCiphers' | 'transitKey'>;
 }
 
-/** Records how a new cluster encrypts its Secrets, before its first process starts. Keeps an existing record. */
+/** Records how a new cluster encrypts its Secrets, before any of the cluster's components starts. An existing record is left unchanged. */
 export async function recordEncryption({ store, vault }: RecordPorts, declaration: Declaration): Promise<void> {
   const { name: cluster, secrets_encryption } = declaration;
   if ((await store.encryption.get(cluster)) !== undefined) return;
@@ -38,13 +38,18 @@ async function ownKeys(
   return fits.length > 0 ? fits : first.slice(0, 1).map((cipher) => asDeclared(cipher, provider));
 }
 
-/** The first key works with any provider, because `init` created it and nothing has used it yet. */
+/**
+ * Pairs the first key with the declared provider. Any provider fits, because nothing has used the key since `cke-client init` created it.
+ */
 function asDeclared(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);
   return provider === 'none' || parts.provider === 'identity' ? 'identity' : `${provider} ${parts.key}`;
 }
 
-/** The cluster's record. A cluster without a record encrypts with the keys that Vault had when the cluster was created. */
+/**
+ * Returns the cluster's encryption record, and creates the record if it is missing. A cluster without a record encrypts with the keys that
+ * Vault had when the cluster was created.
+ */
 export async function encryptionRecordOf(
   { store, vault }: RecordPorts,
   cluster: string,
@@ -55,7 +60,10 @@ export async function encryptionRecordOf(
   return store.encryption.put(cluster, firstRecord(first), { version: '0' });
 }
 
-/** New key numbers follow those of existing keys. CKE's keys have timestamps as names. */
+/**
+ * Sets `generation` to the highest N among the keys named `key-N`, so that new keys get higher numbers. Keys that were created by the
+ * original CKE are named by a timestamp, and don't count.
+ */
 function firstRecord(settled: Cipher[]): EncryptionRecord {
   const numbers = settled.map((cipher) => Number(/ key-(\d{1,6})$/.exec(cipher)?.[1] ?? 0));
   return { generation: Math.max(1, ...numbers), settled };

@@ -38,7 +38,10 @@ export interface KeyChangePorts {
   credentials: OwnCredentials;
 }
 
-/** Advances the encryption record stage by stage. A stage begins only when the previous stage is complete everywhere (C-05). */
+/**
+ * Creates the activities that rotate the key for Secrets, stage by stage. A stage begins only when the previous stage is complete on every
+ * API server (C-05).
+ */
 export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities {
   return {
     beginKeyChange: (input) => beginKeyChange(ports, input),
@@ -47,7 +50,7 @@ export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities
   };
 }
 
-/** The key is created before the record that names it. After a crash in between, the next attempt uses the existing key. */
+/** Creates the key first, then the record that names the key. After a crash between the two, the next attempt reuses the key. */
 async function beginKeyChange(ports: KeyChangePorts, { cluster, by }: { cluster: string; by: string }) {
   const { store, vault, declarations } = ports;
   const { declaration } = await declarations.get(cluster, 'latest');
@@ -66,7 +69,7 @@ function nothingToRotate(cluster: string): CkeError {
     code: 'InvalidRequest',
     message: `${cluster}: Secrets are not encrypted, and no encryption is declared`,
     got: 'secrets_encryption.provider: none',
-    fix: 'declare a provider, cke-client apply cluster.yaml, then: cke-client secrets rotate-key',
+    fix: 'declare a provider, run cke-client apply cluster.yaml, then run cke-client secrets rotate-key',
     remedy: 'never',
   });
 }
@@ -79,7 +82,7 @@ async function advanceKeyChange(
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
   if (stored === undefined || change === undefined)
-    return { state: 'done', servers: 'complete', because: `Secrets are written ${writing(stored?.value)}` };
+    return { state: 'done', servers: 'complete', because: `Secrets are written ${describeWritingKey(stored?.value)}` };
   const { declaration, revision } = await declarations.get(cluster, 'latest');
   const [observation, paused, answers] = await Promise.all([
     look(declaration),
@@ -92,7 +95,7 @@ async function advanceKeyChange(
   const seen = { ...observation, records: { ...observation.records, encryption: stored.value } };
   const approvals = approvalFacts(answers, revision, ports.now());
   const without = excludedNodes({ declaration, observation: seen, approvals });
-  const serving = await writingAll(ports, { declaration, observation: seen, record: stored.value, without });
+  const serving = await checkApiServers(ports, { declaration, observation: seen, record: stored.value, without });
   const because = whyNotComplete(stage, serving, secrets);
   const servers = serving.state === 'complete' && without.length === 0 ? 'complete' : 'open';
   if (because !== undefined) return { state: 'waiting', stage, servers, because };
@@ -101,23 +104,24 @@ async function advanceKeyChange(
   const { value } = await store.encryption.put(cluster, encryptionAfterStage(stored.value), {
     version: stored.version,
   });
-  if (value.change === undefined) return { state: 'done', servers, because: `Secrets are written ${writing(value)}` };
-  // `servers` is open again: the next stage needs other keys, or was not checked yet.
+  if (value.change === undefined)
+    return { state: 'done', servers, because: `Secrets are written ${describeWritingKey(value)}` };
+  // Report `servers` as open (incomplete): the next stage either needs other keys, or has not been checked yet.
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
 }
 
-interface Looked {
+interface ServingInput {
   declaration: Declaration;
   observation: Observation;
   record: EncryptionRecord;
-  /** Nodes that a person has excluded. */
+  /** Nodes that a person has excluded from the key change. */
   without: readonly string[];
 }
 
-/** Whether every API server follows the record, and, with vault-kms, knows the newest version of the transit key. */
-async function writingAll({ kubernetes, credentials }: KeyChangePorts, looked: Looked): Promise<Serving> {
-  const { record, declaration, without } = looked;
-  const serving = allServeWith({ ...looked, ciphers: ciphersOf(record) });
+/** Checks that every API server uses the keys in the record. With vault-kms, each must also know the transit key's newest version. */
+async function checkApiServers({ kubernetes, credentials }: KeyChangePorts, input: ServingInput): Promise<Serving> {
+  const { record, declaration, without } = input;
+  const serving = allServeWith({ ...input, ciphers: ciphersOf(record) });
   const version = versionToNotice(record);
   if (serving.state === 'open' || version === undefined) return serving;
   const because = await whyNotNoticed({ declaration, version, without, kubernetes, credentials });
@@ -126,11 +130,11 @@ async function writingAll({ kubernetes, credentials }: KeyChangePorts, looked: L
 
 function whyNotComplete(stage: string, serving: Serving, secrets: 'clean' | 'unknown'): string | undefined {
   if (serving.state === 'open') return serving.because;
-  return stage === 'rewriting' && secrets === 'unknown' ? 'Secrets are rewritten' : undefined;
+  return stage === 'rewriting' && secrets === 'unknown' ? 'Secrets are being rewritten' : undefined;
 }
 
-function writing(record: EncryptionRecord | undefined): string {
-  if (record === undefined) return 'as they have been';
+function describeWritingKey(record: EncryptionRecord | undefined): string {
+  if (record === undefined) return 'with the same key as before';
   const cipher = writingCipher(record);
   return cipher === 'identity' ? 'in clear' : `with ${cipher}`;
 }

@@ -10,8 +10,8 @@ interface NextInput {
 }
 
 /**
- * Creates the next key for Secrets in Vault, for the declared provider or else the present one. Returns its cipher and the number in its
- * name. Reuses the key of an interrupted attempt.
+ * Creates the next encryption key for Secrets in Vault, or reuses the key of an interrupted attempt. The key is for the declared provider,
+ * or for the current provider if none is declared. Returns the new cipher (`to`) and the number in the key's name (`generation`).
  */
 export async function nextCipher(input: NextInput): Promise<Pick<EncryptionRecord, 'generation'> & { to: Cipher }> {
   const { declaration, record, vault } = input;

@@ -10,8 +10,8 @@ const hashOf = (version: string): KmsKeyId => ({
 });
 const silent: KmsKeyId = { state: 'unknown', because: 'no answer' };
 
-const notYet = 'the API server on cp-2 does not know of kms v2 yet: it asks its plugin once a minute';
-const notSeen = 'whether the API server on cp-3 knows kms v2: no answer';
+const notYet = 'the API server on cp-2 does not know of kms v2 yet: it polls its KMS plugin once a minute';
+const notSeen = "can't check whether the API server on cp-3 knows kms v2: no answer";
 
 test.each<[question: string, known: KmsKeyId[], without: string[], expected: string | undefined]>([
   ['all know it', ['2', '2', '2'].map(hashOf), [], undefined],

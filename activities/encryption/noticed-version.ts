@@ -15,8 +15,8 @@ interface NoticedInput {
 }
 
 /**
- * Returns why an API server might not encrypt with this version of the transit key yet; undefined when all use it. Each API server polls
- * its plugin once a minute, and exposes the hash of the key id in its metrics.
+ * Returns why an API server might not encrypt with this version of the transit key yet, or undefined if all API servers use it. Each API
+ * server polls its KMS plugin once a minute, and exposes the hash of the key id in its metrics.
  */
 export async function whyNotNoticed(input: NoticedInput): Promise<string | undefined> {
   const { declaration, version, without, kubernetes } = input;
@@ -26,9 +26,10 @@ export async function whyNotNoticed(input: NoticedInput): Promise<string | undef
     .filter(({ name }) => !without.includes(name))
     .map(async ({ name, address }) => {
       const seen = await kubernetes.kmsKeyId({ address, credentials });
-      if (seen.state === 'unknown') return `whether the API server on ${name} knows kms v${version}: ${seen.because}`;
+      if (seen.state === 'unknown')
+        return `can't check whether the API server on ${name} knows kms v${version}: ${seen.because}`;
       if (seen.hash === wanted) return undefined;
-      return `the API server on ${name} does not know of kms v${version} yet: it asks its plugin once a minute`;
+      return `the API server on ${name} does not know of kms v${version} yet: it polls its KMS plugin once a minute`;
     });
   return (await Promise.all(reasons)).find((reason) => reason !== undefined);
 }

@@ -9,17 +9,17 @@ import type { KeyChangePorts } from './key-change.ts';
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */
 const registry = '/registry/secrets/';
 
-/** Keys per request: a Secret may be 1 MiB, and an answer may be at most 64 MiB. */
+/** Keys per etcd request. The page is small because a Secret can be 1 MiB, and a response is limited to 64 MiB. */
 const pageSize = 50;
 const lanes = 8;
 
 /** Milliseconds after which the activity returns with its progress so far. */
-const spellMilliseconds = 10_000;
+const timeBudgetMilliseconds = 10_000;
 
 /**
- * Rewrites the Secrets that are not encrypted with the new key yet, starting after the etcd key `after`. Etcd itself shows what is left to
- * do, so the pass can be interrupted anywhere. No content is kept. A value is only checked for which key encrypted it, and an empty patch
- * makes the API server rewrite the Secret.
+ * Rewrites the Secrets that are not encrypted with the new key yet, starting after the etcd key `after`. The pass can be interrupted
+ * anywhere, because the values in etcd show which Secrets are left. The content of Secrets is never kept: a value is read only to find out
+ * which key encrypted it. An empty patch then makes the API server rewrite the Secret.
  * @throws CkeError KubernetesRefused with the Secret's name, EtcdUnavailable and others
  */
 export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput): Promise<RewriteInput> {
@@ -30,7 +30,7 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   const { declaration } = await declarations.get(cluster, 'latest');
   const reach = await access(ports, declaration);
   const rewrite = await rewriter(ports, declaration);
-  const end = Date.now() + spellMilliseconds;
+  const end = Date.now() + timeBudgetMilliseconds;
   let { after, looked, rewritten } = input;
   for (;;) {
     const query = {
@@ -58,7 +58,10 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
 const markOf = (to: Cipher) => (value: Uint8Array) =>
   isTorn(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
 
-/** Rewrites Secrets through the API servers, several at a time. A failure names the Secret, and its whole page is repeated. */
+/**
+ * Returns a function that rewrites Secrets through the API servers, several at a time. If a Secret fails, the error names the Secret, and
+ * the retry repeats the whole page.
+ */
 async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration: Declaration) {
   const servers = await serversOf(credentials, declaration);
   return async (keys: string[]): Promise<void> => {

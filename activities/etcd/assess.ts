@@ -6,23 +6,24 @@ import type { Probe } from './probe.ts';
 interface AssessMember {
   member: ListedMember;
   node: string | undefined;
-  /** The member's own answer; undefined when it has no address to ask. */
+  /** The result of querying the member directly. Undefined if the member has no client URL. */
   probe: Probe | undefined;
   clusterId: string;
   leaderId: string | undefined;
   probes: ReadonlyMap<string, Probe>;
 }
 
-/** Id of the leader according to the members with the highest term; undefined when they have none. */
+/** Returns the leader's id as reported by the members with the highest Raft term, or undefined if they report no leader. */
 export function leaderAmong(probes: ReadonlyMap<string, Probe>, clusterId: string): string | undefined {
-  const told = statuses(probes).filter((status) => status.clusterId === clusterId);
-  const [latest] = told.toSorted((a, b) => (BigInt(a.term) < BigInt(b.term) ? 1 : -1));
-  return told.find(({ term, leaderId }) => term === latest?.term && leaderId !== '0')?.leaderId;
+  const reported = statuses(probes).filter((status) => status.clusterId === clusterId);
+  const [latest] = reported.toSorted((a, b) => (BigInt(a.term) < BigInt(b.term) ? 1 : -1));
+  return reported.find(({ term, leaderId }) => term === latest?.term && leaderId !== '0')?.leaderId;
 }
 
 /**
- * Combines the member list with the member's own answer. A voter is in sync when it belongs to this cluster and answered a linearizable
- * read itself. A learner refuses such reads, so it is in sync when it has caught up with the leader.
+ * Combines a member's entry in the member list with the member's own answer. A voter is in sync if it belongs to this cluster and has
+ * answered a linearizable read itself. A learner refuses linearizable reads, so it counts as in sync once it has caught up with the
+ * leader.
  */
 export function assessMember({ member, node, probe, clusterId, leaderId, probes }: AssessMember): EtcdMember {
   const { id, name, peerUrls, role } = member;

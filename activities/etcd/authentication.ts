@@ -6,15 +6,15 @@ import { ensureRole, ensureUser } from './grants.ts';
 const registry = '/registry/';
 
 /**
- * Creates the etcd users root and kube-apiserver, which log in by the common name of their certificate and have no password, and enables
- * authentication. Idempotent: completes an interrupted attempt.
+ * Creates the etcd users root and kube-apiserver, and enables authentication. Both users have no password; they log in by the common name
+ * of their certificate. The function is idempotent, and completes an interrupted attempt.
  * @throws EtcdCallError
  */
 export async function setUpAuthentication(gateway: EtcdGateway): Promise<void> {
   await ensureRole(gateway, 'root', []);
   await ensureRole(gateway, 'kube-apiserver', [{ may: 'Readwrite', prefix: registry }]);
   await ensureUser(gateway, 'root', ['root']);
-  // The API server compacts etcd, which only the role root may do.
+  // The API server needs the role root, because it compacts etcd and only that role may compact.
   await ensureUser(gateway, 'kube-apiserver', ['kube-apiserver', 'root']);
   const { enabled } = await gateway.auth((auth) => auth.authStatus());
   if (!enabled) await gateway.auth((auth) => auth.authEnable());

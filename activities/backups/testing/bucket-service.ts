@@ -6,9 +6,9 @@ import { buffer } from 'node:stream/consumers';
 
 /** Ways in which S3-compatible services differ. */
 export interface Habits {
-  /** `refused` as by Backblaze B2, `required` as by a bucket with Object Lock. */
+  /** How the service treats checksum headers. Backblaze B2 refuses them; a bucket with Object Lock requires them. */
   checksums?: 'refused' | 'required';
-  /** Rights that the credentials lack. */
+  /** Set these to `no` to deny the permission. */
   mayDelete?: 'no';
   mayRead?: 'no';
   uploads?: 'refused';
@@ -22,7 +22,7 @@ interface Refusal {
 
 type Answer = Refusal | { status: number; body?: string | Buffer; length?: number };
 
-/** An S3 service on loopback with one bucket, in memory: objects of one part, path-style addresses. */
+/** Starts an in-memory S3 service with one bucket on loopback. It supports only single-part uploads and path-style URLs. */
 export async function startBucketService(habits: Habits = {}) {
   const objects = new Map<string, Buffer>();
   const server = createServer((request, response) => {
@@ -49,7 +49,7 @@ export async function startBucketService(habits: Habits = {}) {
       if (object === undefined) return { status: 404, code: 'NoSuchKey', message: 'the key does not exist' };
       return request.method === 'GET' ? { status: 200, body: object } : { status: 200, length: object.length };
     }
-    // A bulk deletion: refused for lack of Content-MD5, as older MinIO, ECS and OVH do.
+    // A POST is a bulk deletion. Refuse it because it has no Content-MD5 header, as older MinIO, ECS and OVH do.
     if (request.method === 'POST') return refusal('MissingContentMD5', 'Missing required header: Content-MD5');
     if (habits.mayDelete === 'no') return accessDenied;
     objects.delete(key);
