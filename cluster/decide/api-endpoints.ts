@@ -1,9 +1,8 @@
 import { controlPlanes } from '../declaration/nodes.ts';
-import type { ContainerObservation } from '../observation.ts';
 import { isOut } from '../away.ts';
 import type { Step } from '../steps/step.ts';
 import type { Facts, Placement } from './facts.ts';
-import { isHealthy } from './placement.ts';
+import { conditionOf, isRunning } from './placement.ts';
 import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
 
 /** Whether clients inside the cluster may be sent to this API server now. */
@@ -20,13 +19,12 @@ export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placemen
   const { kubernetes, nodes, departing = {} } = observation;
   if (kubernetes.state === 'observed') return kubernetes.apiEndpoints.ready.some((address) => address !== node.address);
   const left = Object.entries(departing).map(([name, { seen }]) => [name, seen] as const);
-  return [...Object.entries(nodes), ...left].some(
-    ([name, seen]) => name !== node.name && seen.state === 'observed' && stands(seen.containers['kube-apiserver']),
-  );
+  return [...Object.entries(nodes), ...left].some(([name, seen]) => {
+    if (name === node.name || seen.state !== 'observed') return false;
+    const condition = conditionOf(seen.containers['kube-apiserver']);
+    return isRunning(condition) || condition === 'restarting';
+  });
 }
-
-const stands = (container: ContainerObservation | undefined): boolean =>
-  container?.state === 'running' || container?.state === 'restarting';
 
 /** Points the Service default/kubernetes at the API servers that are healthy and are not about to be replaced, rebooted or repaired. */
 export function endpointSteps(
@@ -36,14 +34,14 @@ export function endpointSteps(
 ): Step[] {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed') return [];
-  const healthy = all.filter((one) => isHealthy(one) && one !== next);
+  const healthy = all.filter((one) => one.condition === 'healthy' && one !== next);
   const staying = healthy.filter(({ node }) => !isOut({ declaration, observation }, node.name));
   const serving = (staying.length > 0 ? staying : healthy).map(({ node }) => node.address);
   const others = controlPlanes(declaration)
     .map(({ address }) => address)
     .filter((address) => !serving.includes(address));
   const { ready } = kubernetes.apiEndpoints;
-  const draining = next && isHealthy(next) ? [next.node.address] : [];
+  const draining = next?.condition === 'healthy' ? [next.node.address] : [];
   const wanted = endpointsIn({ ready: serving, notReady: others, draining });
   if (serving.length === 0 || sameEndpoints(kubernetes.apiEndpoints, wanted)) return [];
   const because =

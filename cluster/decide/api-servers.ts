@@ -19,7 +19,7 @@ import {
   type Placement,
 } from './facts.ts';
 import { whyNoPlugin } from './kms-plugins.ts';
-import { hasWantedSpec, isHealthy, mayRecover, runTarget } from './placement.ts';
+import { hasWantedSpec, mayRecover, runTarget } from './placement.ts';
 import { cutOff, lacksWayToEtcd, recoverInTurn } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
 import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
@@ -33,12 +33,14 @@ export const apiServers: PhaseRule = (facts) => {
   const all = apiServerPlacements(facts);
   const noWayBack = whyNoWayBack(facts);
   if (noWayBack) return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [noWayBack] };
-  const replaceable = all.filter((one) => one.drift !== undefined && isHealthy(one) && one.aside === undefined);
+  const replaceable = all.filter(
+    (one) => one.drift !== undefined && one.condition === 'healthy' && one.aside === undefined,
+  );
   const outdated = replaceable.filter((one) => whyNoPlugin(facts, one) === undefined);
   const severed = all.filter((one) => one.condition === 'failing' && lacksWayToEtcd(facts, one));
   const waiting = recoverInTurn(facts, { all, severed });
   // Docker's restart ends by itself, so it is waited for and not reported as a blocker.
-  const restarting = all.some(isHealthy) ? [] : waiting.filter(({ one }) => mayRecover(one));
+  const restarting = all.some((one) => one.condition === 'healthy') ? [] : waiting.filter(({ one }) => mayRecover(one));
   const held = waiting.filter((entry) => !restarting.includes(entry));
   const left = [...replaceable, ...severed, ...waiting.map(({ one }) => one)];
   const brought = rollOut(
@@ -95,7 +97,7 @@ function whyNoneMayStop(facts: Facts, all: Placement[]): string | undefined {
   const without = withoutForKeyChange(facts);
   const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
   if (unseen.length > 0) return `${unseen.join(', ')} can't be observed, and no API server is stopped meanwhile`;
-  const sick = all.find((one) => !isHealthy(one) || one.aside !== undefined);
+  const sick = all.find((one) => one.condition !== 'healthy' || one.aside !== undefined);
   if (sick) return `the API server on ${sick.node.name} does not serve, and no other is stopped meanwhile`;
   if (all.length + without.length < controlPlanes(facts.declaration).length)
     return 'not every control plane is prepared yet';
@@ -177,7 +179,7 @@ function replace(facts: Facts, next: Placement): Step {
 
 /** Whether at least one API server is healthy, so that components that need the API may be started. */
 export function someApiServerServes(facts: Facts): boolean {
-  return apiServerPlacements(facts).some(isHealthy);
+  return apiServerPlacements(facts).some((one) => one.condition === 'healthy');
 }
 
 /**
@@ -185,7 +187,7 @@ export function someApiServerServes(facts: Facts): boolean {
  * observed only a new image is held back: the API server on that control plane may be the oldest.
  */
 export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
-  const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || !isHealthy(one));
+  const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
   const unseen = missingControlPlanes(facts);
   return ({ drift }) => {
     if (late) return `waiting for the API server on ${late.node.name}`;

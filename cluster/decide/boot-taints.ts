@@ -3,6 +3,7 @@ import { optionsOf } from '../declaration/pools.ts';
 import type { ContainerTarget } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import type { Contribution, Facts } from './facts.ts';
+import { conditionOf, isRunning } from './placement.ts';
 
 /**
  * A stopped kubelet is started only after its node has its `boot_taints`: the machine may have booted, and no pod may start before the
@@ -12,7 +13,7 @@ export function afterBootTaints(facts: Facts, contribution: Contribution): Contr
   const tainted = (target: ContainerTarget): ContainerTarget => {
     const node = nodeNamed(facts.declaration, target.node);
     const seen = facts.observation.nodes[target.node];
-    const runs = seen?.state === 'observed' && seen.containers.kubelet?.state === 'running';
+    const runs = seen?.state === 'observed' && isRunning(conditionOf(seen.containers.kubelet));
     const hasTaints = node !== undefined && optionsOf(facts.declaration, node).kubelet.boot_taints.length > 0;
     return hasTaints && !runs ? { ...target, first: 'boot taints' } : target;
   };

@@ -7,7 +7,7 @@ import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import type { Disruption } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { runTarget } from './placement.ts';
+import { isRunning, runTarget } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
 import { runningIn, whyTooFar } from './version-skew.ts';
 
@@ -38,7 +38,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   if (etcd.authentication === 'disabled')
     return { ...nothing, steps: [{ kind: 'enable-etcd-authentication', because: 'it is off', disruption: 'none' }] };
   const outdated = members.filter(
-    ({ drift, aside, container }) => container?.state === 'running' && drift !== undefined && !aside,
+    ({ drift, aside, condition }) => isRunning(condition) && drift !== undefined && !aside,
   );
   const [next] = outdated.toSorted((a, b) => rank(etcd, a) - rank(etcd, b));
   if (next === undefined) return nothing;

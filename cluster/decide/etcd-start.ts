@@ -23,7 +23,7 @@ import { crashLoopBlocker, whyUnproven } from './rollout.ts';
  * members can bring the quorum back.
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
-  const down = members.filter((one) => !isRunning(one) && hasMembership(facts, one));
+  const down = members.filter((one) => !isRunning(one.condition) && hasMembership(facts, one));
   const dead = down.flatMap((one) => failedMember(facts, one, members) ?? []);
   const alive = down.filter((one) => failedMember(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
@@ -105,7 +105,7 @@ function failedMember(facts: Facts, { node }: Placement, members: Placement[]): 
 function wayBack(facts: Facts, failed: string, members: Placement[]): string {
   const left = members.filter((one) => {
     const directory = usableNode(facts, one.node.name)?.etcdDirectory;
-    return isRunning(one) || (directory !== 'absent' && directory !== 'empty');
+    return isRunning(one.condition) || (directory !== 'absent' && directory !== 'empty');
   });
   if (left.length >= quorum(members.length)) return `replace the machine: cke-client replace ${failed} --with ADDRESS`;
   const survivor = left.find((one) => usableNode(facts, one.node.name) !== undefined);

@@ -1,7 +1,7 @@
 import type { EtcdMember } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import { nothing, type Contribution, type Placement } from './facts.ts';
-import { isCrashLoop, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
+import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
 /**
  * Handles voters that are out of sync. The operation waits for voters that have just started or did not answer in time, and reports the
@@ -26,9 +26,12 @@ export function unsyncedMembers(voters: EtcdMember[], placed: Placement[]): Cont
 
 /** A member that has just started, or that Docker is restarting, is not reported yet. */
 export function isComingUp(one: Placement): boolean {
-  const { container } = one;
+  const { container, condition } = one;
   const hasJustStarted =
-    container?.state === 'running' && container.upSeconds < startUpSeconds && !keepsCrashing(container);
+    container !== undefined &&
+    isRunning(condition) &&
+    container.upSeconds < startUpSeconds &&
+    !keepsCrashing(container);
   return hasJustStarted || mayRecover(one);
 }
 

@@ -13,7 +13,7 @@ import type { Blocker, Wait } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
 import type { ErrorCode } from '../errors.ts';
 import { driftOnNode } from './node-drift.ts';
-import { conditionOf, type Condition } from './placement.ts';
+import { conditionOf, isRunning, type Condition } from './placement.ts';
 import { wantedSpec } from './wanted-spec.ts';
 
 /** A step that has failed in this operation. It is reported, and not tried again before the next operation. */
@@ -174,7 +174,7 @@ function differenceOf(facts: Facts, standing: Standing): Pick<Placement, 'drift'
   const hasFailed = asideOn(facts, node.name).some(
     (entry) => entry.step === 'renew-certificates' && entry.component === component && entry.code === 'NotHealthy',
   );
-  if (takesUp(component) === 'restart' || container.state !== 'running') return { drift: why };
+  if (takesUp(component) === 'restart' || !isRunning(conditionOf(container))) return { drift: why };
   return hasFailed
     ? { drift: `${why}, and the component still uses the old certificate` }
     : { drift: undefined, renewal: why };

@@ -5,7 +5,7 @@ import { flagValue } from '../declaration/extra-args.ts';
 import { optionsOf, poolOf } from '../declaration/pools.ts';
 import { problemAt, type PathStep, type Problem } from '../declaration/problem.ts';
 import type { ConfigDocument } from '../declaration/service-options.ts';
-import type { ClusterView } from '../view.ts';
+import type { ClusterView, NodeView } from '../view.ts';
 import { crashLoopRestarts } from './placement.ts';
 
 interface Frozen {
@@ -54,7 +54,8 @@ export function changesFrozenFields(change: Change): boolean {
  * loop that the old value may cause) starts with the new value, as under CKE.
  */
 export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
-  const refused = frozenChanges(change).filter(({ node }) => !isKubeletStopped(view, node));
+  const stopped = new Set(view.nodes.filter(isKubeletStopped).map(({ name }) => name));
+  const refused = frozenChanges(change).filter(({ node }) => !stopped.has(node));
   const alike = Map.groupBy(refused, ({ steps, from, to }) => canonicalJson([steps, from, to]));
   return [...alike.values()].flatMap((changes) => {
     const [first] = changes;
@@ -108,8 +109,7 @@ function placeOf({ accepted, wished }: Change, node: NodeDeclaration, one: Froze
 
 const stoppedStates = ['absent', 'created', 'exited', 'dead', 'restarting'];
 
-function isKubeletStopped({ nodes }: Pick<ClusterView, 'nodes'>, name: string): boolean {
-  const components = nodes.find((node) => node.name === name)?.components ?? [];
+function isKubeletStopped({ components }: NodeView): boolean {
   const kubelet = components.find(({ component }) => component === 'kubelet');
   if (kubelet === undefined) return false;
   const isCrashing = (kubelet.restarts ?? 0) >= crashLoopRestarts && kubelet.health !== 'healthy';

@@ -6,7 +6,7 @@ import { ciphersOf } from '../encryption/key-change.ts';
 import { givenCiphers } from '../encryption/serving.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import { placements, usableNode, type Facts, type PhaseRule, type Placement } from './facts.ts';
-import { hasWantedSpec, isHealthy, sayHealth } from './placement.ts';
+import { hasWantedSpec, sayHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /**
@@ -26,7 +26,7 @@ export function whyNoPlugin(facts: Facts, { node, container, drift }: Placement)
   if (container !== undefined && drift === undefined) return undefined;
   if (!isPluginWanted(facts)) return undefined;
   const [plugin] = placements(facts, 'vault-kms', [node]);
-  if (plugin !== undefined && isHealthy(plugin) && hasWantedSpec(plugin)) return undefined;
+  if (plugin?.condition === 'healthy' && hasWantedSpec(plugin)) return undefined;
   const said = plugin?.container?.lastLog?.at(-1);
   const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? sayHealth(plugin));
   const words = said === undefined ? '' : `; its last log line: ${said}`;

@@ -1,7 +1,7 @@
 import type { ContainerTarget } from '../steps/base.ts';
 import { kubernetesNode } from '../view.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { hasWantedSpec, isHealthy } from './placement.ts';
+import { hasWantedSpec } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /** Seconds that a kubelet gets after its start to register its node. */
@@ -25,7 +25,9 @@ const freshSeconds = 30;
  */
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
   if (facts.observation.kubernetes.state !== 'observed') return nothing;
-  const running = kubelets.filter((one) => one.aside === undefined && hasWantedSpec(one) && isHealthy(one));
+  const running = kubelets.filter(
+    (one) => one.aside === undefined && hasWantedSpec(one) && one.condition === 'healthy',
+  );
   const lost = running.filter(({ node }) => kubernetesNode(facts.observation, node.name) === undefined);
   const targets = [
     ...lost.filter(isOlderThan(registrationSeconds)).map(restartOf('its Node object is gone')),

@@ -7,7 +7,6 @@ import { firstReason, limitsOf, type Block, type Blocks } from './blocks.ts';
 import { afterBootTaints } from './boot-taints.ts';
 import { combine, nothing, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
 import { kubeletRegistration } from './kubelet-registration.ts';
-import { isHealthy } from './placement.ts';
 import { upgradeDrains } from './upgrade-drains.ts';
 import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut } from './rollout.ts';
@@ -41,7 +40,7 @@ export const untilOthersRun: Block =
   (facts) =>
   ({ component, node: { name } }) => {
     const all = placements(facts, component, controlPlanes(facts.declaration));
-    const down = all.find((one) => one.node.name !== name && !isHealthy(one));
+    const down = all.find((one) => one.node.name !== name && one.condition !== 'healthy');
     return down && `${component} on ${down.node.name} does not run, and no other is stopped meanwhile`;
   };
 
@@ -74,5 +73,5 @@ export const kubeProxies = (blocks: Blocks): PhaseRule =>
 /** Without `in_place_update`, a healthy kubelet is not updated to a new spec. CKE behaves the same way. */
 function mayUpdate({ declaration }: Facts): (one: Placement) => boolean {
   return (one) =>
-    optionsOf(declaration, one.node).kubelet.in_place_update || one.drift === undefined || !isHealthy(one);
+    optionsOf(declaration, one.node).kubelet.in_place_update || one.drift === undefined || one.condition !== 'healthy';
 }

@@ -3,6 +3,7 @@ import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
 import { usableNode, type Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import { hasFailedChange, notYet, removal, step, type MembershipContext } from './membership-change.ts';
+import { conditionOf, isRunning } from './placement.ts';
 
 /** Seconds that an undeclared member may be down before it is removed: a slow member has not failed (I-09). */
 export const departedGraceSeconds = 10;
@@ -35,7 +36,7 @@ export function removeEmptied({ facts, etcd, record }: MembershipContext): Contr
     const seen = sync === 'unsynced' && node !== undefined ? usableNode(facts, node) : undefined;
     if (node === undefined || seen === undefined || record.memberships[node]?.memberId !== id) return false;
     const gone = seen.etcdDirectory === 'absent' || seen.etcdDirectory === 'empty';
-    return gone && seen.containers.etcd?.state !== 'running' && !hasFailedChange(facts, node);
+    return gone && !isRunning(conditionOf(seen.containers.etcd)) && !hasFailedChange(facts, node);
   });
   if (member?.node === undefined) return undefined;
   const failedSeconds = Math.floor(member.sinceSeconds ?? 0);

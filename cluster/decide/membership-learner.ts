@@ -13,6 +13,7 @@ import {
   wait,
   type MembershipContext,
 } from './membership-change.ts';
+import { isRunning } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
 
 /** Seconds that a learner gets to catch up before it is removed again. */
@@ -34,7 +35,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
   if (placed === undefined || usableNode(facts, node) === undefined)
     return held(node, `${node} can't be observed, and its learner is left alone meanwhile`);
   if (membership.state === 'first-start' && learner.name === '')
-    return placed.container?.state === 'running'
+    return isRunning(placed.condition)
       ? wait(node, 'the learner has just been started')
       : step({ kind: 'add-etcd-member', target: { node, because: 'it was added and never started' } });
   if (learner.sync !== 'synced') return catchingUp(input, learner, placed);
@@ -43,7 +44,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
     return unproven === undefined
       ? step({ kind: 'settle-etcd-member', target: { node, because: 'it has caught up' } })
       : held(node, unproven);
-  if (placed.container?.state !== 'running' || placed.drift !== undefined)
+  if (!isRunning(placed.condition) || placed.drift !== undefined)
     return wait(node, 'it does not run from its settled spec yet');
   const verdict = mayPromote({
     etcd,
@@ -64,8 +65,8 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
 function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
   const node = learner.node ?? '';
   const because = learner.because ?? 'it catches up';
-  const { state } = placed.container ?? { state: 'gone' };
-  if (state === 'running' || state === 'restarting') return wait(node, because);
+  if (isRunning(placed.condition) || placed.condition === 'restarting') return wait(node, because);
+  const state = placed.container?.state ?? 'gone';
   const settled = input.record.memberships[node]?.state === 'settled';
   return settled
     ? nothing

@@ -5,7 +5,6 @@ import { isUnderWay, machineName, repairQueue, repairStage } from '../repair.ts'
 import { nodesOf, type Step } from '../steps/step.ts';
 import { isReadyEndpoint, mayOthersBeReady } from './api-endpoints.ts';
 import { placements, type Facts } from './facts.ts';
-import { isHealthy } from './placement.ts';
 import type { WantedReboot } from './reboots.ts';
 
 /** Without Kubernetes nobody knows which pods are left on a node. */
@@ -73,7 +72,7 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const behind = etcd.members.find(({ sync, role }) => sync !== 'synced' || role === 'learner');
   if (behind) return `the etcd member on ${behind.node ?? behind.name} is not in sync`;
   const others = othersThan(facts, name);
-  const serving = placements(facts, 'kube-apiserver', others).filter(isHealthy);
+  const serving = placements(facts, 'kube-apiserver', others).filter((one) => one.condition === 'healthy');
   const silent = others.find((node) => !serving.some((one) => one.node === node));
   return (
     whyOthersAreOut(facts, name) ??

@@ -1,12 +1,14 @@
 import { controlPlanes } from '../declaration/nodes.ts';
 import { nothing, placements, type PhaseRule } from './facts.ts';
-import { isHealthy, startUpSeconds } from './placement.ts';
+import { startUpSeconds } from './placement.ts';
 
 /** Reports when API servers are healthy but Kubernetes still can't be observed: an unknown state must not count as healthy (P10). */
 export const kubernetesObservability: PhaseRule = (facts) => {
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') return nothing;
-  const serving = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration)).filter(isHealthy);
+  const serving = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration)).filter(
+    (one) => one.condition === 'healthy',
+  );
   if (serving.length === 0) return nothing;
   const because = `Kubernetes can't be observed: ${kubernetes.because}`;
   if (serving.some(({ container }) => (container?.upSeconds ?? 0) < startUpSeconds))

@@ -32,6 +32,7 @@ export type Condition =
   | 'silent'
   | 'healthy';
 
+/** Rules ask for the condition instead of Docker's state. Only texts for people name that state. */
 export function conditionOf(container: ContainerObservation | undefined): Condition {
   if (container === undefined) return 'absent';
   const { state, health, upSeconds } = container;
@@ -42,9 +43,8 @@ export function conditionOf(container: ContainerObservation | undefined): Condit
   return upSeconds >= startSeconds || keepsCrashing(container) ? 'failing' : 'starting';
 }
 
-export const isHealthy = ({ condition }: Placement): boolean => condition === 'healthy';
-
-export const isRunning = ({ condition }: Placement): boolean =>
+/** The container's process runs, whether it is healthy or not. */
+export const isRunning = (condition: Condition): boolean =>
   ['starting', 'failing', 'silent', 'healthy'].includes(condition);
 
 export const hasWantedSpec = ({ container, drift }: Placement): boolean =>
@@ -56,12 +56,12 @@ export const keepsCrashing = ({ restarts = 0 }: ContainerObservation): boolean =
 export const isCrashLoop = ({ container, condition }: Placement): boolean =>
   container !== undefined &&
   (keepsCrashing(container) ||
-    (container.state === 'running' && container.upSeconds > startUpSeconds && condition !== 'silent'));
+    (isRunning(condition) && condition !== 'silent' && container.upSeconds > startUpSeconds));
 
 /** Docker is about to restart the container, which is not in a crash loop and may become healthy at any moment. */
 export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashLoop(one);
 
-export function sayHealth({ container }: Placement): string {
+export function sayHealth({ container }: Pick<Placement, 'container'>): string {
   if (container === undefined) return 'it is not there';
   if (container.state !== 'running') return `it is ${container.state}`;
   return container.health.state === 'healthy' ? 'it is healthy' : container.health.because;

@@ -2,7 +2,6 @@ import { canonicalJson } from '../canonical.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { combine, type Contribution, type Placement } from './facts.ts';
-import { isHealthy } from './placement.ts';
 import { isOutdated, rollOut, type RolloutLimits } from './rollout.ts';
 
 type WithPools = Pick<Declaration, 'options' | 'pools'>;
@@ -36,7 +35,7 @@ function bySettings(declaration: WithPools, placements: Placement[]): Placement[
 }
 
 function downAmong(placements: Placement[]): number {
-  return placements.filter((one) => !isHealthy(one) && !isOutdated(one)).length;
+  return placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one)).length;
 }
 
 function restarts({ steps }: Contribution): number {

@@ -3,7 +3,7 @@ import { controlPlanes, workers } from '../declaration/nodes.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { limitsOf, type Block, type Blocks } from './blocks.ts';
 import { combine, missingControlPlanes, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
-import { isHealthy, isRunning, mayRecover } from './placement.ts';
+import { isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /** Rolls rivers out to every node. */
@@ -57,11 +57,12 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
 
 /** Describes the first unhealthy component on another node. */
 function sickBeside(name: string, placed: Placement[]): string | undefined {
-  const sick = placed.find((one) => one.node.name !== name && !isHealthy(one));
+  const sick = placed.find((one) => one.node.name !== name && one.condition !== 'healthy');
   return sick && `${sick.component} on ${sick.node.name} does not serve`;
 }
 
-const isRecreated = (one: Placement): boolean => one.drift !== undefined && !isRunning(one) && one.aside === undefined;
+const isRecreated = (one: Placement): boolean =>
+  one.drift !== undefined && !isRunning(one.condition) && one.aside === undefined;
 
 /**
  * An etcd-rivers that Docker is about to restart may work again at any moment. Replacing it could then cut off a working API server, so

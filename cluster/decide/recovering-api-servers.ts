@@ -1,6 +1,6 @@
 import { placements, type Facts, type Placement } from './facts.ts';
 import { whyNoPlugin } from './kms-plugins.ts';
-import { isHealthy, mayRecover } from './placement.ts';
+import { mayRecover } from './placement.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
@@ -8,7 +8,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
  * server is being replaced (A-02).
  */
 export function lacksWayToEtcd(facts: Facts, { node }: Placement): boolean {
-  return !placements(facts, 'etcd-rivers', [node]).some(isHealthy);
+  return !placements(facts, 'etcd-rivers', [node]).some((one) => one.condition === 'healthy');
 }
 
 export const cutOff = ({ node }: Placement): string => `waiting for etcd-rivers on ${node.name}`;
@@ -41,7 +41,7 @@ interface Turn {
 
 function whyNotYet(facts: Facts, { one, first, all }: Turn): string | undefined {
   if (first !== one) return `waiting for the API server on ${first.node.name}: this one may recover by itself`;
-  if (all.some(isHealthy)) return whyNotWithdrawn(facts, one.node.name);
+  if (all.some((one) => one.condition === 'healthy')) return whyNotWithdrawn(facts, one.node.name);
   // It can't be withdrawn, and is likely to be the first API server that is healthy again.
   return mayRecover(one)
     ? `Docker is restarting the API server on ${one.node.name}, and no other is healthy`

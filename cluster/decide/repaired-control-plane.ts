@@ -2,7 +2,6 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { mayRestartVoter } from '../etcd/restart.ts';
 import { placements, type Facts } from './facts.ts';
 import { whyOthersAreOut, whySentClients } from './next-reboots.ts';
-import { isHealthy } from './placement.ts';
 
 /** Why a control plane may not be repaired now: the remaining control planes must form a quorum of etcd and serve the API. */
 export function whyControlPlaneStays(facts: Facts, name: string): string | undefined {
@@ -13,7 +12,7 @@ export function whyControlPlaneStays(facts: Facts, name: string): string | undef
   const member = etcd.members.find(({ node }) => node === name);
   const verdict = member && mayRestartVoter({ etcd, memberId: member.id });
   if (verdict && verdict.kind !== 'allowed') return verdict.because;
-  const isServed = placements(facts, 'kube-apiserver', others).some(isHealthy);
+  const isServed = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
   const whyAlone = isServed ? undefined : 'no other API server serves';
   return whyOthersAreOut(facts, name) ?? whyAlone ?? whySentClients(facts, name);
 }

@@ -3,11 +3,10 @@ import type { RunComponent, StartComponent } from '../steps/component-steps.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Held, type Placement } from './facts.ts';
 import {
-  crashLoopRestarts,
   hasWantedSpec,
   isCrashLoop,
-  isHealthy,
   isRunning,
+  keepsCrashing,
   runTarget,
   sayHealth,
   startTarget,
@@ -53,14 +52,17 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
     step({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
   return {
     steps: [
-      ...replaced([...run, ...turns.now.filter((one) => !isHealthy(one))], 'none'),
+      ...replaced([...run, ...turns.now.filter((one) => one.condition !== 'healthy')], 'none'),
       ...step({
         kind: 'start-component',
         component,
         targets: open.filter(isStarted).map(startTarget),
         disruption: 'none',
       }),
-      ...replaced(turns.now.filter(isHealthy), 'restart'),
+      ...replaced(
+        turns.now.filter((one) => one.condition === 'healthy'),
+        'restart',
+      ),
     ],
     blockers: unready.filter(isCrashLoop).map(crashLoopBlocker),
     waits: unready.filter((one) => !isCrashLoop(one)).map(startingUp),
@@ -76,13 +78,13 @@ const step = (one: RunComponent | StartComponent): Step[] => (one.targets.length
 
 /** Not running, and has to be recreated before it is started. */
 const isDownWithOldSpec = (one: Placement): boolean =>
-  one.drift !== undefined && !isRunning(one) && one.condition !== 'dead';
+  one.drift !== undefined && !isRunning(one.condition) && one.condition !== 'dead';
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
 /** The component does not run on this node, and its next start would use the wanted spec. */
 const wouldComeUp = (one: Placement): boolean =>
-  isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one));
+  isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one.condition));
 
 /** Runs with an outdated spec, and is healthy or has had enough time to start. */
 export const isOutdated = (one: Placement): boolean =>
@@ -108,7 +110,7 @@ export function whyUnproven(placements: Placement[]): string | undefined {
 
 const waitFor = (one: Placement): string => `waiting for ${one.component} on ${one.node.name}: ${sayHealth(one)}`;
 
-const isProof = (one: Placement): boolean => hasWantedSpec(one) && isHealthy(one);
+const isProof = (one: Placement): boolean => hasWantedSpec(one) && one.condition === 'healthy';
 
 interface Turns extends RolloutLimits {
   placements: Placement[];
@@ -131,8 +133,8 @@ function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockRe
     (one.condition === 'failing' ? undefined : blockReplacement?.(one)) ?? unproven ?? (first && waitFor(first));
   const free = outdated
     .filter((one) => why(one) === undefined)
-    .toSorted((a, b) => Number(isHealthy(a)) - Number(isHealthy(b)));
-  const down = placements.filter((one) => !isHealthy(one) && !isOutdated(one));
+    .toSorted((a, b) => Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
+  const down = placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one));
   const room = Math.max(atLeast, Math.min(atOnce - down.length, proven ? atOnce : 1));
   return {
     now: free.slice(0, room),
@@ -159,9 +161,8 @@ function startingUp(one: Placement): Wait {
 export function crashLoopBlocker(one: Placement): Blocker {
   const { container, node, component } = one;
   const said = container?.lastLog?.at(-1);
-  const restarts = container?.restarts ?? 0;
-  const dies = restarts >= crashLoopRestarts;
-  const seen = dies ? `has been restarted ${restarts} times` : `is not healthy: ${sayHealth(one)}`;
+  const dies = container !== undefined && keepsCrashing(container);
+  const seen = dies ? `has been restarted ${container.restarts} times` : `is not healthy: ${sayHealth(one)}`;
   return {
     gate: dies ? 'crash-loop' : 'not-healthy',
     code: dies ? 'CrashLoop' : 'NotHealthy',

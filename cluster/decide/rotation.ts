@@ -7,6 +7,7 @@ import type { FileSpec } from '../components/spec.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { whyUnseen, type Observation } from '../observation.ts';
 import { describeResource } from '../resources/user/resource-key.ts';
+import { conditionOf, sayHealth } from './placement.ts';
 import { wantedSpec } from './wanted-spec.ts';
 
 /** A reason why a stage of a rotation is not complete. */
@@ -56,8 +57,7 @@ function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
     if (container === undefined) return say('it is not there');
     const drift = explainDrift(spec, container.spec);
     if (drift !== undefined) return say(drift);
-    if (container.state !== 'running') return say(`it is ${container.state}`);
-    return container.health.state === 'healthy' ? [] : say(container.health.because);
+    return conditionOf(container) === 'healthy' ? [] : say(sayHealth({ container }));
   });
   return [...wanted, ...leftPlugin(facts, node)];
 }

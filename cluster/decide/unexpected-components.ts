@@ -5,7 +5,6 @@ import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { isPluginInUse } from './kms-plugins.ts';
 import { missingControlPlanes, nothing, usableNode, type Facts, type PhaseRule } from './facts.ts';
-import { isHealthy } from './placement.ts';
 
 /**
  * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker.
@@ -67,5 +66,5 @@ function mayGo(facts: Facts, { address }: NodeDeclaration): boolean {
   if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;
   const { ready, notReady } = kubernetes.apiEndpoints;
   if (ready.includes(address) || notReady.includes(address)) return false;
-  return apiServerPlacements(facts).every(isHealthy);
+  return apiServerPlacements(facts).every((one) => one.condition === 'healthy');
 }

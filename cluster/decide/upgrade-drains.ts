@@ -5,7 +5,7 @@ import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import { drain } from './departing.ts';
 import { combine, imageOf, nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { isHealthy } from './placement.ts';
+import { isRunning } from './placement.ts';
 
 /** Why a kubelet keeps its old version for now: its node has to be drained first. */
 export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
@@ -34,18 +34,18 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   const isBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
   const begun = waiting.filter(isBegun);
   const fresh = waiting.filter((one) => !isBegun(one));
-  const unwell = kubelets.filter((one) => !isHealthy(one) || one.aside !== undefined).length;
-  const proven = kubelets.some((one) => one.drift === undefined && isHealthy(one));
+  const unwell = kubelets.filter((one) => one.condition !== 'healthy' || one.aside !== undefined).length;
+  const proven = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
   const most = proven ? declaration.update_strategy.max_concurrent_drains : 1;
   const room = Math.max(0, most - unwell - begun.length);
   return combine([drained(facts, [...begun, ...fresh.slice(0, room)]), uncordoned(facts, kubelets)]);
 }
 
 /** Whether a running kubelet on a registered node gets another version. Other changes need no drain, since they disturb no pod. */
-function wantsDrain(facts: Facts, { node, container, drift }: Placement): boolean {
+function wantsDrain(facts: Facts, { node, container, condition, drift }: Placement): boolean {
   const { declaration, observation } = facts;
   if (declaration.update_strategy.max_concurrent_drains === 0) return false;
-  if (drift === undefined || container?.state !== 'running' || !optionsOf(declaration, node).kubelet.in_place_update)
+  if (drift === undefined || !isRunning(condition) || !optionsOf(declaration, node).kubelet.in_place_update)
     return false;
   return (
     imageOf(facts, container) !== declaration.images.kubelet && kubernetesNode(observation, node.name) !== undefined
@@ -71,7 +71,8 @@ function drained(facts: Facts, placements: Placement[]): Contribution {
 function uncordoned(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;
   const targets = kubelets.flatMap((one): Target[] => {
-    if (records.drains?.[one.node.name] === undefined || wantsDrain(facts, one) || !isHealthy(one)) return [];
+    if (records.drains?.[one.node.name] === undefined || wantsDrain(facts, one) || one.condition !== 'healthy')
+      return [];
     if (isOut(facts, one.node.name)) return [];
     return [{ node: one.node.name, because: 'its kubelet is as declared' }];
   });
