@@ -32,7 +32,7 @@ interface OperationPorts {
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
 }
 
-/** Plans each round of an operation from a new observation, and records what was done. */
+/** Activities that compute the plan for each round of an operation from a new observation, and record the operation's result. */
 export function operationActivities({
   store,
   declarations,
@@ -43,7 +43,7 @@ export function operationActivities({
   return {
     observeAndDecide: async (round) => {
       const { cluster, setAside, planned, spent = [] } = round;
-      if (round.epoch === undefined && isAskedFor(round)) observe.nodes.mayBeCured(cluster);
+      if (round.epoch === undefined && isRequestedByPerson(round)) observe.nodes.mayBeCured(cluster);
       const epoch = await epochOf(store, round);
       await store.approvals.spend(cluster, spent, { epoch });
       const { declaration, revision } = planned
@@ -68,14 +68,14 @@ export function operationActivities({
       quiet.forget(cluster, plan.steps.flatMap(nodesOf));
       if (planned) await acceptPlanned({ store, saved: planned, declaration, revision, plan, observation });
       const inForce = policyInForce({ declaration, approvals });
-      if (isNews(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
+      if (mustStorePolicy(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
       seen?.({ declaration, observation });
       await store.approvals.spend(cluster, obsoleteApprovals(records, plan, now), { epoch });
       return {
-        plan: await asked({ store, declaration, round: { ...round, epoch }, plan }),
+        plan: await requestApprovals({ store, declaration, round: { ...round, epoch }, plan }),
         epoch,
         revision,
-        intervalSeconds: restSeconds(declaration, observation),
+        intervalSeconds: secondsUntilReconcile(declaration, observation),
         lanes: lanesFor(declaration),
         ...(isLarge(declaration) && { shares: countShares(declaration) }),
         observedAt: observation.at,
@@ -86,7 +86,7 @@ export function operationActivities({
 
     lookAtShare: async (share) => {
       const { cluster } = share;
-      if (isAskedFor(share)) observe.nodes.mayBeCured(cluster);
+      if (isRequestedByPerson(share)) observe.nodes.mayBeCured(cluster);
       const { declaration } = await declarations.get(cluster, 'latest');
       const nodes = nodesOfShare(declaration, share);
       const found = await observeWorkerNodes(observe, { declaration, nodes, lookAtNode: quiet.askAll });
@@ -96,16 +96,19 @@ export function operationActivities({
     finishOperation: async ({ cluster, requestedBy, because, report }) => {
       const [last] = await store.history.list(cluster, 1);
       const stuck = report.outcome !== 'converged' && report.done.length === 0;
-      if (last && stuck && sameStory(last.report, report)) return;
+      if (last && stuck && isSameResult(last.report, report)) return;
       await store.history.append(cluster, { at: new Date().toISOString(), because, requestedBy, report });
     },
   };
 }
 
-/** The policy in force is stored only if it requires approval by another person, or differs from a policy that is stored already. */
-function isNews(inForce: ApprovalPolicy, kept: ApprovalPolicy | undefined): boolean {
-  if (kept === undefined) return inForce.by_another_person === true;
-  return canonicalJson(inForce) !== canonicalJson(kept);
+/**
+ * Whether the approval policy in force must be stored. If no policy is stored yet, only a policy that requires approval by another person
+ * is stored. Otherwise any change is stored.
+ */
+function mustStorePolicy(inForce: ApprovalPolicy, stored: ApprovalPolicy | undefined): boolean {
+  if (stored === undefined) return inForce.by_another_person === true;
+  return canonicalJson(inForce) !== canonicalJson(stored);
 }
 
 async function recordMembers(
@@ -117,8 +120,8 @@ async function recordMembers(
   await records.putEtcdRecord(cluster, etcd, { version, epoch });
 }
 
-/** Whether a person asked for this operation. If so, nodes that refused a login are tried again at once, since the reason may be fixed. */
-const isAskedFor = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
+/** Whether a person requested this operation. If so, refused SSH logins are retried early, because the person may have fixed the cause. */
+const isRequestedByPerson = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
   !['nobody', 'timer', 'event'].includes(requestedBy);
 
 const fullLook = (quiet: QuietNodes, { nodeDigests }: Round): LookAtNode =>
@@ -130,7 +133,7 @@ async function epochOf({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Ro
   return epoch;
 }
 
-interface Asking {
+interface ApprovalRequestInput {
   store: Pick<Store, 'approvals'>;
   declaration: Declaration;
   round: Round & { epoch: number };
@@ -138,7 +141,7 @@ interface Asking {
 }
 
 /** Records the plan's approval requests. Returns the plan, with the requester and the expiry time added to each request. */
-async function asked({ store, declaration, round, plan }: Asking): Promise<Plan> {
+async function requestApprovals({ store, declaration, round, plan }: ApprovalRequestInput): Promise<Plan> {
   const { pending } = plan;
   if (pending === undefined) return plan;
   const by = round.requestedBy ?? 'nobody';
@@ -153,23 +156,23 @@ function listenersOf(declaration: Declaration): Pick<Decision, 'webhooks'> {
 }
 
 /** Seconds until the next reconciliation: the declared interval, or less when a certificate has to be renewed earlier. */
-function restSeconds(declaration: Declaration, observation: Observation): number {
+function secondsUntilReconcile(declaration: Declaration, observation: Observation): number {
   return Math.min(declaration.reconcile.interval_seconds, secondsUntilRenewal({ declaration, observation }));
 }
 
 /**
- * How many units of a step run at once: the declared batch size for node components, but at least 10, for the control plane's
- * components.
+ * How many units of a step (such as one container on one node) run concurrently. This is the declared batch size for node components, but
+ * at least 10, so that a small batch size does not slow down the control plane's components.
  */
 function lanesFor({ update_strategy }: Declaration): number {
   return Math.max(update_strategy.max_concurrent_updates, 10);
 }
 
-type Told = Parameters<OperationActivities['finishOperation']>[0]['report'];
+type Report = Parameters<OperationActivities['finishOperation']>[0]['report'];
 
-/** Unchanged results are not recorded, so that they don't fill the history. */
-function sameStory(a: Told, b: Told): boolean {
-  const told = ({ outcome, blockers, failed, revision, pending = [] }: Told) =>
+/** Whether two reports describe the same result. Repeated results are not recorded, so that they don't fill the history. */
+function isSameResult(a: Report, b: Report): boolean {
+  const summary = ({ outcome, blockers, failed, revision, pending = [] }: Report) =>
     JSON.stringify([
       outcome,
       revision,
@@ -177,7 +180,7 @@ function sameStory(a: Told, b: Told): boolean {
       failed.map(({ step }) => step),
       pending.map(({ fingerprint }) => fingerprint),
     ]);
-  return told(a) === told(b);
+  return summary(a) === summary(b);
 }
 
 interface ViewPorts extends Omit<OperationPorts, 'store' | 'quiet'> {
@@ -192,9 +195,9 @@ export function viewActivities({ store, declarations, observe }: ViewPorts): Pic
       const observation = withStandingMembers(await observeCluster(observe, declaration, { upgrades: 'judged' }));
       return viewCluster({ declaration, revision, observation });
     },
-    preview: async ({ cluster, text: wished }) => {
+    preview: async ({ cluster, text: proposed }) => {
       const latest = await store.declarations.get(cluster, 'latest');
-      const text = wished ?? latest?.text;
+      const text = proposed ?? latest?.text;
       if (text === undefined) throw missing(cluster, 'latest');
       const { declaration, revision } = ifAccepted({ cluster, latest, text });
       const observation = withStandingMembers(await observeCluster(observe, declaration));

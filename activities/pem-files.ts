@@ -5,14 +5,17 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import type { EtcdCredentials } from './etcd/client.ts';
 import type { ManagementEtcdSettings, TemporalTls } from './settings.ts';
 
-/** The files that the settings name for the management etcd. @throws as `pem` */
+/** Reads the TLS files for the management etcd. @throws CkeError SettingsInvalid when a file is unreadable or has the wrong content */
 export const etcdCredentials = ({ ca_file, cert_file, key_file }: ManagementEtcdSettings): EtcdCredentials => ({
   ca: pem('etcd.ca_file', ca_file),
   certificate: pem('etcd.cert_file', cert_file),
   privateKey: pem('etcd.key_file', key_file),
 });
 
-/** The files that the settings name for Temporal, as its SDK wants them. @throws as `pem` */
+/**
+ * Reads the TLS files for Temporal, and returns them in the format of the Temporal SDK.
+ * @throws CkeError SettingsInvalid when a file is unreadable or has the wrong content
+ */
 export function temporalTls({ ca_file, cert_file, key_file, server_name }: TemporalTls): TLSConfig {
   return {
     ...(ca_file !== undefined && { serverRootCACertificate: temporalFile('ca_file', ca_file) }),
@@ -27,8 +30,8 @@ export function temporalTls({ ca_file, cert_file, key_file, server_name }: Tempo
 const temporalFile = (field: string, path: string): Buffer => Buffer.from(pem(`temporal.tls.${field}`, path));
 
 /**
- * The text of a PEM file that a field of the settings names, such as `etcd.key_file`.
- * @throws CkeError SettingsInvalid when the file cannot be read, or holds something else
+ * Reads the PEM file at `path`. `field` is the setting that contains the path, such as `etcd.key_file`.
+ * @throws CkeError SettingsInvalid when the file cannot be read, or lacks the expected private key or certificate
  */
 export function pem(field: string, path: string): string {
   const text = textOf(field, path);
@@ -39,7 +42,7 @@ export function pem(field: string, path: string): string {
     message: `${path}: ${field} of the settings names a file without a ${wanted}`,
     got: text.trim() === '' ? 'an empty file' : (contents.find((content) => holds(text, content)) ?? 'no PEM file'),
     want: `a ${wanted} in PEM`,
-    fix: `name the file with the ${wanted} as ${field} in the settings`,
+    fix: `in the settings, set ${field} to the file that contains the ${wanted}`,
     remedy: 'never',
   });
 }
@@ -55,7 +58,7 @@ function textOf(field: string, path: string): string {
   } catch (error) {
     throw new CkeError({
       code: 'SettingsInvalid',
-      message: `${path}: a file that the settings name cannot be read`,
+      message: `${path}: this file is configured in the settings, but cannot be read`,
       got: fileTrouble(error, 'read'),
       fix: `correct ${field} in the settings, or run as the user who may read the file`,
       remedy: 'never',

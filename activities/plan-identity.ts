@@ -6,7 +6,7 @@ import type { Plan } from '../cluster/plan.ts';
 import type { PlanIdentity } from '../cluster/saved-plan.ts';
 import { shortHashOf } from './approvals.ts';
 
-interface Identified {
+interface IdentityInput {
   plan: Plan;
   observation: Observation;
   revision: number;
@@ -15,9 +15,10 @@ interface Identified {
 }
 
 /**
- * Fingerprints of everything that defines a plan: the declaration's text, the steps, and the observed facts. Times and loads are left out.
+ * Computes fingerprints of everything that defines a plan: the declaration's text, the steps, and the observed facts. Times and load
+ * figures are left out.
  */
-export function identityOf({ plan, observation, revision, text }: Identified): PlanIdentity {
+export function identityOf({ plan, observation, revision, text }: IdentityInput): PlanIdentity {
   return {
     text: shortHashOf(text),
     steps: [
@@ -39,7 +40,7 @@ function stepFingerprint({ approvals: _approvals, ...step }: Step, revision: num
 function observedDigests({ nodes, departing = {}, etcd, kubernetes, records }: Observation): Record<string, string> {
   const all = [...Object.entries(nodes), ...Object.entries(departing).map(([name, { seen }]) => [name, seen] as const)];
   const parts = {
-    ...Object.fromEntries(all.map(([name, node]) => [name, lasting(node)])),
+    ...Object.fromEntries(all.map(([name, node]) => [name, stableFacts(node)])),
     etcd: etcd.state === 'observed' ? etcd.members.map(({ id, role, node }) => ({ id, role, node })) : etcd.state,
     Kubernetes:
       kubernetes.state === 'observed'
@@ -55,7 +56,7 @@ function observedDigests({ nodes, departing = {}, etcd, kubernetes, records }: O
   );
 }
 
-function lasting(node: NodeObservation): unknown {
+function stableFacts(node: NodeObservation): unknown {
   if (node.state !== 'observed') return node.state;
   const containers = Object.entries(node.containers).map(([component, { id, state, spec }]) => ({
     component,

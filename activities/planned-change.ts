@@ -18,15 +18,16 @@ export function ifAccepted({ cluster, latest, text }: NextDeclaration): Accepted
 interface Proposal extends Accepted {
   store: Pick<Store, 'declarations'>;
   saved: PlannedChange;
-  /** The plan of the present observation. */
+  /** The plan computed from the current observation. */
   plan: Plan;
   observation: Observation;
 }
 
 /**
- * Accepts the declaration of a saved plan, if the present observation still leads to the same steps. Called in the first round of an
- * operation, which then does exactly these steps. If an attempt's answer was lost, the retry finds the declaration accepted already.
- * @throws CkeError StalePlan, StoreConflict; then nothing was changed
+ * Accepts the declaration of a saved plan, if the current observation still leads to the same steps. Called in the first round of an
+ * operation, which then runs exactly these steps. Safe to retry: if an earlier attempt succeeded but its response was lost, the retry
+ * finds the declaration already accepted.
+ * @throws CkeError StalePlan or StoreConflict; in both cases nothing was changed
  */
 export async function acceptPlanned({
   store,

@@ -15,9 +15,9 @@ interface Probe {
   declaration: Declaration;
   node: NodeDeclaration;
   component: Component;
-  /** CA for controller-manager and scheduler. */
+  /** The CA certificate that verifies the serving certificates of controller-manager and scheduler. */
   ca: string;
-  /** Opens a port that only programs of the node reach. */
+  /** Connects to a port that is reachable only from the node itself. */
   openLocalPort: (port: number) => Promise<LocalPort>;
 }
 
@@ -26,21 +26,21 @@ export async function probeComponent({ declaration, node, component, ca, openLoc
   const at = healthPortOf(declaration, node, component);
   if (at === undefined) return { state: 'healthy' };
   const url = `${at.scheme}://${endpoint(node.address, at.port)}${at.path}`;
-  if (at.from === 'network') return ask(url, at, { ca, agent: false });
+  if (at.from === 'network') return requestHealth(url, at, { ca, agent: false });
   try {
     const port = await openLocalPort(at.port);
     if (port === 'nobody listens') return notListening(at);
-    // If sshd does not forward the port, the component counts as healthy while it runs, like components without a health port.
+    // If sshd does not forward the port, a running component counts as healthy. The same applies to components without a health port.
     if (port === 'not forwarded') return { state: 'healthy' };
     const { address: host } = node;
     const createConnection = () => (at.scheme === 'https' ? connect({ socket: port, host, ca }) : port);
-    return await ask(url, at, { createConnection });
+    return await requestHealth(url, at, { createConnection });
   } catch (error) {
     return { state: 'unknown', because: `port ${at.port}: ${asError(error).message}` };
   }
 }
 
-function ask(url: string, at: HealthPort, connection: RequestOptions & { ca?: string }): Promise<Health> {
+function requestHealth(url: string, at: HealthPort, connection: RequestOptions & { ca?: string }): Promise<Health> {
   return new Promise((resolve) => {
     const options = { timeout: probeMilliseconds, signal: AbortSignal.timeout(probeMilliseconds), ...connection };
     const get = at.scheme === 'http' ? httpGet : httpsGet;

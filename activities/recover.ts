@@ -20,18 +20,19 @@ import { access } from './steps/etcd-access.ts';
 interface RecoveryPorts extends RestorePorts {
   etcd: Pick<EtcdClusters, 'observe' | 'statuses'>;
   nodes: Pick<Nodes, 'docker' | 'files'>;
-  /** Waits for some seconds. */
+  /** Sleeps for the given number of seconds. */
   pause: (seconds: number) => Promise<void>;
 }
 
 export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
   const { declarations, store } = ports;
-  const look = async (order: SurvivorsOrder) => {
+  const checkRecovery = async (order: SurvivorsOrder) => {
     const { cluster, from, place } = order;
     const { declaration } = await declarations.get(cluster, 'latest');
     const known = demandBorn(cluster, (await store.records.getEtcdRecord(cluster)).record);
-    if (known.state === 'started' && from !== undefined) throw underWay(cluster, known.restore?.place ?? 'a snapshot');
-    // A restore that was ordered already may be ordered again, whatever runs now.
+    if (known.state === 'started' && from !== undefined)
+      throw restoreInProgress(cluster, known.restore?.place ?? 'a snapshot');
+    // Skip the quorum check if a restore is already in progress: the request may be repeated, whichever members are running now.
     if (known.state === 'done')
       await demandLostQuorum(ports, declaration, { order: { ...order, loss: 'accepted' }, known });
     if (place !== undefined) await demandSnapshot(ports, declaration, place);
@@ -40,27 +41,27 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     return { declaration, survivors };
   };
   return {
-    lookAtSurvivors: async (order) => (await look(order)).survivors,
+    lookAtSurvivors: async (order) => (await checkRecovery(order)).survivors,
     async beginRecovery(order) {
       const { cluster, from, ...rest } = order;
       const { record } = await store.records.getEtcdRecord(cluster);
-      // An earlier attempt ordered the restore, and its worker crashed.
-      if (record.state === 'started' && record.restore?.place.endsWith(ending(from))) return;
-      const { declaration } = await look(order);
+      // An earlier attempt already started this restore, and its worker crashed before reporting success.
+      if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
+      const { declaration } = await checkRecovery(order);
       const place = placeHere(await copyData(ports, declaration, from));
       await restoreActivities(ports).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
     },
   };
 }
 
-/** File name suffix for a copy of the data of a node's member. */
-const ending = (node: string) => `-of-${node}.db`;
+/** File name suffix for a copy of the etcd database from this node. */
+const copySuffix = (node: string) => `-of-${node}.db`;
 
-function underWay(cluster: string, place: string): CkeError {
+function restoreInProgress(cluster: string, place: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `etcd of ${cluster} is being restored from ${place} already`,
-    fix: 'cke-client reconcile --wait goes on with it',
+    message: `etcd of ${cluster} is already being restored from ${place}`,
+    fix: 'to continue that restore: cke-client reconcile --wait',
     remedy: 'never',
   });
 }
@@ -71,14 +72,14 @@ function demandNewest({ cluster, from }: { cluster: string; from: string }, surv
   throw new CkeError({
     code: 'QuorumAtRisk',
     message: `etcd of ${cluster} can't be recovered with the data of ${from}: ${verdict.because}`,
-    fix: 'name the node with the highest raft index; where none has data, restore a snapshot: cke-client etcd backups',
+    fix: 'name the node with the highest raft index; if no node has data, restore a snapshot: cke-client etcd backups',
     remedy: 'never',
   });
 }
 
 async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Promise<Survivor[]> {
-  const told = await ports.etcd.statuses(await access(ports, declaration));
-  const survivors = told.map(async ({ node, status }): Promise<Survivor> => {
+  const statuses = await ports.etcd.statuses(await access(ports, declaration));
+  const survivors = statuses.map(async ({ node, status }): Promise<Survivor> => {
     try {
       const data = await dataOf(ports, declaration, node);
       if (data === undefined || (await data.files.directoryState(data.directory)) !== 'intact')
@@ -94,7 +95,10 @@ async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Prom
   return Promise.all(survivors);
 }
 
-/** Data directory of a node's member; undefined for a node without a recorded member. */
+/**
+ * Returns the data directory of a node's etcd member, with clients for the node's files and Docker. Returns undefined if no member is
+ * recorded for the node.
+ */
 async function dataOf({ store, nodes }: RecoveryPorts, declaration: Declaration, name: string) {
   const { etcd, nodes: enrolled } = await store.records.all(declaration.name);
   const node = knownNode(declaration, name, enrolled);
@@ -107,30 +111,33 @@ async function dataOf({ store, nodes }: RecoveryPorts, declaration: Declaration,
   };
 }
 
-/** Seconds for which the database must not change: without a quorum a member writes nothing once it has replayed its log. */
-const stillSeconds = 5;
+/**
+ * Seconds for which the database must stay unchanged before it is copied. A member without quorum stops writing once it has replayed its
+ * log.
+ */
+const unchangedSeconds = 5;
 
 /**
- * Copies the database of a member, whether it serves clients or not, and appends its SHA-256 as in a snapshot. Returns the path of the
- * copy.
+ * Copies the database file of an etcd member, even if the member does not serve clients. Appends the file's SHA-256, as etcd does for a
+ * snapshot. Returns the path of the copy.
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
 async function copyData(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
   const data = await dataOf(ports, declaration, node);
-  if (data === undefined) throw new RangeError(`${node} was looked at, and has no member`);
+  if (data === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
   const { files, directory } = data;
   const database = `${directory}/member/snap/db`;
   const home = snapshotDirectory(declaration, ports.snapshots);
-  const path = join(home, `${new Date().toISOString().replaceAll(/[:.]/gu, '-')}${ending(node)}`);
+  const path = join(home, `${new Date().toISOString().replaceAll(/[:.]/gu, '-')}${copySuffix(node)}`);
   const partial = `${path}.partial`;
   await mkdir(home, { recursive: true, mode: 0o700 });
   try {
     const before = await files.stat(database);
-    await ports.pause(stillSeconds);
+    await ports.pause(unchangedSeconds);
     await files.fetchFile({ from: database, to: partial });
     const after = await files.stat(database);
     if (before.state !== 'file' || after.state !== 'file' || before.modifiedAt !== after.modifiedAt)
-      throw changing(node, database);
+      throw databaseChanged(node, database);
     const hash = createHash('sha256');
     await pipeline(createReadStream(partial), hash);
     await appendFile(partial, hash.digest());
@@ -141,12 +148,12 @@ async function copyData(ports: RecoveryPorts, declaration: Declaration, node: st
   }
 }
 
-function changing(node: string, database: string): CkeError {
+function databaseChanged(node: string, database: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `${database} on ${node} changes while it is copied`,
     node,
-    want: `no change for ${stillSeconds} s: a member without a quorum writes nothing`,
+    want: `no change for ${unchangedSeconds} s: a member without a quorum writes nothing`,
     remedy: 'retry',
   });
 }

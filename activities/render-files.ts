@@ -21,17 +21,18 @@ export interface RenderedSet {
   certificates: IssuedCertificate[];
 }
 
-/** Digest of the specs, which name secrets and don't contain them. */
+/** Digest of a component's file specs. The specs refer to secrets by name, and never contain their values. */
 export const filesDigest = memoByIdentity(({ files }: ComponentSpec): string => digestOf(canonicalJson(files)));
 
-/** A short hash for names. */
+/** Returns a hash that is short enough to be part of a name. */
 export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
 /**
- * Creates the content of a file set: issues one certificate per distinct request, and reads secrets. The result is only sent to its node.
- * @throws CkeError of Vault
+ * Renders the content of a component's files. Issues one certificate per distinct request, and reads the secrets from Vault. The result
+ * must be sent only to the node that it was rendered for.
+ * @throws CkeError when a call to Vault fails
  */
 export async function renderFiles(input: {
   cluster: string;

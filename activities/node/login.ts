@@ -19,10 +19,10 @@ import type { NodeTarget } from './target.ts';
 
 /** Functions that a login needs from its caller. */
 export interface ConnectionPorts {
-  /** The cluster's SSH private key for this address, PEM or OpenSSH. Its errors are passed on. */
+  /** Reads the cluster's SSH private key for this address, in PEM or OpenSSH format. If this throws, the login throws the same error. */
   privateKey: (cluster: string, address: string) => Promise<string>;
   hostKeys: {
-    /** The public key line that was pinned for this address, if one was. */
+    /** Returns the public key line that is pinned for this address, if any. */
     get: (cluster: string, address: string) => Promise<string | undefined>;
     /** Pins a key, unless one is pinned already. Returns the pinned key. */
     pin: (cluster: string, address: string, publicKey: string) => Promise<string>;
@@ -34,11 +34,11 @@ export interface SshLoginOptions extends ConnectionPorts {
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
   refused: RefusedLogins;
-  /** The login's ticket in the queue; by default it has the priority of a call. */
+  /** The login's place in the queue of logins. By default the login has normal priority, ahead of logins for event streams. */
   ticket?: LoginTicket;
 }
 
-/** A user who is logged in. */
+/** An authenticated SSH session. */
 export interface Login {
   client: Client;
   keyDigest: string;
@@ -47,8 +47,9 @@ export interface Login {
 }
 
 /**
- * Logs in over a stream. Expects the declared host key, or else the pinned one; if there is neither, pins the server's key. A login that
- * the server has just refused fails without being tried. Throws CkeError as `dial`, and the errors of the ports.
+ * Logs in over a stream. The server must present the declared host key or, if none is declared, the pinned key. If no key is known, the
+ * server's key is pinned. If the server has recently refused the same login, that error is thrown again without a new attempt.
+ * @throws the CkeErrors of `dial`, and any error from `privateKey` or `hostKeys`
  */
 export async function sshLogin(
   {
@@ -65,8 +66,8 @@ export async function sshLogin(
   const policy = hostKeyPolicy(known);
   const key = await privateKey(target.cluster, target.address);
   const attempt = { target, privateKey: key, hostKey: known };
-  const standing = refused.standing(attempt);
-  if (standing !== undefined) throw standing;
+  const recentRefusal = refused.standing(attempt);
+  if (recentRefusal !== undefined) throw recentRefusal;
   const { client, hostKey } = await dial({
     target,
     privateKey: key,
@@ -98,7 +99,10 @@ export async function sshLogin(
   return { client, keyDigest: digest(key), checkedAt: Date.now() };
 }
 
-/** Checks in the background, now and then, whether the private key was replaced. A failure to read the key is ignored. */
+/**
+ * Calls `replaced` if the private key has changed since the login. The check runs in the background, at most once per
+ * `deadlines.keyCheck`. A failure to read the key is ignored.
+ */
 export function checkKey(live: Login, { target, deadlines, privateKey }: SshLoginOptions, replaced: () => void): void {
   if (Date.now() - live.checkedAt < deadlines.keyCheck) return;
   live.checkedAt = Date.now();

@@ -12,9 +12,9 @@ import {
 import type { Engine } from './engine.ts';
 import { dockerFailed } from './node-errors.ts';
 
-/** The machine of a node, outside of its containers. Throws CkeError as a login and as Docker does. */
+/** Operations on a node's host, as opposed to its containers. The methods throw CkeError when the SSH login or a Docker call fails. */
 export interface NodeHost {
-  /** The kernel's boot id; each boot has a new one. */
+  /** Returns the kernel's boot id, which changes at every boot. */
   bootId(): Promise<string>;
   /** Reboots the machine with `systemctl reboot`. Returns when systemd has accepted the request. */
   reboot(): Promise<void>;
@@ -26,31 +26,31 @@ const containerName = 'cke-reboot';
  * Milliseconds to wait for `systemctl reboot`. systemd answers before it stops anything, so a timeout means that the shutdown cut the
  * answer off.
  */
-const agreeMilliseconds = 20_000;
+const rebootRequestMilliseconds = 20_000;
 
 /**
- * Runs a command in a privileged container, since our user may not be root. `image` needs a shell and chroot; the image of rivers has
- * both.
+ * Creates a `NodeHost` that reboots from a privileged container, because the SSH user may not be root. `image` must contain a shell and
+ * chroot, as the rivers image does.
  */
 export function createMachine(connection: NodeConnection, engine: Engine, image: string): NodeHost {
   return {
     bootId: async () => (await connection.run('cat /proc/sys/kernel/random/boot_id')).trim(),
     async reboot() {
-      const standing = await inspectContainer(engine, containerName);
-      if (standing) await removeContainer(engine, standing.id, 'running too');
+      const leftover = await inspectContainer(engine, containerName);
+      if (leftover) await removeContainer(engine, leftover.id, 'running too');
       const { id } = await createContainer(engine, containerName, rebootRequest(image));
       await startContainer(engine, id);
-      const code = await awaitContainer(engine, id, agreeMilliseconds).catch(isCutOff);
-      const said = code === 0 ? [] : await lastLines(engine, id, 3);
-      // Docker may be shutting down already. Then the next reboot removes the container.
+      const code = await awaitContainer(engine, id, rebootRequestMilliseconds).catch(successIfCutOff);
+      const output = code === 0 ? [] : await lastLines(engine, id, 3);
+      // Removal may fail because Docker is already shutting down. In that case the next reboot removes the container.
       await removeContainer(engine, id, 'running too').catch(() => undefined);
       if (code === 0) return;
-      throw dockerFailed(engine.target, 'reboot the machine', `exit code ${code}: ${said.join(' | ')}`);
+      throw dockerFailed(engine.target, 'reboot the machine', `exit code ${code}: ${output.join(' | ')}`);
     },
   };
 }
 
-function isCutOff(error: unknown): number {
+function successIfCutOff(error: unknown): number {
   if (error instanceof CkeError && error.complaint.remedy === 'retry') return 0;
   throw error;
 }

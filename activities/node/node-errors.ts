@@ -4,7 +4,7 @@ import type { Complaint, ErrorCode } from '../../cluster/errors.ts';
 import { forwardingCure } from '../../cluster/node-needs/docker-lacks.ts';
 import type { NodeTarget } from './target.ts';
 
-interface About {
+interface NodeErrorDetails {
   code: ErrorCode;
   sentence: string;
   got?: string | undefined;
@@ -14,8 +14,8 @@ interface About {
 }
 
 /** An error about one node: its message begins with the node's name and address. */
-export function nodeError(target: NodeTarget, about: About): CkeError {
-  const { code, sentence, got, want, fix, remedy = 'retry' } = about;
+export function nodeError(target: NodeTarget, details: NodeErrorDetails): CkeError {
+  const { code, sentence, got, want, fix, remedy = 'retry' } = details;
   return new CkeError({
     code,
     message: `${target.name} (${target.address}): ${sentence}`,
@@ -38,14 +38,17 @@ export function unreachable(target: NodeTarget, got: string): CkeError {
   });
 }
 
-/** sshd closes connections at once: after failed logins from the same address (PerSourcePenalties), or while too many are logging in. */
+/**
+ * sshd closes connections immediately. It does so after failed logins from the same address (PerSourcePenalties), or while too many logins
+ * are in progress.
+ */
 export function turnedAway(target: NodeTarget, got: string): CkeError {
   return nodeError(target, {
     code: 'NodeUnreachable',
     sentence: 'sshd closes the connection before anybody can log in',
     got,
-    want: "no failed logins from the manager's address: sshd shuts it out after some, for up to 10 minutes",
-    fix: `see who fails to log in, on ${target.name}: journalctl -t sshd -t sshd-session -n 50`,
+    want: "no failed logins from the manager's address: after several failures sshd blocks the address for up to 10 minutes",
+    fix: `to find the failed logins, run on ${target.name}: journalctl -t sshd -t sshd-session -n 50`,
   });
 }
 
@@ -55,7 +58,7 @@ export function authenticationRefused(target: NodeTarget, got: string): CkeError
     sentence: `sshd refused user ${target.user}`,
     got,
     want: `the public half of the cluster's SSH key in ${target.user}'s authorized_keys`,
-    fix: `install the key for ${target.user} on ${target.name} (or give Vault the right one: cke-client init ${target.cluster} --ssh-key FILE), then: cke-client reconcile; or correct the node's user in the declaration`,
+    fix: `install the key for ${target.user} on ${target.name} (or store the right key in Vault: cke-client init ${target.cluster} --ssh-key FILE), then: cke-client reconcile; or correct the node's user in the declaration`,
     remedy: 'never',
   });
 }
@@ -74,13 +77,13 @@ export function hostKeyChanged(target: NodeTarget, keys: { got: string; want: st
   const [shown = ''] = keys.got.split(', ');
   const accept =
     target.hostKey === undefined
-      ? `and shows this key on its console: cke-client ssh accept-host-key ${target.name} ${shown}`
+      ? `check that its console shows the same key, then: cke-client ssh accept-host-key ${target.name} ${shown}`
       : 'declare its new key as ssh.host_key';
   return nodeError(target, {
     code: 'NodeHostKeyChanged',
-    sentence: 'the host key is not the one that is known: it is quarantined, nothing was sent to that server',
+    sentence: 'the host key differs from the known key: the node is quarantined, and nothing was sent to the server',
     ...keys,
-    fix: `find out who answers at ${target.address} with ${keys.got}; if ${target.name} was reinstalled, ${accept}`,
+    fix: `find out which machine answers at ${target.address} with ${keys.got}; if ${target.name} was reinstalled, ${accept}`,
     remedy: 'never',
   });
 }
@@ -91,7 +94,7 @@ export function dockerMissing(target: NodeTarget, got: string): CkeError {
     sentence: 'Docker is not running',
     got,
     want: 'dockerd listening on /var/run/docker.sock',
-    fix: `cke-client nodes prepare cluster.yaml ${target.name}; or on it: systemctl enable --now docker`,
+    fix: `cke-client nodes prepare cluster.yaml ${target.name}; or on the node: systemctl enable --now docker`,
   });
 }
 
@@ -110,44 +113,44 @@ export function forwardingOff(target: NodeTarget): CkeError {
   return nodeError(target, {
     code: 'DockerForwardingOff',
     sentence: 'sshd refuses to forward to the Docker socket',
-    got: 'Docker listens and the socket may be used, but the forwarded channel was refused',
+    got: 'Docker is listening and the user may access its socket, but the forwarded channel was refused',
     want: 'AllowStreamLocalForwarding yes (or local) for this user, and DisableForwarding no',
     fix: `on ${target.name}: ${forwardingCure(target.user)}`,
     remedy: 'never',
   });
 }
 
-/** Docker answered with an error, or not in time. `got` is mostly Docker's own message. */
+/** Docker answered with an error, or not in time. `got` is usually Docker's own message. */
 export function dockerFailed(target: NodeTarget, doing: string, got: string): CkeError {
   return nodeError(target, {
     code: 'DockerFailed',
     sentence: `Docker could not ${doing}`,
     got,
-    fix: `if that does not explain it, on ${target.name}: journalctl -u docker -n 50`,
+    fix: `for more details, run on ${target.name}: journalctl -u docker -n 50`,
   });
 }
 
-/** @param fix replaces the usual fix, when Docker's message calls for another */
+/** @param fix replaces the default fix, if Docker's message points to a different cause */
 export function imageMissing(
   target: NodeTarget,
   { image, got, fix }: { image: string; got: string; fix?: string },
 ): CkeError {
   return nodeError(target, {
     code: 'ImageMissing',
-    sentence: `image ${image} is not there and could not be pulled`,
+    sentence: `image ${image} is not on the node and could not be pulled`,
     got,
     want: 'the image on the node, or a registry that has it',
     fix: fix ?? `check the name and the mirror in the declaration; try on ${target.name}: docker pull ${image}`,
   });
 }
 
-/** The registry answers, but refuses the image with this login, or without one. */
+/** The registry is reachable, but denies the pull: the credentials are missing or insufficient. */
 export function registryRefused(target: NodeTarget, { image, got, cure }: RegistryRefusal): CkeError {
   return nodeError(target, {
     code: 'RegistryRefused',
     sentence: `the registry ${registryOf(image)} refuses image ${image}`,
     got,
-    want: 'a login that may pull it',
+    want: 'a registry login that may pull the image',
     ...(cure !== undefined && { fix: cure }),
     remedy: 'never',
   });
@@ -155,9 +158,9 @@ export function registryRefused(target: NodeTarget, { image, got, cure }: Regist
 
 export interface RegistryRefusal {
   image: string;
-  /** Docker's message, which includes the registry's. */
+  /** Docker's error message, which includes the registry's error message. */
   got: string;
-  /** Completes "to get it, …". */
+  /** What the operator has to do to get access to the image. */
   cure?: string | undefined;
 }
 

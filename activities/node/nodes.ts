@@ -14,31 +14,34 @@ import { createRefusedLogins } from './refused-logins.ts';
 import { bastionTarget, keyOfTarget, nodeTarget, type NodeTarget } from './target.ts';
 import { createTurns, type Turns } from './turns.ts';
 
-/** All nodes of all clusters: one SSH connection each, kept for the life of this process. */
+/** Access to the nodes of all clusters. Each node has one SSH connection, which this process keeps open and reuses. */
 export interface Nodes {
   docker(target: NodeTarget): NodeDocker;
   files(declaration: Declaration, node: NodeDeclaration): NodeFiles;
-  /** Opens a port that only programs of the node reach; see `NodeConnection`. */
+  /** Connects to a port that is reachable only from the node itself; see `NodeConnection`. */
   openLocalPort(target: NodeTarget, port: number): Promise<LocalPort>;
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages who can log in to a node, or to the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
-  /** The unmet requirements of a node, as sentences. The check changes nothing that belongs to the user. */
+  /** Returns one sentence for each requirement that the node does not meet. The check changes nothing that belongs to the user. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;
-  /** Allows new logins at nodes of this cluster that refused one, without the usual pause: a person may have fixed the reason. */
+  /** Skips the usual pause after a refused login for all nodes of this cluster, because an operator may have fixed the cause. */
   mayBeCured(cluster: string): void;
   close(): void;
 }
 
-/** Milliseconds without a call after which a connection is closed: the node has probably left its declaration. */
+/** A connection is closed after this many milliseconds without a call: its node was probably removed from the declaration. */
 const unusedMilliseconds = 60 * 60_000;
 
-/** Minimum time between two searches for unused connections: a new worker adds thousands of connections in a row. */
+/**
+ * Minimum time between two searches for unused connections. Without this limit, a newly started worker would search once for each of the
+ * thousands of connections that it opens.
+ */
 const sweepMilliseconds = 60_000;
 
-interface Entry {
+interface CachedConnection {
   key: string;
   usedAt: number;
   connection: NodeConnection;
@@ -51,7 +54,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   const deadlines = ports.deadlines ?? defaultDeadlines;
   const refused = createRefusedLogins();
   const common = { ...ports, deadlines, refused };
-  const entries = new Map<string, Entry>();
+  const entries = new Map<string, CachedConnection>();
   let sweptAt = 0;
   const bastions = new Map<string, NodeConnection>();
 
@@ -63,14 +66,14 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     return known;
   };
 
-  const open = (target: NodeTarget, key: string): Entry => {
+  const open = (target: NodeTarget, key: string): CachedConnection => {
     const bastion = bastionOf(target);
     const connection = createConnection({ ...common, target, ...(bastion && { bastion }) });
     const engine = createEngine(connection, deadlines);
     return { key, usedAt: Date.now(), connection, engine, docker: createNodeDocker(engine), turns: createTurns() };
   };
 
-  const entryOf = (target: NodeTarget): Entry => {
+  const entryOf = (target: NodeTarget): CachedConnection => {
     const name = `${target.cluster}/${target.name}`;
     const key = keyOfTarget(target);
     const known = entries.get(name);
@@ -78,9 +81,9 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
       known.usedAt = Date.now();
       return known;
     }
-    if (known) shut(known);
+    if (known) closeEntry(known);
     if (Date.now() - sweptAt > sweepMilliseconds) {
-      shutUnused(entries);
+      closeUnused(entries);
       sweptAt = Date.now();
     }
     const fresh = open(target, key);
@@ -117,7 +120,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     nextLogin: (target, signal) => entryOf(target).connection.nextLogin(signal),
     mayBeCured: (cluster) => refused.mayBeCured(cluster),
     close() {
-      for (const entry of entries.values()) shut(entry);
+      for (const entry of entries.values()) closeEntry(entry);
       for (const bastion of bastions.values()) bastion.close();
       entries.clear();
       bastions.clear();
@@ -125,16 +128,18 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   };
 }
 
-/** Closes unused connections. Called when nodes are added, since nodes leave about as often as they are added. */
-function shutUnused(entries: Map<string, Entry>): void {
+/**
+ * Closes unused connections. Calling this only when a node is added is enough, because nodes are removed about as often as they are added.
+ */
+function closeUnused(entries: Map<string, CachedConnection>): void {
   for (const [name, entry] of entries) {
     if (Date.now() - entry.usedAt < unusedMilliseconds) continue;
-    shut(entry);
+    closeEntry(entry);
     entries.delete(name);
   }
 }
 
-function shut({ engine, connection }: Entry): void {
+function closeEntry({ engine, connection }: CachedConnection): void {
   engine.close();
   connection.close();
 }

@@ -1,11 +1,11 @@
 import type { ContainerdFacts, NodeFacts } from '../../cluster/node-needs/facts.ts';
 
-/** The facts that the script prints; the others come from Docker and from the clock. */
+/** The node facts that `factScript` prints. The remaining facts come from Docker and from the clock. */
 export type ScriptFacts = Omit<NodeFacts, 'docker' | 'clockOffset' | 'running'>;
 
 /**
- * Prints facts that only the node knows, one per line. A constant script for any POSIX shell, run as root on the node, or in a container
- * that has the node's directories below /host.
+ * Returns a script that prints facts about the node, one per line. The script takes no input and works in any POSIX shell. It runs as
+ * root, either directly on the node or in a container that mounts the node's directories below /host.
  */
 export function factScript(where: 'in a container' | 'on the node'): string {
   return `host=${where === 'in a container' ? '/host' : ''}
@@ -98,14 +98,14 @@ function splitOnce(line: string): [string, string] {
   return [line.slice(0, at), line.slice(at + 1)];
 }
 
-/** /proc/net/tcp: local address in hexadecimal, state 0A is LISTEN. */
+/** Parses a line of /proc/net/tcp. The local address is hexadecimal, and state 0A means LISTEN. */
 function listeningPort(line: string): number[] {
   const [, local = '', , state] = line.trim().split(/\s+/);
   const port = Number.parseInt(local.split(':')[1] ?? '', 16);
   return state === '0A' && Number.isInteger(port) ? [port] : [];
 }
 
-/** /proc/PID/mountinfo: the fifth field is the path; `shared:N` is one of the optional fields, which end at a dash. */
+/** Parses a line of /proc/PID/mountinfo. The fifth field is the path. `shared:N` is one of the optional fields, which end at a dash. */
 function mountOf(line: string): NodeFacts['mounts'][number] {
   const [, , , , path = '', , ...optional] = line.split(' ');
   const tags = optional.slice(0, optional.indexOf('-'));

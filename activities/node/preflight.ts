@@ -10,15 +10,15 @@ import { factScript, parseFacts } from './preflight-facts.ts';
 
 const containerName = 'cke-preflight';
 
-interface Subject {
+interface PreflightTarget {
   declaration: Declaration;
   node: NodeDeclaration;
 }
 
-/** All unmet requirements of a node, each as a sentence with its fix. Runs one short-lived container. */
+/** Returns one sentence, including the fix, for each requirement that the node does not meet. Runs one short-lived container. */
 export async function preflightNode(
   { engine, docker, pull }: { engine: Engine; docker: NodeDocker; pull: (image: string) => Promise<void> },
-  { declaration, node }: Subject,
+  { declaration, node }: PreflightTarget,
 ): Promise<string[]> {
   const { clockOffset, ...facts } = await docker.facts();
   const image = declaration.images.rivers;
@@ -31,7 +31,8 @@ export async function preflightNode(
     HostConfig: {
       NetworkMode: 'host',
       PidMode: 'host',
-      // Not confined by SELinux, which would hide the node's files. Relabelling these files would lock out all other programs.
+      // Disable SELinux confinement, which would hide the node's files from the container. Relabelling the files is not an option, because
+      // all other programs would lose access to them.
       SecurityOpt: ['label=disable'],
       Binds: ['/etc', '/run', '/usr', '/var/lib'].map((path) => `${path}:/host${path}:ro`),
     },

@@ -1,26 +1,29 @@
 import { foundOnNode, kubeletPaths } from '../../cluster/components/kubelet-config.ts';
 
-/** Where the file container mounts the node's directories. */
+/** Where the file container (the helper that installs files on a node) mounts the node's directories. */
 export const hostPrefix = '/host';
 
-/** Roots of file sets whose public paths are links into the published generation. */
+/** Directories in which each installed file is a symlink into the published generation. See `publishScript` for these terms. */
 const linkedRoots = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers'];
 
 /**
- * Root whose files are copied out of the published generation, one rename each: container runtimes watch this directory, but don't notice a
- * change behind a link.
+ * In this directory, files are copied from the published generation and renamed into place. Symlinks would not work: container runtimes
+ * watch the directory, but don't notice when the target of a link changes.
  */
 export const copiedRoot = '/etc/cni/net.d';
 
 export const setRoots = [...linkedRoots, copiedRoot];
 
-/** Result of the last check: lines of `set<TAB>path<TAB>what`, in the container's own file system. */
+/** File inside the container that holds the result of the last check, as lines of `set<TAB>path<TAB>kind of damage`. */
 export const damageFile = '/cke/damage';
 
-/** Path of the file that lists the node's DNS servers, in the container's own file system. */
+/** File inside the container that holds one path: the path of the node's file that lists its DNS servers. */
 export const resolversFile = '/cke/resolvers';
 
-/** File in which systemd-resolved lists the node's DNS servers. /etc/resolv.conf then only names 127.0.0.53, which pods can't reach. */
+/**
+ * File in which systemd-resolved lists the node's DNS servers. On such a node, /etc/resolv.conf lists only 127.0.0.53, which pods can't
+ * reach.
+ */
 const resolvedList = '/run/systemd/resolve/resolv.conf';
 
 const kubeletConfiguration = kubeletPaths.configuration.replace('/etc/kubernetes/', '');
@@ -28,25 +31,28 @@ const kubeletConfiguration = kubeletPaths.configuration.replace('/etc/kubernetes
 /** Exit code of the script when it succeeded, but installed files are damaged. */
 export const damagedCode = 3;
 
-/** Lines of `verb<TAB>path<TAB>path` that the script executes once, in the container's own file system. */
+/** File inside the container that lists operations, as lines of `verb<TAB>path<TAB>path`. The script executes them once. */
 export const operationsFile = '/cke/operations';
 
 /**
  * The script of the file container. It executes the lines of `operationsFile`, then publishes every pending generation. The text is
  * constant, and contains nothing from a declaration.
  *
- * A generation is a directory below ROOT/.sets/SET. Besides its files it contains `.sums` and `.paths`. `.sums` has the checksums of all
- * files, so that an upload that was cut off, or damaged by a power failure, is never published. `.paths` has one line per file: the public
- * path and the target of its link. Once the generation is on disk, one rename of the symlink `..data` publishes it. The current and the
- * previous generation stay; older generations are deleted. The files of the previous generation are touched: programs that watch their
- * certificates watch the file behind the links, which would otherwise never change.
+ * A set is a group of files that are installed together, such as the files of one component. A generation is one version of a set, stored
+ * in a directory below ROOT/.sets/SET. Besides its files, a generation contains `.sums` and `.paths`. `.sums` has the checksums of all
+ * files, so that an upload that was cut off, or damaged by a power failure, is never published. `.paths` has one line per file: the path
+ * at which programs read the file, and the target of the symlink at that path.
  *
- * A generation that a newer operation of the same cluster has published (`.epoch`: cluster name and epoch) is neither replaced nor
- * withdrawn.
+ * Once a generation is on disk, one rename of the symlink `..data` publishes it. The current and the previous generation are kept; older
+ * generations are deleted. The script then touches the files of the previous generation. Programs that watch their certificates follow the
+ * symlinks, so they are still watching those old files, and would otherwise see no change.
+ *
+ * `.epoch` holds the cluster name and the epoch (sequence number) of the operation that published a generation. An older operation of the
+ * same cluster can neither replace nor remove that generation.
  *
  * When a check is requested, the script only checks, and publishes nothing. Other runs end with a check only if the last check is over ten
- * minutes old. A check verifies the published files' checksums, modes and owners (`.modes`), and links. It also verifies that the
- * kubelet's configuration names the file that lists the node's resolvers.
+ * minutes old. A check verifies the checksums, modes and owners (`.modes`) and symlinks of the published files. It also verifies that
+ * `resolvConf` in the kubelet's configuration points to the file that lists the node's DNS servers.
  */
 export const publishScript = `set -u
 failed=0

@@ -3,15 +3,16 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { NodeTarget } from './target.ts';
 
 /**
- * Since OpenSSH 9.8 sshd blocks an address whose penalties exceed 15 s (PerSourcePenalties in sshd_config): 5 s for a refused login, 1 s
- * for a connection that ends without a login attempt. The block hits everybody at the manager's address, including the operator.
+ * Since OpenSSH 9.8, sshd charges a client address a penalty of 5 s for a refused login, and of 1 s for a connection that ends without a
+ * login attempt (PerSourcePenalties in sshd_config). Once the penalties exceed 15 s, sshd blocks the address. The block affects everybody
+ * who connects from the manager's address, including the operator.
  */
 const penaltyMilliseconds = 5_000;
 
-/** Pause between two logins at a server that refuses them, long enough for sshd to forget the first. */
+/** Pause after a refused login before the next attempt. It is long enough for sshd's penalty to expire. */
 const pauseMilliseconds = 60_000;
 
-/** A login, as its server identifies it. */
+/** A login attempt. Two attempts count as the same login if server, cluster, user and both keys are the same. */
 export interface Attempt {
   target: NodeTarget;
   privateKey: string;
@@ -19,23 +20,26 @@ export interface Attempt {
   hostKey: string | undefined;
 }
 
-/** Remembers refused logins for all connections of a worker, since sshd counts by address. */
+/** Remembers refused logins. All connections of a worker share this state, because sshd counts penalties per client address. */
 export interface RefusedLogins {
-  /** The server's last answer to the same login, if it was a refusal. */
+  /** Returns the error of the last attempt at the same login, if that attempt was refused. */
   last: (attempt: Attempt) => CkeError | undefined;
   /**
-   * Like `last`, but only while it is too early for another attempt. With a new private key, or another expected host key, an attempt may
-   * be made at once.
+   * Returns the error of the last refusal while it is too early to retry the same login. If the private key or the expected host key has
+   * changed, a retry is allowed immediately.
    */
   standing: (attempt: Attempt) => CkeError | undefined;
   /** Records the result of a login. */
   ended: (attempt: Attempt, how: 'accepted' | CkeError) => void;
-  /** Allows the next login of the cluster as soon as sshd has forgotten the last refusal, because a person may have fixed the reason. */
+  /**
+   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry is then allowed as soon as
+   * at most one of sshd's penalties is outstanding.
+   */
   mayBeCured: (cluster: string) => void;
 }
 
 interface Server {
-  /** Time of the last refused login, and when its penalties end. Milliseconds since 1970. */
+  /** When the server last refused a login, and when its penalties expire. Both are in milliseconds since 1970. */
   refusedAt: number;
   penalisedUntil: number;
   /** Keyed by cluster and user. */
@@ -59,7 +63,7 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
 
   const find = (attempt: Attempt): { server: Server; refusal: Refusal } | undefined => {
     const server = servers.get(addressOf(attempt.target));
-    const refusal = server?.refusals.get(whose(attempt.target));
+    const refusal = server?.refusals.get(userKeyOf(attempt.target));
     return server && refusal?.digest === digestOf(attempt) ? { server, refusal } : undefined;
   };
 
@@ -69,7 +73,8 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
       const found = find(attempt);
       if (found === undefined) return undefined;
       const { server, refusal } = found;
-      // If this attempt is refused too, at most two penalties are outstanding. Even a third, caused by a person's mistake, blocks nobody.
+      // If this attempt is refused too, at most two penalties are outstanding. That leaves room for one failed login by a person before
+      // sshd blocks the address.
       const due =
         refusal.cure === 'possible'
           ? server.penalisedUntil - penaltyMilliseconds
@@ -78,14 +83,14 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
     },
     ended(attempt, how) {
       const { target } = attempt;
-      if (how === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(whose(target));
-      // A refusal by the bastion counts for the bastion's address.
+      if (how === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(userKeyOf(target));
+      // If the bastion refused the login, the refusal is recorded for the bastion's address, not for this node.
       if (how.complaint.node !== target.name || !isRefusal(how)) return;
       const server = servers.get(addressOf(target)) ?? { refusedAt: 0, penalisedUntil: 0, refusals: new Map() };
       servers.set(addressOf(target), server);
       server.refusedAt = now();
       server.penalisedUntil = Math.max(server.penalisedUntil, now()) + penaltyMilliseconds;
-      server.refusals.set(whose(target), {
+      server.refusals.set(userKeyOf(target), {
         cluster: target.cluster,
         digest: digestOf(attempt),
         error: how,
@@ -102,7 +107,7 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
 /** Behind different bastions the same address may belong to different servers. */
 const addressOf = ({ address, port, bastion }: NodeTarget): string => JSON.stringify([bastion?.address, address, port]);
 
-const whose = ({ cluster, user }: NodeTarget): string => JSON.stringify([cluster, user]);
+const userKeyOf = ({ cluster, user }: NodeTarget): string => JSON.stringify([cluster, user]);
 
 function digestOf({ privateKey, hostKey }: Attempt): string {
   return createHash('sha256')

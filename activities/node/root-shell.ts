@@ -22,12 +22,15 @@ export interface Ended {
 /** Time limit for one command. It is long because package managers download packages, and wait for one another. */
 const commandMilliseconds = 20 * 60_000;
 
-/** The same environment for every user and system: paths of system programs, and no interactive questions. */
+/** Gives commands the same environment for every user and distribution: system programs are in PATH, and nothing prompts for input. */
 const environment = `export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C DEBIAN_FRONTEND=noninteractive
 exec 2>&1 </dev/null
 `;
 
-/** Logs in as root, or as a user who becomes root by sudo without a password. Throws CkeError as a login does, and PreflightFailed. */
+/**
+ * Logs in as root, or as a user who can run sudo without a password.
+ * @throws CkeError when the login fails; PreflightFailed when the user cannot become root
+ */
 export async function openRootShell(options: SshLoginOptions): Promise<RootShell> {
   const { target, deadlines } = options;
   const bastion = target.bastion && createConnection({ ...options, target: bastionTarget(target, target.bastion) });
@@ -37,7 +40,7 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
   const broken = new Promise<never>((_resolve, reject) => {
     client.on('error', reject).on('close', () => reject(new Error('the connection broke')));
   });
-  // The command that is running then reports the error.
+  // Avoid an unhandled rejection. If the connection breaks during a command, `run` reports the error.
   broken.catch(() => undefined);
   const become = target.user === 'root' ? '' : 'sudo -n ';
   const shell: RootShell = {

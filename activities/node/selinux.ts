@@ -11,13 +11,13 @@ const systemDirectories = new Set(
 );
 
 /**
- * Adds the default SELinux label to a mount. With `selinux-enabled`, Docker relabels the mount's source; otherwise Docker ignores
- * the label. Only our own directories get a label by default. Labels are not part of the spec, so that no running container is recreated
- * for them.
+ * Adds the default SELinux label to a mount. If Docker runs with `selinux-enabled`, it relabels the mount's source; otherwise it ignores
+ * the label. Only our own directories get a label by default. Privileged containers need no label, because SELinux does not confine them.
+ * Default labels are not part of the container spec, so adding one never causes a running container to be recreated.
  *
- * Only short-form mounts (`-v`) can have a label, and Docker creates their source if it is missing. That must not happen to etcd's data
- * (rule W-06). So the container that installs our files (`file-container.ts`) labels the directories of those files and of etcd, through
- * its own mounts. Privileged containers are not confined.
+ * Only short-form mounts (`-v`) can have a label, and Docker creates the source of such a mount if it is missing. Docker must never create
+ * etcd's data directory (rule W-06). So etcd's directory and the directories of our installed files are not labelled here. They get their
+ * label from the mounts of the container that installs our files (`file-container.ts`).
  */
 export function withSelinuxLabel(mount: BindMount, { command, privilege }: ContainerSpec): BindMount {
   const { source, selinux_label } = mount;

@@ -12,7 +12,7 @@ interface Server {
   docker: NodeDocker;
 }
 
-/** The facts of preflight, for a server that may have no Docker yet. Throws CkeError as a login does. */
+/** Collects the facts for the preflight check from a server that may not have Docker yet. Throws CkeError when the SSH login fails. */
 export async function serverFacts({ target, shell, docker }: Server): Promise<NodeFacts> {
   const { output } = await shell.run(factScript('on the node'));
   const clockOffset = await clockOffsetOf(shell);
@@ -31,7 +31,7 @@ async function clockOffsetOf(shell: RootShell): Promise<NodeFacts['clockOffset']
   };
 }
 
-/** Connects to Docker as the worker will: as the declared user, through sshd. */
+/** Connects to Docker in the same way as the worker will later: as the declared user, through sshd. */
 async function dockerState(docker: NodeDocker, user: string): Promise<DockerState> {
   try {
     return { state: 'answers', ...(await docker.facts()) };

@@ -1,17 +1,17 @@
 import { Client } from 'ssh2';
 import { fingerprintOf, hostKeyAlgorithms } from './host-key.ts';
 
-/** How long a server may take to show its key. */
-const longestMilliseconds = 3_000;
+/** How long a server may take to present its host key. */
+const timeoutMilliseconds = 3_000;
 
 /**
- * The fingerprint (`SHA256:…`) of the host key at an address; undefined when nothing answers. Ends before the login, so the server gets no
- * user name and no key.
+ * Returns the fingerprint (`SHA256:…`) of the host key at an address, or undefined if no server answers. Disconnects before
+ * authentication, so the server receives no user name and no key.
  */
 export function shownHostKey({ address, port }: { address: string; port: number }): Promise<string | undefined> {
   const client = new Client();
   const shown = new Promise<string | undefined>((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), longestMilliseconds);
+    const timer = setTimeout(() => resolve(undefined), timeoutMilliseconds);
     const end = () => {
       clearTimeout(timer);
       resolve(undefined);

@@ -6,7 +6,7 @@ export type TarEntry =
   | { type: 'file'; name: string; mode: number; bytes: Buffer }
   | { type: 'symlink'; name: string; target: string };
 
-/** A tar archive owned by root; leading slashes are removed from the names. */
+/** Builds a tar archive whose entries are owned by root. Leading slashes are removed from the names. */
 export function packTar(entries: TarEntry[]): Promise<Buffer> {
   const archive = pack();
   for (const entry of entries) {

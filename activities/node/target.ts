@@ -10,7 +10,10 @@ export interface SshEndpoint {
   hostKey?: string;
 }
 
-/** A node as this folder sees it. A plain value, which may be created for each call: connections are cached by cluster and name. */
+/**
+ * Everything needed to connect to a node. Callers may create a new object for each call, because connections are cached by cluster and
+ * node name.
+ */
 export interface NodeTarget extends SshEndpoint {
   cluster: string;
   name: string;
@@ -19,10 +22,16 @@ export interface NodeTarget extends SshEndpoint {
   keepaliveSeconds?: number;
 }
 
-/** Keepalive interval for worker nodes of a large cluster. At 5 s, keepalives for 5,000 nodes would take half of this process's time. */
+/**
+ * Keepalive interval for worker nodes of a large cluster. With the default of 5 s, keepalives for 5,000 nodes would take half of this
+ * process's time.
+ */
 const rareKeepaliveSeconds = 20;
 
-/** Identifies a target's access data, such as address, user and host key. The connection is reopened when they change. */
+/**
+ * Returns a string that identifies a target's connection settings, such as address, user and host key. When the string changes, the
+ * connection is reopened.
+ */
 export const keyOfTarget = ({ keepaliveSeconds: _seconds, ...access }: NodeTarget): string => JSON.stringify(access);
 
 type WithSsh = Pick<Declaration, 'name' | 'ssh' | 'nodes'>;
@@ -41,7 +50,7 @@ function endpoint(from: { address: string; port: number; user: string; host_key?
   return { address, port, user, ...(hostKey === undefined ? {} : { hostKey }) };
 }
 
-/** The bastion of a target, as a target itself. */
+/** Returns the target for connecting to the bastion through which `target` is reached. */
 export function bastionTarget(target: NodeTarget, bastion: SshEndpoint): NodeTarget {
   return { cluster: target.cluster, name: `bastion of ${target.cluster}`, ...bastion };
 }

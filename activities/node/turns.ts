@@ -1,8 +1,10 @@
-/** Runs the calls for one node's files one after the other. */
+/** Serialises the calls that access one node's files. */
 export interface Turns {
-  /** Runs calls one after the other. */
+  /** Runs the call after all earlier calls have finished. */
   inTurn: <T>(call: () => Promise<T>) => Promise<T>;
-  /** Runs the call when its turn comes, only once: all callers who arrive before the run begins share it. */
+  /**
+   * Queues the call, unless a shared call is already waiting in the queue. In that case the caller gets the result of the waiting call.
+   */
   shared: (call: () => Promise<void>) => Promise<void>;
 }
 

@@ -16,8 +16,8 @@ interface NotifyPorts {
 /** Sends notifications. Sending is never part of an operation: each webhook is retried separately. */
 export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
   return {
-    async tellWebhook(told) {
-      const { cluster, webhook: name, story, at } = told;
+    async tellWebhook(notification) {
+      const { cluster, webhook: name, story, at } = notification;
       const { declaration } = await declarations.get(cluster, 'latest');
       const webhook = declaration.notifications.webhooks.find((one) => one.name === name);
       if (webhook === undefined) return;
@@ -27,7 +27,7 @@ export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyAc
         name,
         url: addressOf(cluster, webhook, secrets),
         ...(secrets['signing_key'] !== undefined && { signingKey: secrets['signing_key'] }),
-        id: deliveryId(told),
+        id: deliveryId(notification),
         event,
         body: JSON.stringify({ cluster, event, title: visibleText(title), lines: lines.map(visibleText), at }),
         now: Date.now(),

@@ -4,23 +4,23 @@ import { request as httpsRequest } from 'node:https';
 import { CkeError } from '../../cluster/errors.ts';
 import { webhookTarget } from './target.ts';
 
-/** Deadline for the whole call, and the longest accepted answer in bytes. */
+/** Deadline for the whole request, including the response. */
 const deadlineMilliseconds = 5_000;
-const longestAnswer = 64 * 1024;
+const maxResponseBytes = 64 * 1024;
 
 export interface Delivery {
-  /** Name of the webhook, for people. */
+  /** Name of the webhook, used in error messages. */
   name: string;
   url: string;
   /** Key for the signature. If absent, the call is not signed. */
   signingKey?: string;
-  /** Id of the notification, the same for each attempt, so that receivers recognise repetitions. */
+  /** Id of the notification. All attempts use the same id, so that receivers can detect duplicates. */
   id: string;
   event: string;
   body: string;
-  /** Milliseconds since 1970, part of what is signed. */
+  /** The current time in milliseconds since 1970. The signature covers this time. */
   now: number;
-  /** PEM of an authority to trust beside the system's. */
+  /** A CA certificate to trust, in PEM. If set, it replaces the system's CAs. */
   ca?: string;
 }
 
@@ -50,7 +50,7 @@ export async function post(delivery: Delivery): Promise<void> {
     call.once('response', (response) => {
       const { statusCode = 0 } = response;
       read(response).then(
-        () => (statusCode >= 200 && statusCode < 300 ? resolve() : reject(answered(name, statusCode))),
+        () => (statusCode >= 200 && statusCode < 300 ? resolve() : reject(statusError(name, statusCode))),
         (error: Error) => fail(signal.aborted ? noAnswer : error.message),
       );
     });
@@ -72,7 +72,7 @@ function headersOf({ body, id, event, signingKey, now }: Delivery): Record<strin
   };
 }
 
-/** The signature, which receivers can compute to verify a call. */
+/** Computes the signature of a request. Receivers do the same to verify the request. */
 export function signatureOf({ signingKey, at, body }: { signingKey: string; at: number; body: string }): string {
   return createHmac('sha256', signingKey).update(`${at}.${body}`).digest('hex');
 }
@@ -81,22 +81,24 @@ async function read(response: IncomingMessage): Promise<void> {
   let length = 0;
   for await (const chunk of response) {
     length += Buffer.byteLength(chunk as Buffer);
-    if (length <= longestAnswer) continue;
+    if (length <= maxResponseBytes) continue;
     response.destroy();
-    throw new Error(`its answer is longer than ${longestAnswer / 1024} KiB`);
+    throw new Error(`its answer is longer than ${maxResponseBytes / 1024} KiB`);
   }
 }
 
 /** Status 408, 429 and 5xx are retried; all others are final. */
-function answered(name: string, status: number): CkeError {
+function statusError(name: string, status: number): CkeError {
   const isRedirect = status >= 300 && status < 400;
-  const isPassing = status >= 500 || status === 429 || status === 408;
+  const isTransient = status >= 500 || status === 429 || status === 408;
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} answered ${status}${isRedirect ? ', a redirect, which is not followed' : ''}`,
     want: 'a status from 200 to 299',
-    fix: isRedirect ? 'configure the address that it redirects to' : `look at the log of the receiver of ${name}`,
-    remedy: isPassing ? 'retry' : 'never',
+    fix: isRedirect
+      ? 'configure the target of the redirect as the address of the webhook'
+      : `check the log of the server that receives the webhook ${name}`,
+    remedy: isTransient ? 'retry' : 'never',
   });
 }
 
@@ -104,7 +106,7 @@ function failed(name: string, because: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} could not be called: ${because}`,
-    fix: `see that its receiver runs and can be reached from the worker's machine`,
+    fix: `check that the receiving server is running and can be reached from the worker's machine`,
     remedy: 'retry',
   });
 }

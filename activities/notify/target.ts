@@ -3,18 +3,20 @@ import { isIP, type LookupFunction } from 'node:net';
 import ipaddr from 'ipaddr.js';
 import { CkeError } from '../../cluster/errors.ts';
 
-/** Addresses of metadata services, where clouds serve credentials, outside of the link-local ranges that are denied anyway. */
+/**
+ * Addresses of cloud metadata services, which hand out credentials. Link-local addresses are not listed, because all of them are denied.
+ */
 const metadataAddresses = ['fd00:ec2::254', '100.100.100.200'];
 
 export interface WebhookTarget {
   url: URL;
-  /** Connects to the address that was checked, because the name may resolve to another one by then. */
+  /** A DNS lookup that always returns the checked address. A second real lookup could return a different address. */
   lookup: LookupFunction;
 }
 
 /**
- * Checks the address of a webhook: it must be https, or http on this machine. The host name is resolved only once.
- * @throws CkeError NotificationFailed, never retried, for a denied address; the address itself is not in the text
+ * Validates the URL of a webhook: it must use https, or http with a loopback address. The host name is resolved only once.
+ * @throws CkeError NotificationFailed, which is not retried if the address is denied; the message never contains the full URL
  */
 export async function webhookTarget(name: string, text: string): Promise<WebhookTarget> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
@@ -57,7 +59,7 @@ function denied(name: string, got: string): CkeError {
     code: 'NotificationFailed',
     message: `the webhook ${name} is not called: its target is denied`,
     got,
-    want: 'https:// and a host that is neither link-local nor a metadata service; http:// on the worker itself only',
+    want: 'https:// and a host that is neither link-local nor a metadata service; http:// is allowed only for loopback addresses',
     fix: 'correct notifications.webhooks in the declaration, or the address in Vault',
     remedy: 'never',
   });
@@ -67,7 +69,7 @@ function unresolved(name: string, host: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} can't be called: ${host} does not resolve`,
-    fix: `getent hosts ${host} on the worker's machine`,
+    fix: `check DNS on the worker's machine: getent hosts ${host}`,
     remedy: 'retry',
   });
 }

@@ -5,31 +5,31 @@ import type { ComponentSpec, FileSpec } from '../../cluster/components/spec.ts';
 import type { Damage } from '../node/damage.ts';
 import { differencesFromRequest } from '../vault/issued.ts';
 
-interface Examination {
+interface DamageContext {
   damage: Damage[];
-  /** Specs of the node's containers, by component: they say what each file should be. */
+  /** Specs of the node's containers, by component. A spec defines the expected content of each file. */
   specs: Partial<Record<Component, ComponentSpec>>;
-  /** Reads a public file of the node; a link at its path is not followed. */
+  /** Reads a non-secret file from the node. If the path is a symlink, the link is not followed. */
   read: (path: string) => Promise<Buffer | undefined>;
   /** PEM of all CA certificates of an authority. */
   authorityBundle: (authority: Authority) => Promise<string>;
   now: Date;
 }
 
-/** Describes damaged files, one sentence per component. Certificates are read, keys never. */
-export async function explainDamage(examination: Examination): Promise<Partial<Record<Component, string>>> {
-  const { damage, specs } = examination;
+/** Describes damaged files, in one sentence per component. Reads certificates from the node, but never private keys. */
+export async function explainDamage(context: DamageContext): Promise<Partial<Record<Component, string>>> {
+  const { damage, specs } = context;
   const found = Object.groupBy(damage, ({ set }) => set);
   const sentences = Object.values(specs).map(async (spec) => {
     const ours = found[spec.component] ?? [];
-    const texts = await Promise.all(ours.map((one) => explainFile(one, spec, examination)));
+    const texts = await Promise.all(ours.map((one) => explainFile(one, spec, context)));
     const rest = texts.length > 2 ? `, and ${texts.length - 2} more files` : '';
     return [spec.component, texts.slice(0, 2).join(', ') + rest] as const;
   });
   return Object.fromEntries((await Promise.all(sentences)).filter(([, text]) => text !== ''));
 }
 
-async function explainFile({ path, what }: Damage, spec: ComponentSpec, examination: Examination): Promise<string> {
+async function explainFile({ path, what }: Damage, spec: ComponentSpec, context: DamageContext): Promise<string> {
   const file = spec.files.find((one) => one.path === `${spec.root}/${path}`);
   if (what === 'resolvers') return `${path} does not name the node’s own resolvers`;
   if (what.startsWith('mode')) return `${path} has ${what}`;
@@ -37,29 +37,29 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, examinat
     const link = `${spec.root}/${path}`;
     // Reads the file in the published generation; if the link was replaced, reads the file that is now at the link's path.
     const place = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
-    const verdict = await explainCertificate({ ...file, path: place }, what, examination);
+    const verdict = await explainCertificate({ ...file, path: place }, what, context);
     return `${path} ${verdict}`;
   }
   if (what === 'link') return `${path} is not the file that was installed`;
-  if (file?.content === 'private-key' && !isDamaged(spec, file, examination))
+  if (file?.content === 'private-key' && !isCertificateDamaged(spec, file, context))
     return `${path} is not the key of its certificate`;
   return `${path} was changed`;
 }
 
-/** Whether the certificate of a key is damaged, too. If so, the certificate's own entry explains the damage. */
-function isDamaged(
+/** Whether the certificate that belongs to a private key is damaged too. If so, the message about the certificate explains the damage. */
+function isCertificateDamaged(
   { root, component }: ComponentSpec,
   { path }: FileSpec,
-  { damage }: Pick<Examination, 'damage'>,
+  { damage }: Pick<DamageContext, 'damage'>,
 ): boolean {
-  const beside = path.replace(/\.key$/u, '.crt');
-  return damage.some((one) => one.set === component && `${root}/${one.path}` === beside);
+  const certificatePath = path.replace(/\.key$/u, '.crt');
+  return damage.some((one) => one.set === component && `${root}/${one.path}` === certificatePath);
 }
 
 async function explainCertificate(
   { path, certificate }: { path: string; certificate: CertificateRequest },
   what: string,
-  { read, authorityBundle, now }: Examination,
+  { read, authorityBundle, now }: DamageContext,
 ): Promise<string> {
   const bytes = await read(path);
   if (bytes === undefined) return 'is missing';

@@ -22,21 +22,24 @@ import { observeResources } from './observe-resources.ts';
 import { observeNode, provenSeconds, type NodeToObserve } from './observe-node.ts';
 import type { LookAtNode } from './quiet-nodes.ts';
 
-/** Nodes that are observed at the same time. */
+/** Maximum number of nodes that are observed concurrently. */
 const lanes = 100;
 
 export interface LookOptions {
-  /** Whether files on the nodes are checked when that is due. Only callers that may repair files should request a check. */
+  /**
+   * Whether to run the periodic check of the installed files on nodes where it is due. Only callers that may repair files should request
+   * the check.
+   */
   files?: 'as checked last' | 'check when due';
-  /** Whether to read facts that only upgrades need: versions of etcd's data, and of the nodes' cgroups. */
+  /** Whether to read the facts that only upgrades need: the version of etcd's data, and the cgroup version of each node. */
   upgrades?: 'not judged' | 'judged';
-  /** Which of the declared nodes are queried; all by default. */
+  /** Decides for each declared node whether to query it or to reuse an earlier observation. By default all nodes are queried. */
   lookAtNode?: LookAtNode;
 }
 
 /**
- * Observes a cluster: all nodes at the same time, etcd member by member, the API servers, and Kubernetes. An unhealthy cluster causes no
- * error: missing facts are marked as unknown. Throws CkeError only when the management etcd or Vault doesn't answer.
+ * Observes a cluster: its nodes (concurrently), each etcd member, the API servers, and Kubernetes. An unhealthy cluster causes no error:
+ * missing facts are marked as unknown. Throws CkeError only when the management etcd or Vault doesn't answer.
  */
 export async function observeCluster(
   ports: ObservePorts,
@@ -51,13 +54,13 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = healthSource({ ports, declaration, etcd, servers });
-  // The cgroup version is only read while the declared Kubernetes accepts cgroup v1. Kubelets of later Kubernetes versions were either
-  // configured to accept cgroup v1, or don't run on nodes that have it.
-  const mayMind = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
-  const cgroups = mayMind ? 'asked for' : 'not asked for';
-  const ask = askNode(ports, { declaration, records, fileCheck: files, cgroups }, health);
+  // The cgroup version matters only while the declared Kubernetes version accepts cgroup v1 by default. With a later version, each kubelet
+  // is either explicitly configured to accept cgroup v1, or does not run on a cgroup v1 node.
+  const needsCgroupVersion = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
+  const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';
+  const ask = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);
   const look = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => ask(node));
-  // Awaited together, since an unhandled rejection would end this process, for example when Vault is sealed.
+  // Await all promises together. Otherwise a rejection, for example when Vault is sealed, could go unhandled and end this process.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
     mapLanes(declaration.nodes, lanes, async (node) => [node.name, await look(node)] as const),
     mapLanes(departed, lanes, async (node) => [node.name, { node, seen: await ask(node) }] as const),
@@ -75,8 +78,9 @@ export async function observeCluster(
 }
 
 /**
- * Observes some worker nodes, and checks their files when that is due. Reads no records, and queries neither etcd nor API servers. If a
- * node's observation depends on those, the look that leads to the plan queries the node again. Throws nothing.
+ * Observes the given worker nodes, and checks their files if a check is due. Does not read the cluster's records, and queries neither etcd
+ * nor the API servers. If a node's observation depends on any of these sources, `observeCluster` queries the node again before the plan is
+ * computed. Never throws.
  */
 export function observeWorkerNodes(
   ports: ObservePorts,
@@ -85,14 +89,14 @@ export function observeWorkerNodes(
   const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
   const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
   const health = healthSource({ ports, declaration, etcd, servers: new Map() });
-  const ask = askNode(ports, { declaration, records, fileCheck: 'check when due' }, health);
+  const ask = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
   return mapLanes(nodes, lanes, async (node) => [
     node,
     await lookAtNode({ declaration, node, records }, () => ask(node)),
   ]);
 }
 
-function askNode(
+function nodeObserver(
   ports: ObservePorts,
   common: Pick<NodeToObserve, 'declaration' | 'records' | 'fileCheck' | 'cgroups'>,
   health: ReturnType<typeof healthSource>,
@@ -135,7 +139,7 @@ function apiServerProbes(ports: ObservePorts, declaration: Declaration): ServerP
     return ports.kubernetes.probe({ cluster: declaration.name, address, credentials });
   };
   const probes: ServerProbes = new Map(controlPlanes(declaration).map((node) => [node.name, probe(node)]));
-  // Marks these promises as handled: they are awaited one after the other, and one may fail before its turn.
+  // Mark the promises as handled. They are awaited one after the other, so a probe may fail before it is awaited.
   for (const answer of probes.values()) answer.catch(() => undefined);
   return probes;
 }
@@ -162,10 +166,10 @@ async function observeKubernetesOf({
     if ((await servers.get(name))?.state === 'healthy') healthy.push(address);
   if (healthy.length === 0) return { state: 'unobservable', because: 'no API server answers that it is ready' };
   const credentials = await ports.credentials.kubernetes(declaration);
-  const asked = { cluster: declaration.name, addresses: healthy, credentials };
+  const healthyServers = { cluster: declaration.name, addresses: healthy, credentials };
   const [seen, resources] = await Promise.all([
     ports.kubernetes.observe({ declaration, podsOn, addresses: healthy, credentials }),
-    observeResources({ ports, declaration, servers: asked, at }),
+    observeResources({ ports, declaration, servers: healthyServers, at }),
   ]);
   return seen.state === 'observed' && resources ? { ...seen, resources } : seen;
 }

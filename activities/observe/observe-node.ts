@@ -20,11 +20,12 @@ import { fileContainerName } from '../node/our-names.ts';
 import { damagedCode } from '../node/publish-script.ts';
 import { explainDamage } from './damage.ts';
 
-/** Seconds for which a new container is inspected in detail, since it may be crashing. */
+/** A container with less uptime than this is inspected in detail, because it may be in a crash loop. */
 const youngSeconds = 10;
 
 /**
- * Seconds after which a running component that was healthy is not probed any more: Docker's restart policy and the kubelet watch over it.
+ * Uptime in seconds after which a running component counts as healthy without a probe. From then on, Docker's restart policy and the
+ * kubelet supervise the component.
  */
 export const provenSeconds = 60;
 
@@ -39,13 +40,13 @@ export interface NodeToObserve {
   fileCheck: 'as checked last' | 'check when due';
   /** Whether to ask Docker for the version of the node's cgroups. */
   cgroups?: 'not asked for' | 'asked for';
-  /** PEM of all CA certificates of an authority; read only when a file is damaged. */
+  /** Returns all CA certificates of an authority, in PEM. Called only when a file is damaged. */
   authorityBundle: (authority: Authority) => Promise<string>;
-  /** Probes the health of a running component, which Docker can't report. */
+  /** Probes the health of a running component. Docker does not know whether a component is healthy. */
   health: (component: Component, container: ListedContainer) => Promise<Health>;
 }
 
-/** Observes one node: one request to Docker while nothing changes. Never throws. */
+/** Observes one node. In a steady state this takes a single request to Docker. Never throws. */
 export async function observeNode(input: NodeToObserve): Promise<NodeObservation> {
   try {
     const { docker } = input;
@@ -59,8 +60,9 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
     return {
       state: 'observed',
       containers: Object.fromEntries(found.filter((one) => one !== undefined)),
-      // A container of another cluster does not prove that the node was prepared, so preflight runs, and refuses the node.
-      preflight: listed.some((one) => one.name === fileContainerName && isOf(input.declaration, one))
+      // A file container that belongs to another cluster does not count as proof of a passed preflight check. The check then runs, and
+      // rejects the node.
+      preflight: listed.some((one) => one.name === fileContainerName && belongsToCluster(input.declaration, one))
         ? 'passed'
         : 'unknown',
       etcdDirectory: await observeDirectory(input, listed),
@@ -72,7 +74,7 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
   }
 }
 
-function isOf({ name }: Declaration, { labels }: ListedContainer): boolean {
+function belongsToCluster({ name }: Declaration, { labels }: ListedContainer): boolean {
   return readLabels(labels).cluster === name;
 }
 
@@ -82,13 +84,14 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
     return { state: 'unreachable', code: 'InvalidRequest', because: `${name}: ${String(error)}`, fix };
   }
   const { code, message, fix, node } = error.complaint;
-  // Only a node that does not answer may be gone for good. When its bastion is down or Vault is sealed, the node itself is not at fault.
+  // Suggest removing the node only if the node itself does not answer. If its bastion is down or Vault is sealed, the node is not at
+  // fault.
   const isSilent = code === 'NodeUnreachable' && node === name;
-  const cures = [fix, isSilent && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
-  return { state: 'unreachable', code, because: message, ...(cures.length > 0 && { fix: cures.join('; ') }) };
+  const fixes = [fix, isSilent && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
+  return { state: 'unreachable', code, because: message, ...(fixes.length > 0 && { fix: fixes.join('; ') }) };
 }
 
-/** `docker info` can hang while containers are healthy. Then the version stays unknown. */
+/** `docker info` can hang even though the containers are healthy. In that case the cgroup version stays unknown. */
 async function observeCgroups(docker: NodeDocker): Promise<Pick<ObservedNode, 'cgroupVersion'>> {
   const facts = await docker.facts().catch(() => undefined);
   return facts === undefined ? {} : { cgroupVersion: facts.cgroupVersion };
@@ -121,9 +124,14 @@ async function observeContainer({
     ...(exitCode !== undefined && { exitCode }),
   };
   if (health.state === 'healthy' && upSeconds >= youngSeconds) return seen;
-  const close = await lookClosely(docker, id);
-  const dying = state === 'running' && upSeconds < youngSeconds && (close.restarts ?? 0) >= crashLoopRestarts;
-  return { ...seen, ...close, ...(dying && { health: { state: 'unhealthy', because: 'it keeps crashing' } }) };
+  const details = await inspectInDetail(docker, id);
+  const isCrashLooping =
+    state === 'running' && upSeconds < youngSeconds && (details.restarts ?? 0) >= crashLoopRestarts;
+  return {
+    ...seen,
+    ...details,
+    ...(isCrashLooping && { health: { state: 'unhealthy', because: 'it keeps crashing' } }),
+  };
 }
 
 async function healthOf(input: NodeToObserve, component: Component, container: ListedContainer): Promise<Health> {
@@ -131,14 +139,15 @@ async function healthOf(input: NodeToObserve, component: Component, container: L
   return input.health(component, container);
 }
 
-async function lookClosely(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
+async function inspectInDetail(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
   const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, logLines)]);
-  const said = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
-  return { lastLog: said, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
+  const lines = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
+  return { lastLog: lines, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
 }
 
 /**
- * Docker's list shows the exit code and time of the last check. More requests are needed only for damaged files, or when a check is due.
+ * Reports damaged files. The file container checks the files, and Docker's container list already shows when it last exited and with which
+ * code. So further requests are needed only if files are damaged, or if a new check is due.
  */
 async function observeFiles(
   { declaration, node, files, fileCheck, authorityBundle }: NodeToObserve,
@@ -164,8 +173,8 @@ async function observeFiles(
 }
 
 /**
- * Seconds between two checks of a node's files: as declared, or up to a third less, depending on the node's name. So nodes that were
- * installed together are not checked all at once.
+ * Seconds between two checks of a node's files. The declared interval is shortened by up to a third, based on a hash of the node's name.
+ * This keeps nodes that were installed together from being checked at the same time.
  */
 function checkSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): number {
   const share = createHash('sha256').update(name).digest().readUInt8(0) / 256;
@@ -173,8 +182,8 @@ function checkSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): nu
 }
 
 /**
- * The state of the data directory is read only if etcd does not run on the node. That state decides whether the member may be started
- * (W-05).
+ * Reads the state of etcd's data directory, but only if etcd is not running on the node. The state decides whether the member may be
+ * started (W-05).
  */
 async function observeDirectory(
   { declaration, node, records, files }: NodeToObserve,

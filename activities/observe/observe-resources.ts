@@ -16,8 +16,9 @@ interface ResourcesInput {
 }
 
 /**
- * Observes user-defined objects: revisions of the definitions, records of what was applied, and one list per kind. Undefined when there
- * are no such objects. Throws only when the management etcd does not answer.
+ * Observes user-defined Kubernetes objects. Reads the revisions of their definitions and the records of applied objects, then lists the
+ * live objects with one request per kind. Returns undefined if no object is defined or applied. Throws only when the management etcd does
+ * not answer.
  */
 export async function observeResources({
   ports: { store, kubernetes },
@@ -38,7 +39,7 @@ export async function observeResources({
 
 type Kind = { apiVersion: string; kind: string };
 
-/** Kinds of all applied objects, in the API version that was used. */
+/** Returns the distinct kinds of the applied objects, each with the API version in which it was applied. */
 function kindsOf(applied: [ResourceKey, AppliedResource][]): Kind[] {
   const kinds = applied.map(([key, { apiVersion }]): [string, Kind] => {
     const { group, kind } = nameOf(key);

@@ -17,5 +17,5 @@ export interface ObservePorts {
   vault: Pick<Vault, 'authorityBundle'>;
 }
 
-/** One look at a cluster. */
+/** Observes a cluster once. */
 export type Look = (declaration: Declaration) => Promise<Observation>;

@@ -6,7 +6,7 @@ import { isLarge } from '../../cluster/shares.ts';
 import type { NodeTarget } from '../node/target.ts';
 import { provenSeconds } from './observe-node.ts';
 
-/** State of the watch's stream of Docker events from a node. */
+/** State of the stream on which the watch receives a node's Docker events. */
 export type EventStream = 'open' | 'broken';
 
 /** Returns the observation of a node, either from memory or by calling `ask`. */
@@ -16,46 +16,57 @@ export type LookAtNode = (
 ) => Promise<NodeObservation>;
 
 /**
- * Keeps the last observation of worker nodes from which the watch has had no event since, so that a look at a large cluster need not query
- * them again. If the watch does not run in this process, all nodes are queried.
+ * Caches the observations of quiet worker nodes, so that observing a large cluster does not have to query every node. The watch is the
+ * activity that listens to the Docker events of all nodes. A node is quiet if the watch has received no event from it since its last
+ * observation. If the watch does not run in this process, all nodes are queried.
  */
 export interface QuietNodes {
   /**
-   * The watch follows a node until `signal` aborts. The watch calls the returned function at each event, and when its stream opens or
-   * breaks.
+   * Registers a node as watched until `signal` aborts. The watch must call the returned function on each event, and whenever the event
+   * stream opens or breaks.
    */
   follow: (node: Pick<NodeTarget, 'cluster' | 'name'>, signal: AbortSignal) => (stream: EventStream) => void;
   /**
-   * Makes the next look query these nodes. Called for the nodes that steps change, since their events may not have arrived by that look.
+   * Drops the cached observations of these nodes. Called for the nodes that a plan's steps change, because the resulting events may not
+   * arrive before the next observation.
    */
   forget: (cluster: string, nodes: readonly string[]) => void;
   askAll: LookAtNode;
-  /** Queries a quiet node only when its observation is older than `validSeconds`, or belongs to another revision. */
+  /**
+   * Queries a quiet node only if its cached observation is older than `validSeconds`, or was taken for another revision of the
+   * declaration.
+   */
   askChanged: LookAtNode;
-  /** Queries a quiet node only when the digest of its observation is not in `digests`, which workers have just computed. */
+  /**
+   * Queries a quiet node only if the digest of its cached observation is not in `digests`. Temporal workers have just computed these
+   * digests from fresh observations.
+   */
   askUnconfirmed: (digests: readonly string[]) => LookAtNode;
 }
 
-/** Replaced at each event: an answer that was in flight during the event is stored in an entry that nobody reads. */
-interface Followed {
+/**
+ * The cache entry of a watched node. Each event replaces the entry with a new object. A query that was in flight during the event
+ * therefore stores its outdated result in the old object, which is never read again.
+ */
+interface CacheEntry {
   stream: EventStream;
-  last?: LastLook;
+  last?: CachedObservation;
 }
 
-/** Times are in milliseconds. */
-interface LastLook {
+/** A cached observation. Times are in milliseconds. */
+interface CachedObservation {
   declaration: Declaration;
   seen: NodeObservation;
-  /** Result of the previous look, unless an event came in between. */
+  /** The node's state in the observation before `seen`. Undefined if an event arrived between the two observations. */
   before: NodeObservation['state'] | undefined;
   at: number;
-  /** When any worker last found the node in this state. */
+  /** When a Temporal worker last confirmed that `seen` is still accurate. */
   verifiedAt: number;
 }
 
-/** `now` is in milliseconds. */
+/** Creates an empty cache. `now` returns the time in milliseconds. */
 export function createQuietNodes(now = () => performance.now()): QuietNodes {
-  const followed = new Map<string, Followed>();
+  const followed = new Map<string, CacheEntry>();
 
   const askAll: LookAtNode = async ({ declaration, node }, ask) => {
     const [entry, at] = [followed.get(keyOf(declaration.name, node.name)), now()];
@@ -64,20 +75,20 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
     return seen;
   };
 
-  const lastIfQuiet = (about: Parameters<LookAtNode>[0]): LastLook | undefined => {
+  const lastIfQuiet = (about: Parameters<LookAtNode>[0]): CachedObservation | undefined => {
     const { declaration, node } = about;
     const entry = followed.get(keyOf(declaration.name, node.name));
-    if (entry?.last?.declaration !== declaration || isAlwaysAsked(about)) return undefined;
+    if (entry?.last?.declaration !== declaration || mustAlwaysQuery(about)) return undefined;
     return holdsUntilEvent(entry.last, entry.stream) ? entry.last : undefined;
   };
 
-  const asOfNow = ({ seen, at }: LastLook): NodeObservation => olderBy(Math.floor((now() - at) / 1000), seen);
+  const asOfNow = ({ seen, at }: CachedObservation): NodeObservation => olderBy(Math.floor((now() - at) / 1000), seen);
 
   return {
     follow({ cluster, name }, signal) {
       const key = keyOf(cluster, name);
-      let own: Followed | undefined;
-      // A watch notices its own timeout late. By then the entry may belong to the next watch.
+      let own: CacheEntry | undefined;
+      // A watch may notice its own timeout only after the next watch has started. Do not delete an entry that belongs to the next watch.
       signal.addEventListener('abort', () => followed.get(key) === own && followed.delete(key), { once: true });
       return (stream) => {
         if (signal.aborted) return;
@@ -106,12 +117,12 @@ export function createQuietNodes(now = () => performance.now()): QuietNodes {
   };
 }
 
-/** An 8-character digest of a node's observation. It is the same on all workers, and changes only when the node changes. */
+/** Returns an 8-character digest of a node's observation. All Temporal workers compute the same digest until the node changes. */
 export function digestOfNode({ name }: Pick<NodeDeclaration, 'name'>, seen: NodeObservation): string {
   return hash('sha256', JSON.stringify([name, withoutTimes(seen)]), 'base64url').slice(0, 8);
 }
 
-/** Labels are left out, too: they are long, and never change for the same id. */
+/** Removes the uptimes. Also removes the spec and certificate labels, which are long and never change for a given container id. */
 function withoutTimes(seen: NodeObservation): unknown {
   if (seen.state === 'unreachable') return seen.code;
   const containers = Object.values(seen.containers).map(({ upSeconds, spec: _spec, certificates: _all, ...rest }) => ({
@@ -126,10 +137,11 @@ const hasReboots = memoByIdentity(({ reboots = {} }: ClusterRecords) => Object.k
 const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
 
 /**
- * Whether every look has to query this node. Safety rules read the state of present and former control planes, and of nodes that are
- * drained or repaired. A reboot begins only while few enough other nodes are unreachable.
+ * Whether this node must be queried for every observation. Safety rules need the current state of present and former control planes, and
+ * of nodes that are being drained or repaired. While any reboot is on record, all nodes are queried, because a reboot may begin only if
+ * few enough other nodes are unreachable.
  */
-function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
+function mustAlwaysQuery({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
   if (!isLarge(declaration) || node.control_plane) return true;
   const { etcd, drains, repairs } = records;
   if (hasReboots(records)) return true;
@@ -139,29 +151,36 @@ function isAlwaysAsked({ declaration, node, records }: Parameters<LookAtNode>[0]
 }
 
 /**
- * Whether the watch would notice a change. A node that has failed twice waits for the next full look even if its stream is open: a Docker
- * that hangs must not delay repairs on other nodes.
+ * Whether a cached observation can be reused until the next event, because the watch would notice any change. One exception applies: a
+ * node that was unreachable twice in a row is cached even if its event stream is open. It is not retried until the cache entry expires or
+ * all nodes are queried, so that a hanging Docker daemon does not delay repairs on other nodes.
  */
-function holdsUntilEvent({ seen, before }: LastLook, stream: EventStream): boolean {
+function holdsUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
   if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
   return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
 }
 
-/** Container age, in seconds, at which its health port is probed for the last time, before the container counts as proven. */
+/**
+ * Uptime in seconds at which a container's health port is probed for the last time. From `provenSeconds` on, a running container counts as
+ * healthy without a probe.
+ */
 const lastProbeSeconds = provenSeconds - 10;
 
 /**
- * Seconds for which an observation is reused. Young containers are judged by their health ports, which send no event. So a node is queried
- * again whenever the uptime of a young container has tripled, and at `lastProbeSeconds`. That makes about five queries in a rollout,
- * instead of one per round.
+ * Seconds for which an observation is reused. The health of a recently started container comes from probes, and a change in health causes
+ * no Docker event. So the node is queried again whenever the uptime of such a container has tripled, and at `lastProbeSeconds`. A rollout
+ * then queries each node about five times, instead of once per round.
  */
-function validSeconds({ declaration, seen }: LastLook): number {
+function validSeconds({ declaration, seen }: CachedObservation): number {
   const ages = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];
   const young = ages.filter((age) => age < lastProbeSeconds).map((age) => Math.min(2 * age, lastProbeSeconds - age));
   return Math.min(declaration.reconcile.interval_seconds, ...young);
 }
 
-/** Adds `seconds` to the uptime of each container: rules that give a kubelet time to register read its uptime. */
+/**
+ * Adds `seconds` to the uptime of each container. The uptime must be current, because it determines how long a kubelet still has to
+ * register.
+ */
 function olderBy(seconds: number, seen: NodeObservation): NodeObservation {
   if (seen.state === 'unreachable') return seen;
   const containers = Object.entries(seen.containers).map(

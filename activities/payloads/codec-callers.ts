@@ -6,16 +6,16 @@ import { fileTrouble } from '../../cluster/file-trouble.ts';
 import type { PayloadKeyring } from './keyring.ts';
 import { isPass, isSame } from './pass.ts';
 
-/** Who may use the codec server, by the settings of `temporal`. */
+/** The settings in the `temporal` section that control who may use the codec server. */
 export interface CodecCallers {
-  /** The setting `codec_server`. Requests may name its host, or a loopback host. */
+  /** The setting `codec_server`. The Host header of a request must be the host of this address, or a loopback host. */
   address: string;
   /** The setting `ui`. Only pages of this website may call the codec server from a browser. */
   ui?: string | undefined;
-  /** The token in `codec_token_file`. It gives access to the codec server, as a pass does. */
+  /** The token in `codec_token_file`. A caller can present it instead of a pass (an expiring signed token; see `pass.ts`). */
   token?: string | undefined;
   /**
-   * The setting `codec_login`. If true, only callers with a pass or the token get an answer. Otherwise any program on this machine may
+   * The setting `codec_login`. If true, only callers with a pass or the token are accepted. If false, any program on this machine may
    * decrypt payloads, unless a token is configured.
    */
   login?: boolean | undefined;
@@ -28,8 +28,8 @@ export interface CodecRequest {
 }
 
 /**
- * Parses a request for `/decode` or `/TOKEN/decode`: the Web UI and the temporal CLI put their endpoint before the path. `/TOKEN` alone is
- * the login link that a person opens.
+ * Parses a request path such as `/decode` or `/TOKEN/decode`. The second form works because the Web UI and the temporal CLI append
+ * `/decode` to their configured endpoint. `/TOKEN` alone is the login link that a person opens.
  */
 export function codecRequest({ url = '', headers }: IncomingMessage): CodecRequest {
   const [, inPath, path = ''] = /^(?:\/([\w.-]{16,}))?(\/\w*)?(?:\?.*)?$/u.exec(url) ?? [];
@@ -45,31 +45,31 @@ const cookieOf = ({ headers }: IncomingMessage): string | undefined =>
     ?.slice(cookieName.length + 1);
 
 /**
- * Why a request is refused, with the command or the setting that allows it; undefined when it may be answered. A CORS preflight carries no
- * token in its headers.
+ * Returns the reason for refusing a request, including the command or setting that would allow it. Returns undefined if the request is
+ * allowed. A CORS preflight needs no token, because browsers do not send one.
  */
 export async function codecRefusal(
-  asked: IncomingMessage,
+  request: IncomingMessage,
   { address, ui, token, login }: CodecCallers,
   keyring: PayloadKeyring,
 ): Promise<string | undefined> {
-  const { origin, host = '' } = asked.headers;
+  const { origin, host = '' } = request.headers;
   const name = hostOf(host);
   if (!loopback.includes(name) && name !== hostOf(address))
-    return `the request names the host ${name}: use 127.0.0.1, or the host in temporal.codec_server of the settings`;
+    return `the request names the host ${name}: use 127.0.0.1, or the host in the setting temporal.codec_server`;
   if (origin !== undefined && !isSiteOf(ui, origin))
-    return `pages of ${origin} may not ask: temporal.ui of the settings names the Web UI`;
-  if (asked.method === 'OPTIONS') return undefined;
-  const { token: given, path } = codecRequest(asked);
+    return `pages of ${origin} may not call the codec server: only the Web UI (setting temporal.ui) is allowed`;
+  if (request.method === 'OPTIONS') return undefined;
+  const { token: given, path } = codecRequest(request);
   if (given !== undefined && (await isPass(given, 'link', keyring))) return undefined;
   if (given !== undefined && token !== undefined && isSame(given, token)) return undefined;
-  const cookie = cookieOf(asked);
-  if (cookie !== undefined && asked.method === 'POST' && (await isPass(cookie, 'cookie', keyring))) return undefined;
-  if (login) return `what Temporal stores is encrypted. To read it, ${howToLogIn}`;
+  const cookie = cookieOf(request);
+  if (cookie !== undefined && request.method === 'POST' && (await isPass(cookie, 'cookie', keyring))) return undefined;
+  if (login) return `the payloads in Temporal are encrypted. To read them, ${howToLogIn}`;
   if (token !== undefined)
-    return `the token is missing or wrong: temporal.codec_token_file of the settings names the file with it; or ${howToLogIn}`;
-  if (!isThisMachine(asked.socket.remoteAddress))
-    return `the request comes from ${asked.socket.remoteAddress}, not from this machine: ${howToLogIn}`;
+    return `the token is missing or wrong: use the token from the file in the setting temporal.codec_token_file, or ${howToLogIn}`;
+  if (!isThisMachine(request.socket.remoteAddress))
+    return `the request comes from ${request.socket.remoteAddress}, not from this machine: ${howToLogIn}`;
   if (path === '/encode') return `encrypting requires a login: ${howToLogIn}`;
   return undefined;
 }
@@ -80,7 +80,7 @@ const loopback = ['localhost', '127.0.0.1', '[::1]'];
 
 const hostOf = (address: string): string => address.replace(/:\d+$/u, '');
 
-/** Whether a page belongs to the Web UI. A browser on this machine may use any loopback name for it. */
+/** Whether a page's origin is the Web UI. If the Web UI has a loopback address, all loopback names are accepted. */
 export function isSiteOf(ui: string | undefined, page: string): boolean {
   if (ui === undefined) return false;
   const { origin, hostname } = new URL(ui);
@@ -88,7 +88,10 @@ export function isSiteOf(ui: string | undefined, page: string): boolean {
   return names.some((name) => page === origin.replace(hostname, name));
 }
 
-/** In a container, requests to a published port come from the gateway: that is the machine on which the container runs. */
+/**
+ * Whether a request comes from this machine. In a container, requests from the container's host arrive from the default gateway's address,
+ * so that address counts too.
+ */
 function isThisMachine(peer = ''): boolean {
   const address = peer.replace(/^::ffff:/u, '');
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map((one) => one.address));
@@ -99,7 +102,7 @@ function isThisMachine(peer = ''): boolean {
 
 const isInContainer = (): boolean => existsSync('/.dockerenv') || existsSync('/run/.containerenv');
 
-/** The gateway of the default route, from the kernel's routing table in hexadecimal, last byte first. Pure. */
+/** Returns the default gateway from the text of /proc/net/route, where addresses are hexadecimal with the last byte first. */
 export function defaultGateway(routes: string): string | undefined {
   const [, , gateway] =
     routes
@@ -109,11 +112,11 @@ export function defaultGateway(routes: string): string | undefined {
   return gateway && [...Buffer.from(gateway, 'hex')].toReversed().join('.');
 }
 
-/** @throws CkeError SettingsInvalid when the file can't be read, or its token is too short or has characters that don't fit into a URL */
+/** @throws CkeError SettingsInvalid when the file can't be read, or its token is too short or has characters that are not URL-safe */
 export function readCodecToken(path: string): string {
   const token = textOf(path).trim();
   if (/^[\w-]{16,}$/u.test(token)) return token;
-  throw unusable(path, token === '' ? 'an empty file' : 'a text that is too short, or has other characters');
+  throw unusable(path, token === '' ? 'an empty file' : 'a token that is too short or contains invalid characters');
 }
 
 function textOf(path: string): string {
@@ -127,7 +130,7 @@ function textOf(path: string): string {
 function unusable(path: string, got: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${path}: temporal.codec_token_file of the settings names a file without a token`,
+    message: `${path}: the file in the setting temporal.codec_token_file contains no valid token`,
     got,
     want: 'at least 16 letters, digits, - and _',
     fix: `openssl rand -hex 32 > ${path}`,

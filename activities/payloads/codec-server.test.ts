@@ -168,7 +168,9 @@ describe('where people log in', () => {
     expect(await read('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe('clear');
     // Another worker, which has the same keys.
     expect(await read('/decode', { origin: ui, cookie }, await listening({ login: true }, keyringOf()))).toBe('clear');
-    expect(await read('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain('may not ask');
+    expect(await read('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain(
+      'may not call the codec server',
+    );
   });
 
   test('the temporal CLI takes the link as its codec endpoint', async () => {

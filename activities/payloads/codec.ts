@@ -4,8 +4,9 @@ import type { PayloadKeyring } from './keyring.ts';
 import { keyIdOf, seal, unseal } from './sealed.ts';
 
 /**
- * Encrypts all payloads for Temporal with the current key, and decrypts answers with the key that they name. Unencrypted payloads of older
- * histories stay readable. Throws CkeError NotInitialised, Vault… when a key can't be read.
+ * Creates a codec that encrypts all Temporal payloads with the current key. A payload is decrypted with the key whose id is in its
+ * metadata. Unencrypted payloads of older histories stay readable. If a key can't be read, the codec throws CkeError NotInitialised or one
+ * of the Vault errors.
  */
 export function createPayloadCodec(keyring: Pick<PayloadKeyring, 'current' | 'named'>): PayloadCodec {
   return {

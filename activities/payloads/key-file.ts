@@ -5,7 +5,10 @@ import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import { fileTrouble } from '../../cluster/file-trouble.ts';
 
-/** Keys by id, base64 of 32 bytes each; `current` names the one that encrypts. Vault and the file use this same format. */
+/**
+ * The keys that encrypt Temporal payloads. `keys` maps each id to 32 bytes in base64. `current` is the id of the key used for new
+ * payloads. Vault and the local key file both use this format.
+ */
 export const payloadKeys = z
   .object({
     current: z.string().min(1),
@@ -18,27 +21,28 @@ export const payloadKeys = z
 
 export type PayloadKeys = z.infer<typeof payloadKeys>;
 
-interface KeysOf {
-  /** `credentials_directory` of the settings. */
+interface KeyFileLocation {
+  /** The setting `credentials_directory`. */
   directory: string;
-  /** The slug of the namespace. */
+  /** The slug of the Temporal namespace. */
   namespace: string;
 }
 
 /**
- * The file is stored beside the secret-ids, since anyone who has those can read the same keys from Vault. The dot in the file's name
- * distinguishes it from directories of clusters.
+ * The key file is stored next to the AppRole secret-ids. This exposes nothing new: anyone who has the secret-ids can read the same keys
+ * from Vault. The file name contains a dot, so it cannot collide with a cluster's directory.
  */
-function pathOf({ directory, namespace }: KeysOf): string {
+function pathOf({ directory, namespace }: KeyFileLocation): string {
   return join(directory, `payload-keys.${namespace}.json`);
 }
 
 /** @throws CkeError SettingsInvalid when the file is damaged, or readable by anyone but its owner */
-export async function readKeyFile(place: KeysOf): Promise<PayloadKeys | undefined> {
-  const path = pathOf(place);
+export async function readKeyFile(location: KeyFileLocation): Promise<PayloadKeys | undefined> {
+  const path = pathOf(location);
   try {
     await using file = await open(path, 'r');
-    if (((await file.stat()).mode & 0o177) !== 0) throw unusable(path, 'others than its owner may read it', '0600');
+    if (((await file.stat()).mode & 0o177) !== 0)
+      throw unusable(path, 'users other than its owner have access to the file', '0600');
     const parsed = payloadKeys.safeParse(JSON.parse(await file.readFile('utf8')));
     if (!parsed.success) throw unusable(path, 'it does not hold the keys of a namespace');
     return parsed.data;
@@ -50,8 +54,8 @@ export async function readKeyFile(place: KeysOf): Promise<PayloadKeys | undefine
 }
 
 /** Replaces the file atomically, with mode 0600. */
-export async function writeKeyFile(place: KeysOf, keys: PayloadKeys): Promise<void> {
-  const path = pathOf(place);
+export async function writeKeyFile(location: KeyFileLocation, keys: PayloadKeys): Promise<void> {
+  const path = pathOf(location);
   const fresh = `${path}.${randomUUID()}`;
   await writeFile(fresh, `${JSON.stringify(keys)}\n`, { mode: 0o600, flag: 'wx' });
   await rename(fresh, path);

@@ -4,16 +4,19 @@ import type { PayloadKey } from './sealed.ts';
 
 /** The payload keys of a Temporal namespace. */
 export interface PayloadKeyring {
-  /** The key that encrypts. */
+  /** Returns the key for encrypting new payloads. */
   current(): Promise<PayloadKey>;
-  /** The key that encrypts, read again from Vault if Vault answers: this machine may not know yet that the key was rotated. */
+  /**
+   * Returns the key for encrypting new payloads, after refreshing the keys from Vault if Vault is reachable. This machine's copy may be
+   * older than the last key rotation.
+   */
   latest(): Promise<PayloadKey>;
-  /** The key of that id, old ones included. */
+  /** Returns the key with this id, even if it is no longer the current key. */
   named(id: string): Promise<PayloadKey>;
 }
 
 export interface KeyringPorts {
-  /** Reads this machine's copy; undefined before the first init. */
+  /** Reads this machine's copy of the keys. Returns undefined before the first `cke-client init`. */
   fromFile: () => Promise<PayloadKeys | undefined>;
   /** Reads Vault's keys, which are authoritative; undefined when this machine may not read them. */
   fromVault: () => Promise<PayloadKeys | undefined>;
@@ -21,39 +24,42 @@ export interface KeyringPorts {
   now?: () => number;
 }
 
-/** Milliseconds for which the file is cached: init or a rotation may write a new one. */
+/**
+ * Milliseconds for which the key file is cached. The cache must expire, because `cke-client init` or a key rotation may replace the file.
+ */
 const freshMilliseconds = 30_000;
 
 /**
- * Reads keys from this machine's copy, so that workers and `status` work while Vault is sealed, and from Vault when the copy lacks a key.
- * Throws CkeError NotInitialised, and Vault… when Vault is needed.
+ * Creates a keyring that reads keys from this machine's copy, so that workers and `status` keep working while Vault is sealed. If the copy
+ * lacks a key, the keyring reads it from Vault. The methods throw CkeError NotInitialised if the key is not found, or one of the Vault
+ * errors if Vault is needed and fails.
  */
 export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.now }: KeyringPorts): PayloadKeyring {
-  let held: { keys: Promise<PayloadKeys | undefined>; until: number } | undefined;
+  let cached: { keys: Promise<PayloadKeys | undefined>; until: number } | undefined;
 
   const local = (): Promise<PayloadKeys | undefined> => {
-    if (held === undefined || held.until < now()) {
+    if (cached === undefined || cached.until < now()) {
       const fresh = { keys: fromFile(), until: now() + freshMilliseconds };
-      held = fresh;
+      cached = fresh;
       fresh.keys.then(
-        (keys) => keys === undefined && held === fresh && (held = undefined),
-        () => held === fresh && (held = undefined),
+        (keys) => keys === undefined && cached === fresh && (cached = undefined),
+        () => cached === fresh && (cached = undefined),
       );
     }
-    return held.keys;
+    return cached.keys;
   };
 
   /** All concurrent callers share one request to Vault, whose answer is cached. */
-  let asking: Promise<PayloadKeys | undefined> | undefined;
+  let vaultRequest: Promise<PayloadKeys | undefined> | undefined;
   const refreshed = (): Promise<PayloadKeys | undefined> => {
-    asking ??= (async () => {
+    vaultRequest ??= (async () => {
       const keys = await fromVault();
       if (keys === undefined) return undefined;
       await toFile(keys);
-      held = { keys: Promise.resolve(keys), until: now() + freshMilliseconds };
+      cached = { keys: Promise.resolve(keys), until: now() + freshMilliseconds };
       return keys;
-    })().finally(() => (asking = undefined));
-    return asking;
+    })().finally(() => (vaultRequest = undefined));
+    return vaultRequest;
   };
 
   return {
@@ -70,7 +76,7 @@ export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.n
 
 function currentOf(keys: PayloadKeys | undefined): PayloadKey {
   const found = keys === undefined ? undefined : keyOf(keys, keys.current);
-  if (found === undefined) throw noKey('there is none yet');
+  if (found === undefined) throw noKey('no key is available yet');
   return found;
 }
 

@@ -8,15 +8,15 @@ import { createPayloadCodec } from './codec.ts';
 import { clustersWithCredentials, readKeyFile, writeKeyFile, type PayloadKeys } from './key-file.ts';
 import { createPayloadKeyring, type PayloadKeyring } from './keyring.ts';
 
-interface Opened {
+interface PayloadPorts {
   settings: Pick<Settings, 'temporal' | 'vault' | 'credentials_directory'>;
   vault: Pick<Vault, 'payloadKeys'>;
 }
 
-/** The codec of the namespace in the settings. Nothing is read before the first payload. */
-export const openPayloadCodec = (opened: Opened): PayloadCodec => createPayloadCodec(openPayloadKeyring(opened));
+/** Creates the payload codec for the Temporal namespace in the settings. No key is read until the first payload needs it. */
+export const openPayloadCodec = (ports: PayloadPorts): PayloadCodec => createPayloadCodec(openPayloadKeyring(ports));
 
-/** The keys of that codec. */
+/** Creates the payload keyring for the Temporal namespace in the settings. */
 export function openPayloadKeyring({
   settings: {
     temporal,
@@ -24,25 +24,25 @@ export function openPayloadKeyring({
     credentials_directory: directory,
   },
   vault,
-}: Opened): PayloadKeyring {
+}: PayloadPorts): PayloadKeyring {
   const clusters = async () => (certificate === undefined ? await clustersWithCredentials(directory) : [anyCluster]);
-  const place = { directory, namespace: namespaceSlug(temporal.namespace) };
+  const location = { directory, namespace: namespaceSlug(temporal.namespace) };
   return createPayloadKeyring({
-    fromFile: () => readKeyFile(place),
-    toFile: (keys) => writeKeyFile(place, keys),
-    fromVault: async () => askVault({ clusters: await clusters(), namespace: temporal.namespace, vault }),
+    fromFile: () => readKeyFile(location),
+    toFile: (keys) => writeKeyFile(location, keys),
+    fromVault: async () => readKeysFromVault({ clusters: await clusters(), namespace: temporal.namespace, vault }),
   });
 }
 
-/** The credentials of any cluster can read the keys of the namespace, so they are tried in turn. */
-async function askVault({
+/** Reads the namespace's keys from Vault. The credentials of any cluster grant access to these keys, so each cluster is tried in turn. */
+async function readKeysFromVault({
   clusters,
   namespace,
   vault,
 }: {
   clusters: string[];
   namespace: string;
-  vault: Opened['vault'];
+  vault: PayloadPorts['vault'];
 }) {
   let failure: CkeError | undefined;
   for (const cluster of clusters) {

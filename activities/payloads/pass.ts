@@ -3,8 +3,9 @@ import type { PayloadKeyring } from './keyring.ts';
 import type { PayloadKey } from './sealed.ts';
 
 /**
- * A token that gives access to the codec server for a limited time. Creating a pass needs the payload key, whose owner can read payloads
- * anyway. Nothing is stored: every worker can verify a pass, until the payload key is rotated.
+ * A pass is a signed token that gives access to the codec server for a limited time. Creating a pass requires the payload key, and anyone
+ * who has that key can already read payloads. Passes are not stored: every worker can verify a pass with the payload key. Rotating the key
+ * invalidates all passes.
  */
 interface Pass {
   /**
@@ -26,7 +27,8 @@ export async function isPass(text: string, use: Pass['use'], keyring: PayloadKey
   const [until, id = ''] = text.split('.');
   if (!(Number(until) > Date.now())) return false;
   try {
-    // After a rotation this worker may not know the new key yet, so it fetches the key that the pass names from Vault.
+    // After a rotation this worker may not have the new key yet. Looking up the pass's key id refreshes the keys from Vault if the id is
+    // unknown.
     await keyring.named(id);
     return isSame(text, makePass({ use, until: Number(until) }, await keyring.current()));
   } catch {

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import type { Payload } from '@temporalio/common';
 
-/** A key for payloads, and its id, which each encrypted payload names. */
+/** An encryption key for payloads. Each encrypted payload carries the key's id in its metadata. */
 export interface PayloadKey {
   id: string;
   /** 32 bytes. */
@@ -15,8 +15,8 @@ const [nonceLength, tagLength] = [12, 16];
 const text = (value: string): Uint8Array => Buffer.from(value);
 
 /**
- * Encrypts a whole payload, with its metadata, by AES-256-GCM and a random nonce. The result consists of nonce, tag and ciphertext. The
- * key's id is authenticated. The workflow's id is not, because the codec server does not know it.
+ * Encrypts a whole payload, including its metadata, with AES-256-GCM and a random nonce. The result consists of nonce, tag and ciphertext.
+ * The key's id is included as authenticated data. The workflow id is not included, because the codec server does not know it.
  */
 export function seal(payload: Payload, { id, secret }: PayloadKey): Payload {
   const nonce = randomBytes(nonceLength);
@@ -28,13 +28,13 @@ export function seal(payload: Payload, { id, secret }: PayloadKey): Payload {
   };
 }
 
-/** The id of the key that encrypted a payload; undefined for an unencrypted one. */
+/** The id of the key that encrypted a payload; undefined for an unencrypted payload. */
 export function keyIdOf({ metadata }: Payload): string | undefined {
   if (metadata?.['encoding'] === undefined || asText(metadata['encoding']) !== encoding) return undefined;
   return asText(metadata['encryption-key-id'] ?? text(''));
 }
 
-/** Decrypts a payload. Throws when it was changed, or encrypted with another key. */
+/** Decrypts a payload. Throws if the payload was modified, or encrypted with another key. */
 export function unseal({ data }: Payload, { id, secret }: PayloadKey): Payload {
   const bytes = Buffer.from(data ?? []);
   const decrypt = createDecipheriv(cipher, secret, bytes.subarray(0, nonceLength), { authTagLength: tagLength })
