@@ -9,20 +9,23 @@ import type { Kubernetes } from './kubernetes/kubernetes.ts';
 import type { OwnCredentials } from './credentials.ts';
 import type { Vault } from './vault/vault.ts';
 
-/** CAs that Kubernetes itself and programs in the cluster hold. Reconcile does not install these; the control plane publishes them. */
+/**
+ * Dependencies for checking the copies of a CA that Kubernetes and its pods hold. The control plane publishes these copies; reconcile does
+ * not install them.
+ */
 interface HolderPorts {
   vault: Vault;
   kubernetes: Kubernetes;
   credentials: OwnCredentials;
 }
 
-interface Campaign {
+interface RotationInput {
   declaration: Declaration;
   of: Rotatable;
   rotation: Rotation;
 }
 
-/** The CAs that clients of Kubernetes should trust in this stage, as a PEM bundle. */
+/** The CAs that Kubernetes clients should trust in the rotation's current stage, as a PEM bundle. */
 function wantedBundle(
   { vault }: HolderPorts,
   { cluster, rotation }: { cluster: string; rotation: Rotation },
@@ -31,8 +34,11 @@ function wantedBundle(
   return vault.authorityBundle({ cluster, authority: 'kubernetes', issuers });
 }
 
-/** What is missing in Kubernetes and in pods before the stage is complete, as sentences. */
-export async function missingHolders(ports: HolderPorts, { declaration, of, rotation }: Campaign): Promise<string[]> {
+/** Lists the reasons why Kubernetes, its pods or the KMS plugin's Vault login have not completed the rotation's current stage. */
+export async function missingHolders(
+  ports: HolderPorts,
+  { declaration, of, rotation }: RotationInput,
+): Promise<string[]> {
   if (of === pluginAuthority) return missingInLogin(ports, { declaration, rotation });
   const servers = await serversOf(ports.credentials, declaration);
   if (of === tokenSigner) return rotation.stage === 'overlap' ? missingTokens(ports, servers, rotation) : [];
@@ -40,15 +46,15 @@ export async function missingHolders(ports: HolderPorts, { declaration, of, rota
   const bundle = await wantedBundle(ports, { cluster: declaration.name, rotation });
   const namespaces = await ports.kubernetes.namespacesWithout({ ...servers, bundle });
   if (namespaces.length > 0)
-    return [`${sayNames(namespaces)}: the ConfigMap kube-root-ca.crt is not published there yet`];
+    return [`${formatNames(namespaces)}: the ConfigMap kube-root-ca.crt is not up to date yet`];
   if (rotation.stage !== 'trust-both' || rotation.pods === 'leave') return [];
   const stale = await ports.kubernetes.stalePods(servers);
   return stale.map(({ pod, owner }) => {
     const restarted = rotation.pods === 'restart' && owner !== undefined;
     const help = restarted
       ? `${owner.kind} ${owner.name} is being restarted`
-      : 'restart it, or --restart-pods or --leave-pods';
-    return `pod ${pod} began before the new CA was published: ${help}`;
+      : 'restart it, or pass --restart-pods or --leave-pods';
+    return `pod ${pod} started before the new CA was published: ${help}`;
   });
 }
 
@@ -60,45 +66,48 @@ async function missingTokens(
   if (pods === 'leave') return [];
   const lasting = await kubernetes.lastingTokens({ ...servers, at: since });
   return lasting.map(
-    (secret) => `Secret ${secret} holds a token that never expires, signed by the old key: delete it, or --leave-pods`,
+    (secret) =>
+      `Secret ${secret} holds a non-expiring token signed by the old key: delete the Secret, or pass --leave-pods`,
   );
 }
 
-const sayNames = (names: string[]): string =>
+const formatNames = (names: string[]): string =>
   names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', ');
 
 /**
- * Restarts the workloads of pods that may only know the old CA, once per rotation. Pods that can't be restarted are listed by
- * `missingHolders`.
+ * Restarts each workload whose pods may trust only the old CA, once per rotation. `missingHolders` lists the pods that can't be restarted.
  */
-export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: Campaign): Promise<void> {
+export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;
   const servers = await serversOf(ports.credentials, declaration);
-  // A restart before the new CA is published everywhere would only load the old one again.
+  // A pod that restarts before the new CA is published in every namespace could load the old CA again.
   const bundle = await wantedBundle(ports, { cluster: declaration.name, rotation });
   if ((await ports.kubernetes.namespacesWithout({ ...servers, bundle })).length > 0) return;
   for (const { owner } of await ports.kubernetes.stalePods(servers))
     if (owner) await ports.kubernetes.restartWorkload({ ...servers, workload: owner, reason: rotation.to });
 }
 
-const publishedUnder = {
+const configMapKeys = {
   kubernetes: 'client-ca-file',
   'kubernetes-aggregation': 'requestheader-client-ca-file',
 } as const;
 
-/** API servers publish the CAs of clients for extension servers, and never remove one. */
-export async function forgetClientCa(ports: HolderPorts, { declaration, of, rotation }: Campaign): Promise<void> {
+/**
+ * Removes the old CA from the client CAs that the API servers publish for extension API servers. The API servers never remove a CA from
+ * that list themselves.
+ */
+export async function forgetClientCa(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;
   const servers = await serversOf(ports.credentials, declaration);
   const certificate = await oldCa(ports, { cluster: declaration.name, of, name: rotation.from });
   if (certificate === undefined) return;
-  await ports.kubernetes.unpublishClientCa({ ...servers, key: publishedUnder[of], certificate });
+  await ports.kubernetes.unpublishClientCa({ ...servers, key: configMapKeys[of], certificate });
 }
 
 /** The old CA's certificate. Undefined if Vault no longer has the issuer, which means that the CA was removed earlier. */
 async function oldCa(
   { vault }: HolderPorts,
-  { cluster, of, name }: { cluster: string; of: keyof typeof publishedUnder; name: string },
+  { cluster, of, name }: { cluster: string; of: keyof typeof configMapKeys; name: string },
 ): Promise<string | undefined> {
   try {
     return await vault.authorityBundle({ cluster, authority: of, issuers: [name] });

@@ -4,8 +4,8 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Vault } from './vault/vault.ts';
 
 /**
- * Vault itself verifies the plugin's certificates when the plugin logs in, so Vault's login has to trust the CAs of each stage. Reconcile
- * does not update that login.
+ * The KMS plugin logs in to Vault with a client certificate. During a rotation of the plugin's CA, that Vault login must trust the CAs of
+ * the current stage. Reconcile does not update the login, so the functions in this file do.
  */
 interface LoginPorts {
   vault: Pick<Vault, 'kmsLoginDrift' | 'ensureKmsLoginTrust'>;
@@ -16,13 +16,13 @@ interface PluginRotation {
   rotation: Rotation;
 }
 
-/** Why the plugin's login in Vault does not trust exactly the CAs of this stage, as sentences. */
+/** Describes how the CAs that the plugin's Vault login trusts differ from the CAs of the current stage. Empty if they match. */
 export async function missingInLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
   const drift = await vault.kmsLoginDrift(loginOf(campaign));
   return drift === undefined ? [] : [drift];
 }
 
-/** Makes the login trust exactly the CAs of this stage. Idempotent. */
+/** Updates the plugin's Vault login to trust exactly the CAs of the current stage. Idempotent. */
 export async function settleLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<void> {
   await vault.ensureKmsLoginTrust(loginOf(campaign));
 }

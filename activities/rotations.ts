@@ -26,12 +26,12 @@ export interface RotationPorts {
 }
 
 /** Maximum number of reasons in one result, since the result is sent as a payload and printed. */
-const mostMissing = 12;
+const maxReasons = 12;
 
 /**
- * Activities of the campaign that rotates a CA. They change which CAs are trusted, by compare-and-swap on the declaration's revision, and
- * check whether the cluster has caught up. Reconcile does the actual rollout. These activities also update what reconcile does not manage:
- * CAs that Kubernetes publishes, and the KMS plugin's login in Vault.
+ * Activities of the workflow that rotates a CA. They change which CAs are trusted, by compare-and-swap on the declaration's revision. They
+ * also check whether the cluster has caught up; reconcile does the actual rollout. Finally, they update two things that reconcile does not
+ * manage: the CAs that Kubernetes publishes, and the KMS plugin's login in Vault.
  */
 export function rotationActivities(ports: RotationPorts): RotationActivities {
   const { store, vault } = ports;
@@ -85,7 +85,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
     async advanceRotation({ cluster, of, stage }) {
       const stored = await ports.declarations.get(cluster, 'latest');
       const known = rotationOf(stored, of);
-      // A retry finds that its first attempt has succeeded.
+      // If the stage has changed, an earlier attempt of this activity has already advanced the rotation.
       if (known?.stage !== stage) return;
       const seen = await look(ports, { cluster, of });
       if (seen.state !== 'complete') throw notComplete(of, seen);
@@ -109,20 +109,21 @@ function rotationOf({ declaration: { trust } }: Accepted, of: Rotatable): Rotati
   return openRotations(trust).find((one) => one.of === of)?.rotation;
 }
 
-interface Change {
+interface TrustChange {
   stored: Accepted;
   of: Rotatable;
   next: ClusterTrust[Rotatable] & object;
   by: string;
 }
 
-async function put({ store }: RotationPorts, cluster: string, { stored, of, next, by }: Change): Promise<void> {
+async function put({ store }: RotationPorts, cluster: string, { stored, of, next, by }: TrustChange): Promise<void> {
   const trust = { ...stored.declaration.trust, [of]: next };
   await store.declarations.putTrust(cluster, trust, { by, expectedRevision: stored.revision });
 }
 
 /**
- * Checks a stage without changing anything. What Kubernetes publishes is only checked once all our components have completed the stage.
+ * Checks whether the current stage is complete, without changing anything. The CAs that Kubernetes publishes are checked only after all
+ * components on the nodes have completed the stage.
  */
 async function look(ports: RotationPorts, { cluster, of }: { cluster: string; of: Rotatable }): Promise<RotationLook> {
   const stored = await ports.declarations.get(cluster, 'latest');
@@ -134,7 +135,7 @@ async function look(ports: RotationPorts, { cluster, of }: { cluster: string; of
   const open = missingForStage({ declaration, observation, of, rotation }).map(({ because }) => because);
   const held = open.length > 0 ? [] : await missingHolders(ports, { declaration, of, rotation });
   const all = [...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []), ...open, ...held];
-  const shown = { missing: all.slice(0, mostMissing), more: Math.max(0, all.length - mostMissing) };
+  const shown = { missing: all.slice(0, maxReasons), more: Math.max(0, all.length - maxReasons) };
   return { state: all.length === 0 ? 'complete' : 'going on', rotation, ...shown };
 }
 
@@ -143,20 +144,23 @@ function refused(message: string, fix: string): CkeError {
 }
 
 const oneAtATime = (of: Rotatable, other: Rotatable): CkeError =>
-  refused(`${of} is not rotated now: the rotation of ${other} has not ended`, 'cke-client status shows how far it is');
+  refused(
+    `${of} can't be rotated now: the rotation of ${other} is still in progress`,
+    'cke-client status shows its progress',
+  );
 
 const notRotating = (cluster: string, of: Rotatable): CkeError =>
-  refused(`${of} of ${cluster} is not being rotated`, `cke-client certificates rotate-ca ${of} begins it`);
+  refused(`${of} of ${cluster} is not being rotated`, `to start a rotation: cke-client certificates rotate-ca ${of}`);
 
 const tooLate = (of: Rotatable, { to }: Rotation): CkeError =>
   refused(
-    `${of} can't be rolled back any more: the old one is being dropped`,
-    `let it end, then rotate again; ${to} is trusted everywhere`,
+    `the rotation of ${of} can't be rolled back any more: the old CA or key is being dropped`,
+    `let the rotation finish, then rotate again; ${to} is trusted everywhere`,
   );
 
 const notComplete = (of: Rotatable, { missing: [first = ''] }: RotationLook): CkeError =>
   new CkeError({
     code: 'RotationRefused',
-    message: `the stage of ${of} is not complete any more: ${first}`,
+    message: `the current stage of the rotation of ${of} is no longer complete: ${first}`,
     remedy: 'retry',
   });

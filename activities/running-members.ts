@@ -25,7 +25,10 @@ export interface RunningMembers {
   silent: SilentNode[];
 }
 
-/** Asks each control plane, declared or former, whether its etcd runs. `lost` names the machines that a person has given up. */
+/**
+ * Checks on each declared or former control plane whether etcd is running. `lost` names the machines that an operator has reported as
+ * permanently lost.
+ */
 export async function runningMembers(
   { store, nodes }: MemberPorts,
   declaration: Declaration,
@@ -43,7 +46,7 @@ export async function runningMembers(
         return container?.state === 'running' ? [name] : [];
       } catch (error) {
         if (masters.has(name)) silent.push({ name, error });
-        // A former control plane might still belong to a quorum, unless a person says that its machine is gone for good.
+        // An unreachable former control plane might still be part of a quorum, unless an operator has reported its machine as lost.
         return masters.has(name) || lost.includes(name) ? [] : [name];
       }
     }),
@@ -51,7 +54,10 @@ export async function runningMembers(
   return { running: states.flat(), silent };
 }
 
-/** A restore needs every declared control plane. The error names all that don't answer, and says how to continue without them. */
+/**
+ * Builds the error for unreachable control planes, which block a restore. The error names each unreachable control plane, and explains how
+ * to continue without it.
+ */
 export function silentControlPlanes(cluster: string, silent: readonly SilentNode[], lost: readonly string[]): CkeError {
   const given = silent.find(({ name }) => lost.includes(name));
   if (given !== undefined) return stillDeclared(given.name, lost);
@@ -73,7 +79,7 @@ export function silentControlPlanes(cluster: string, silent: readonly SilentNode
 function stillDeclared(node: string, lost: readonly string[]): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `${node} is given up as lost, but still declared as a control plane: etcd would not start without it`,
+    message: `${node} is listed in --lost, but is still declared as a control plane: etcd would not start without it`,
     node,
     fix: `take the lost machines out of cluster.yaml, or declare new ones instead; cke-client apply cluster.yaml --lost ${lost.join(' ')}; then repeat this command`,
     remedy: 'never',

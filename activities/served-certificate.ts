@@ -25,7 +25,7 @@ export function servedSerial({ address, port }: { address: string; port: number 
       port,
       rejectUnauthorized: false,
       timeout: handshakeMilliseconds,
-      // Before TLS 1.3 the handshake fails without the client certificate that the server demands.
+      // The server requires a client certificate, and we send none. With TLS versions below 1.3, the handshake would fail.
       minVersion: 'TLSv1.3',
     });
     socket.on('secureConnect', () => {

@@ -73,13 +73,13 @@ describe('what is refused, and in which words', () => {
     [
       'both address and addresses',
       good.replace("address: 'https", "addresses: ['https://v:1'], address: 'https"),
-      /one of the two/u,
+      /but not both/u,
     ],
     ['not YAML', 'temporal: [', /the settings of cke have/u],
     [
       'a manifest of Kubernetes',
       'kind: Deployment\n---\nkind: Service\n',
-      /got {4}several YAML documents, want one: is this file the settings\?\n/u,
+      /got {4}several YAML documents, want one: is this the settings file\?\n/u,
     ],
     ['an empty file', '', /\/temporal: is missing/u],
   ])('%s', (_, text, wanted) => {

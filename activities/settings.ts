@@ -8,8 +8,8 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import { nearest } from '../cluster/declaration/suggestion.ts';
 
 /**
- * Addresses of the manager's own servers, for the worker and for cke-client. The settings contain no secrets, only paths of files with
- * secrets.
+ * The addresses of the manager's Temporal, etcd and Vault servers. Both the worker and cke-client read these settings. The settings
+ * contain no secrets, only the paths of files that hold secrets.
  */
 export type Settings = z.output<ReturnType<typeof schema>>;
 export type TemporalSettings = Settings['temporal'];
@@ -25,8 +25,8 @@ export function settingsPath(): string {
 }
 
 /**
- * Reads the settings. Relative file paths in it are relative to the file itself.
- * @throws CkeError SettingsInvalid with all problems at once
+ * Reads the settings file. Relative paths in the file are resolved against its directory.
+ * @throws CkeError SettingsInvalid, which lists all problems at once
  */
 export function loadSettings(path: string = settingsPath()): Settings {
   const absolute = resolve(path);
@@ -39,7 +39,7 @@ function documentOf(path: string): unknown {
   const document = parseDocument(textOf(path), { uniqueKeys: true });
   const problems = document.errors.map(({ code, message }) =>
     code === 'MULTIPLE_DOCS'
-      ? 'several YAML documents, want one: is this file the settings?'
+      ? 'several YAML documents, want one: is this the settings file?'
       : (message.split('\n')[0] ?? ''),
   );
   if (problems.length > 0) throw invalid(path, problems);
@@ -50,13 +50,13 @@ function documentOf(path: string): unknown {
 function declarationInstead(path: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${path} declares a cluster, but --config and CKE_CONFIG name the settings of the manager`,
-    fix: 'leave it out, or name the settings file; --cluster NAME chooses a cluster',
+    message: `${path} declares a cluster, but --config and CKE_CONFIG must name the settings file of the manager`,
+    fix: 'omit --config and CKE_CONFIG, or point them to the settings file; to choose a cluster, use --cluster NAME',
     remedy: 'never',
   });
 }
 
-/** The fix when no settings file was named. */
+/** The fix to suggest when neither --config nor CKE_CONFIG names a settings file. */
 const firstSettings =
   'cke-client login FILE, with a login file from the manager; on the manager itself, set CKE_CONFIG to the settings file, or write /etc/cke/cke.yaml (docs/settings.md shows one)';
 
@@ -83,12 +83,15 @@ const hostAndPort = z
   })
   .refine(hasPort, 'want a port up to 65535, e.g. 127.0.0.1:7233');
 /** A target can't begin with a dash, which ssh would read as an option. */
-const sshTarget = z.string().regex(/^[A-Za-z0-9_][\w.@:%-]*$/u, 'want user@host, or a host of your ssh settings');
+const sshTarget = z.string().regex(/^[A-Za-z0-9_][\w.@:%-]*$/u, 'want user@host, or a host name from your ssh config');
 const httpsUrl = z.url({ protocol: /^https$/u, error: 'want an https:// address, e.g. https://10.0.0.5:2379' });
 const vaultUrl = z
   .url({ protocol: /^https$/u, error: 'want an https:// address, e.g. https://10.0.0.5:8200', abort: true })
   .refine(hasNoCredentials, 'want an address without a user and password')
-  .refine(isNoMetadataService, 'want a server of yours: link-local addresses belong to the machine’s provider');
+  .refine(
+    isNoMetadataService,
+    'want the address of your own Vault server: link-local addresses belong to the cloud provider',
+  );
 
 /** Port 0 is allowed: the worker then listens on any free port. */
 function hasPort(address: string): boolean {
@@ -100,7 +103,7 @@ function hasNoCredentials(text: string): boolean {
   return username === '' && password === '';
 }
 
-/** 169.254.169.254 and similar addresses exist on every cloud machine, and would receive the secret-id. */
+/** Rejects cloud metadata addresses such as 169.254.169.254. They exist on every cloud machine, and would receive the Vault secret-id. */
 function isNoMetadataService(text: string): boolean {
   return !/^(169\.254\.|\[fe[89ab]|\[::ffff:a9fe:|metadata\.)/u.test(new URL(text).hostname);
 }
@@ -117,24 +120,27 @@ function schema(directory: string) {
     server_name: z.string().optional(),
   });
   return z.strictObject({
-    /** The machine through which cke-client reaches these servers, in the form that `ssh` takes. */
+    /** The SSH destination (user@host) through which cke-client reaches the servers below. */
     ssh: sshTarget.optional(),
     temporal: z.strictObject({
-      /** `host:port` of the frontend. */
+      /** `host:port` of the Temporal frontend. */
       address: hostAndPort,
       namespace: z.string().min(1).default('default'),
-      /** Web UI, shown to people only. */
+      /** URL of the Temporal Web UI. It is only displayed to users. */
       ui: z.url().optional(),
       /**
-       * Address at which the worker decrypts payloads for the Web UI, `host:port` on the loopback interface. If absent, no codec server
-       * runs.
+       * Listen address (`host:port`, on the loopback interface) of the worker's codec server, which decrypts payloads for the Web UI. If
+       * absent, no codec server runs.
        */
       codec_server: hostAndPort.optional(),
-      /** Whether the codec server answers only callers who have opened the link of `cke-client web-ui`, or send the token. */
+      /**
+       * Whether the codec server requires a login. A caller logs in by opening the link from `cke-client web-ui`, or by sending the token
+       * in `codec_token_file`.
+       */
       codec_login: z.boolean().optional(),
       /** File with a token that gives access to the codec server. */
       codec_token_file: file.optional(),
-      tls: tls.refine(pairOrNothing, 'cert_file and key_file go together').optional(),
+      tls: tls.refine(pairOrNothing, 'cert_file and key_file must be set together').optional(),
     }),
     etcd: z.strictObject({ endpoints: z.array(httpsUrl).min(1), ca_file: file, cert_file: file, key_file: file }),
     vault: z
@@ -146,11 +152,11 @@ function schema(directory: string) {
         cert_file: file.optional(),
         key_file: file.optional(),
       })
-      .refine(oneOfTwo, 'want address or addresses, one of the two')
-      .refine(pairOrNothing, 'cert_file and key_file go together')
+      .refine(oneOfTwo, 'want either address or addresses, but not both')
+      .refine(pairOrNothing, 'cert_file and key_file must be set together')
       .refine(hasAuthorityForPair, 'cert_file needs ca_file, the CA that signed it')
       .transform(({ address, addresses, ...others }) => ({ ...others, addresses: addresses ?? [address ?? ''] })),
-    /** Directory with `<cluster>/role-id` and `<cluster>/secret-id`, absolute. */
+    /** Directory with the files `<cluster>/role-id` and `<cluster>/secret-id`. The path is made absolute on loading. */
     credentials_directory: file,
     /** Where the worker serves its metrics and health, e.g. `127.0.0.1:9464`. */
     metrics: z.strictObject({ address: hostAndPort }).optional(),
@@ -169,7 +175,7 @@ function oneOfTwo(vault: { address?: unknown; addresses?: unknown }): boolean {
   return (vault.address === undefined) !== (vault.addresses === undefined);
 }
 
-const known =
+const knownKeys =
   'ssh temporal etcd vault credentials_directory metrics address addresses namespace ui codec_server codec_login codec_token_file tls endpoints ca_file cert_file key_file server_name'.split(
     ' ',
   );
@@ -182,7 +188,7 @@ function describeIssue(issue: z.core.$ZodIssue): string {
 }
 
 function unknownKey(key: string): string {
-  const near = nearest(key, known);
+  const near = nearest(key, knownKeys);
   return `unknown key ${key}${near === undefined ? '' : `, did you mean ${near}?`}`;
 }
 

@@ -15,14 +15,14 @@ interface SshKeyPorts {
 }
 
 /**
- * Activities that change the authorized keys on the servers during a rotation of the SSH key. What has to be done follows from the keys in
- * Vault, so each activity is idempotent.
+ * Activities that change the authorized keys on the servers during a rotation of the SSH key. Each activity derives its work from the keys
+ * in Vault, so it is idempotent.
  */
 export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): SshKeyActivities {
   const at = async (cluster: string, server: string): Promise<SshServer> => {
     const { declaration } = await declarations.get(cluster, 'latest');
     const target = targetsOf(declaration).find(({ name }) => name === server);
-    if (target === undefined) throw gone(cluster, server);
+    if (target === undefined) throw unknownServer(cluster, server);
     const keys = await vault.sshKeys({ cluster });
     return { target, keys, door: nodes.authorizedKeys(declaration, target) };
   };
@@ -42,17 +42,23 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
       if (keys.next === undefined) return;
       await door.add(publicLineOf(keys.next, `cke-${cluster}`));
       if ((await door.tryKey(keys.next)) === 'is refused')
-        throw untrue(target, 'sshd still refuses the new key, which was added: it reads another file');
+        throw sshdMismatch(
+          target,
+          'the new key was added, but sshd still refuses it: sshd reads a different authorized keys file',
+        );
     },
 
     async withdrawPreviousKey({ cluster, node }) {
       const { target, keys, door } = await at(cluster, node);
       if (keys.previous === undefined) return;
       if ((await door.tryKey(keys.current)) === 'is refused')
-        throw untrue(target, 'sshd refuses the new key: the old one was left there');
+        throw sshdMismatch(target, 'sshd refuses the new key, so the old key was not removed');
       await door.remove(publicLineOf(keys.previous, `cke-${cluster}`));
       if ((await door.tryKey(keys.previous)) === 'opens')
-        throw untrue(target, 'sshd still accepts the old key, which was removed: it reads another file, too');
+        throw sshdMismatch(
+          target,
+          'the old key was removed, but sshd still accepts it: sshd also reads another authorized keys file',
+        );
     },
   };
 }
@@ -63,22 +69,22 @@ interface SshServer {
   door: AuthorizedKeys;
 }
 
-/** The nodes, and their bastion, which has the same key. */
+/** The SSH targets of all nodes, and of the bastion, which accepts the same key. */
 function targetsOf(declaration: Declaration): NodeTarget[] {
   const targets = declaration.nodes.map((node) => nodeTarget(declaration, node));
   const [first] = targets;
   return first?.bastion === undefined ? targets : [bastionTarget(first, first.bastion), ...targets];
 }
 
-function gone(cluster: string, server: string): CkeError {
+function unknownServer(cluster: string, server: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `${server} is no node of ${cluster} any more`,
+    message: `${server} is no longer a node of ${cluster}`,
     remedy: 'never',
   });
 }
 
-function untrue({ name, address, user }: NodeTarget, sentence: string): CkeError {
+function sshdMismatch({ name, address, user }: NodeTarget, sentence: string): CkeError {
   return new CkeError({
     code: 'NodeAuthentication',
     message: `${name} (${address}): ${sentence}`,

@@ -11,20 +11,23 @@ import { pauseAfter } from './look-again.ts';
 import type { NodePlace, Places } from './places.ts';
 import { crashLoopError, notRunning, startupOf } from './startup.ts';
 
-/** A component without a health endpoint counts as healthy if it is running after this many looks. */
-const provenLooks = 4;
+/** A component without a health endpoint counts as healthy if its container is running after this many inspections. */
+const inspectionsUntilHealthy = 4;
 
 interface HealthPorts {
   places: Places;
   credentials: OwnCredentials;
   kubernetes: Pick<Kubernetes, 'probe'>;
-  /** After this time the operation goes on, and its next looks wait for a component that is still starting. */
+  /**
+   * How long the activity waits. If the component is still starting by then, the operation continues, and waits for the component in its
+   * next rounds.
+   */
   patienceMilliseconds?: number;
 }
 
 /**
- * Waits until a component is healthy; fails early, with its last log lines, when it keeps crashing. A component that is still starting at
- * the timeout has not failed: its machine may be slow or busy.
+ * Waits until a component is healthy. If the component keeps crashing, the activity fails early and reports the component's last log
+ * lines. A component that is still starting at the timeout has not failed, because its machine may be slow or busy.
  */
 export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, 'awaitHealthy'> {
   const { patienceMilliseconds = 45_000 } = ports;
@@ -73,5 +76,7 @@ async function healthOf({ ports, place, mandate, container, looks }: HealthInput
 }
 
 function stillRunning(looks: number): Health {
-  return looks >= provenLooks ? { state: 'healthy' } : { state: 'unhealthy', because: 'it has just started' };
+  return looks >= inspectionsUntilHealthy
+    ? { state: 'healthy' }
+    : { state: 'unhealthy', because: 'it has just started' };
 }

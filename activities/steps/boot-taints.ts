@@ -13,7 +13,7 @@ interface BootPorts {
   credentials: OwnCredentials;
 }
 
-/** Runs between the boot of a machine and the start of its kubelet. */
+/** The activity that applies the declared `boot_taints` to a Node. It runs after the machine has booted and before the kubelet starts. */
 export function bootActivities({ places, fence, kubernetes, credentials }: BootPorts): BootActivities {
   return {
     async taintBootedNode(mandate) {

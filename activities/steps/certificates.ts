@@ -11,7 +11,7 @@ import { placeName, type Places } from './places.ts';
 
 const pollMilliseconds = 200;
 
-/** Milliseconds to wait: the API server usually reloads its files within a second. */
+/** How long to wait for a component to serve its new certificate. The API server usually reloads its files within a second. */
 const patienceMilliseconds = 30_000;
 
 interface CertificatePorts {
@@ -20,7 +20,10 @@ interface CertificatePorts {
   store: Pick<Store, 'records'>;
 }
 
-/** A renewal is complete when the program serves the new certificate: it may not have reloaded its files yet. */
+/**
+ * The activity that waits until a component serves its renewed certificates. Installing the files does not complete a renewal, because the
+ * component may not have reloaded them yet.
+ */
 export function certificateActivities(ports: CertificatePorts): Pick<NodeActivities, 'awaitCertificates'> {
   return {
     async awaitCertificates(mandate) {
@@ -28,51 +31,52 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       const manifest = await files.readManifest(await wanted(mandate.component));
       const certificates = manifest?.certificates ?? [];
       await untilServed({ mandate, address: node.address, certificates });
-      const standing = await docker.inspect(mandate.component);
-      // If the container was replaced, its successor read the new files at its start, and already lists the certificates in its label.
-      if (standing?.id !== mandate.containerId) return;
+      const container = await docker.inspect(mandate.component);
+      // If the container was replaced, there is nothing to record. The new container read the new files at startup, and its label already
+      // lists the certificates.
+      if (container?.id !== mandate.containerId) return;
       await ports.fence.mayAct(mandate);
       await ports.store.records.putTakenUp(
         mandate.cluster,
         mandate,
-        { containerId: standing.id, certificates },
+        { containerId: container.id, certificates },
         mandate,
       );
     },
   };
 }
 
-interface Awaited {
+interface ExpectedCertificates {
   mandate: ComponentMandate;
   address: string;
   certificates: IssuedCertificate[];
 }
 
-async function untilServed({ mandate, address, certificates }: Awaited): Promise<void> {
+async function untilServed({ mandate, address, certificates }: ExpectedCertificates): Promise<void> {
   const signal = Context.current().cancellationSignal;
   const deadline = Date.now() + patienceMilliseconds;
   for (const { kind, port } of served[mandate.component] ?? []) {
     const wanted = bareSerial(certificates.find((one) => one.kind === kind)?.serial ?? '');
     for (;;) {
-      const seen = await servedSerial({ address, port }).catch((error: unknown) => whyNot(error));
+      const seen = await servedSerial({ address, port }).catch((error: unknown) => handshakeError(error));
       if (seen === wanted) break;
-      if (Date.now() > deadline) throw notTakenUp(mandate, `port ${port}: ${seen}`, wanted);
+      if (Date.now() > deadline) throw notReloaded(mandate, `port ${port}: ${seen}`, wanted);
       await sleep(pollMilliseconds, undefined, { signal });
     }
   }
 }
 
-const whyNot = (error: unknown): string =>
+const handshakeError = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : 'no handshake';
 
-function notTakenUp(mandate: ComponentMandate, got: string, want: string): CkeError {
+function notReloaded(mandate: ComponentMandate, got: string, want: string): CkeError {
   return new CkeError({
     code: 'NotHealthy',
-    message: `${placeName(mandate)} does not serve with its new certificate`,
+    message: `${placeName(mandate)} does not serve its new certificate`,
     node: mandate.node,
     got,
     want,
-    fix: 'it will be restarted as soon as that is safe',
+    fix: 'the component will be restarted as soon as that is safe',
     remedy: 'never',
   });
 }

@@ -4,22 +4,24 @@ import type { NodeMandate } from '../contracts/mandates.ts';
 import type { Fence } from '../fence.ts';
 import type { NodePlace } from './places.ts';
 
-interface Bringing {
+interface CniInstallInput {
   place: NodePlace;
   fence: Fence;
   mandate: NodeMandate;
 }
 
 /**
- * Installs CNI programs on a node that lacks `loopback`, which every pod needs, or a program that its declared CNI configuration names. If
- * no program is declared, a failed pull of the image is ignored, since network add-ons install their own programs.
+ * Installs the CNI programs if the node lacks a required program. `loopback` is always required, because every pod needs it. The programs
+ * named in the node's declared CNI configuration are required too. If the configuration names no program, a failed image pull is ignored,
+ * because network add-ons install their own programs.
  */
-export async function bringCniPrograms({ place, fence, mandate }: Bringing): Promise<void> {
+export async function bringCniPrograms({ place, fence, mandate }: CniInstallInput): Promise<void> {
   const { declaration, node, docker, files } = place;
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
   const declared = declaredCniPrograms({ declaration, node });
-  // The file container of an older release does not mount the directory.
+  // Files on a node are accessed through a helper container. If an older release created that container, it does not mount the CNI
+  // directory.
   if ((await files.stat(cniProgramDirectory)).state === 'absent') {
     await fence.mayAct(mandate);
     await files.prepare();
@@ -30,9 +32,9 @@ export async function bringCniPrograms({ place, fence, mandate }: Bringing): Pro
   try {
     if (!(await docker.hasImage(image))) await place.pull(image);
   } catch (error) {
-    if (!isOutOfReach(error)) throw error;
+    if (!isImageUnavailable(error)) throw error;
     if (declared.length === 0) return;
-    throw withoutPrograms({ node: node.name, missing, error });
+    throw missingProgramsError({ node: node.name, missing, error });
   }
   await fence.mayAct(mandate);
   await files.installCniPrograms(image);
@@ -43,16 +45,24 @@ async function missingOf({ files }: NodePlace, programs: string[]): Promise<stri
   return programs.filter((_, index) => states[index]?.state === 'absent');
 }
 
-function isOutOfReach(error: unknown): error is CkeError {
+function isImageUnavailable(error: unknown): error is CkeError {
   return error instanceof CkeError && ['ImageMissing', 'RegistryRefused'].includes(error.complaint.code);
 }
 
-function withoutPrograms({ node, missing, error }: { node: string; missing: string[]; error: CkeError }): CkeError {
+function missingProgramsError({
+  node,
+  missing,
+  error,
+}: {
+  node: string;
+  missing: string[];
+  error: CkeError;
+}): CkeError {
   const { complaint } = error;
   const programs = missing.join(', ');
   return new CkeError({
     ...complaint,
-    message: `${node} has no ${programs} in ${cniProgramDirectory}, and the image with the CNI programs can't be had: ${complaint.message}`,
-    fix: `name an image that ${node} can pull in images.cni-plugins, or put ${programs} into ${cniProgramDirectory} of ${node}`,
+    message: `${node} has no ${programs} in ${cniProgramDirectory}, and the image with the CNI programs can't be pulled: ${complaint.message}`,
+    fix: `set images.cni-plugins to an image that ${node} can pull, or put ${programs} into ${cniProgramDirectory} of ${node}`,
   });
 }

@@ -19,7 +19,10 @@ interface ContainerPorts {
 
 type ContainerActivities = Pick<NodeActivities, 'replaceContainer' | 'startContainer' | 'stopContainer'>;
 
-/** Containers are removed by id and created under a fixed name, so that a late call has no effect (E-05). */
+/**
+ * Activities that replace, start and stop containers. A container is removed by its id and created under a fixed name, so a delayed call
+ * from an earlier attempt has no effect (E-05).
+ */
 export function containerActivities({ places, fence }: ContainerPorts): ContainerActivities {
   return {
     async replaceContainer(mandate) {
@@ -50,38 +53,41 @@ interface Replacement {
 }
 
 /**
- * Stops and removes the container that the plan saw, and starts one with the wanted spec. A retry adopts what it finds: an existing
- * container with the wanted spec is only started.
+ * Stops and removes the container that the plan observed, then starts a new container with the wanted spec. If an earlier attempt has
+ * already created the new container, a retry only starts it.
  */
 export async function replaceContainer({ place, fence, mandate }: Replacement): Promise<void> {
   const { docker } = place;
   const spec = await place.wanted(mandate.component);
-  const standing = await docker.inspect(mandate.component);
-  if (standing !== undefined && standing.id !== mandate.containerId && isWanted(spec, standing)) {
+  const existing = await docker.inspect(mandate.component);
+  if (existing !== undefined && existing.id !== mandate.containerId && isWanted(spec, existing)) {
     await fence.mayAct(mandate);
-    await docker.start(standing.id);
+    await docker.start(existing.id);
     return;
   }
   await bringImage({ place, fence, mandate });
   if (mandate.component === 'kubelet') await bringCniPrograms({ place, fence, mandate });
-  if (standing !== undefined) await clear({ place, fence, mandate, spec, standing });
+  if (existing !== undefined) await removeOldContainer({ place, fence, mandate, spec, existing });
   await fence.mayAct(mandate);
   const manifest = await place.files.readManifest(spec);
-  if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw otherFiles(mandate);
+  if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw staleFilesError(mandate);
   const labels = containerLabels({
     mandate,
     spec,
     certificates: manifest?.certificates ?? [],
-    previousImage: previousImage(standing, spec.container.image),
+    previousImage: previousImage(existing, spec.container.image),
   });
   const { id, outcome } = await docker.create({ name: spec.component, spec: spec.container, labels });
-  if (outcome === 'exists') throw overtaken(mandate);
+  if (outcome === 'exists') throw newerOperationError(mandate);
   await fence.mayAct(mandate);
   await docker.start(id);
-  await dropNeedlessImage({ docker, fence, mandate, standing });
+  await dropNeedlessImage({ docker, fence, mandate, standing: existing });
 }
 
-/** The old container runs until the new image is on the node. */
+/**
+ * Pulls the component's image if the node lacks it. Called before the old container is stopped, so the component keeps running during the
+ * pull.
+ */
 export async function bringImage({ place, fence, mandate }: Replacement): Promise<void> {
   const { image } = (await place.wanted(mandate.component)).container;
   if (await place.docker.hasImage(image)) return;
@@ -89,11 +95,13 @@ export async function bringImage({ place, fence, mandate }: Replacement): Promis
   await place.pull(image);
 }
 
-async function clear(input: Replacement & { spec: ComponentSpec; standing: InspectedContainer }): Promise<void> {
-  const { place, fence, mandate, spec, standing } = input;
-  demandOlder(mandate, standing);
+async function removeOldContainer(
+  input: Replacement & { spec: ComponentSpec; existing: InspectedContainer },
+): Promise<void> {
+  const { place, fence, mandate, spec, existing } = input;
+  demandOlder(mandate, existing);
   const { stop_seconds: seconds } = spec.container;
-  await stopAndRemove({ docker: place.docker, fence, mandate, containerId: standing.id, seconds });
+  await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
 }
 
 /** Whether a container was created from exactly this spec. */
@@ -101,44 +109,44 @@ export function isWanted(spec: ComponentSpec, { labels }: InspectedContainer): b
   return explainDrift(spec, readLabels(labels).spec) === undefined;
 }
 
-/** E-02 on the node: a container of a newer operation, or one that is not ours, is left alone. */
+/** Throws if the container was created by a newer operation or does not belong to this cluster. This enforces rule E-02 on the node. */
 export function demandOlder(mandate: ComponentMandate, { labels }: InspectedContainer): void {
   const { epoch, cluster } = readLabels(labels);
-  if (cluster !== mandate.cluster) throw foreign(mandate, cluster);
-  if (epoch > mandate.epoch) throw overtaken(mandate);
+  if (cluster !== mandate.cluster) throw foreignContainerError(mandate, cluster);
+  if (epoch > mandate.epoch) throw newerOperationError(mandate);
 }
 
 /**
- * The files on the node belong to another spec. The container's label would then name keys for Secrets that its files don't have. A change
- * of the encryption key relies on these labels (C-05).
+ * The error for files on the node that were rendered for a different spec. If the API server's container were created now, its label would
+ * name Secret encryption keys that its files don't contain. Encryption key rotation relies on that label (C-05).
  */
-function otherFiles({ node, component }: ComponentMandate): CkeError {
+function staleFilesError({ node, component }: ComponentMandate): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `the files of ${component} on ${node} were made for another specification: they are installed again`,
+    message: `the files of ${component} on ${node} were rendered for a different spec: they will be installed again`,
     node,
     remedy: 'never',
   });
 }
 
-function overtaken({ node, component, epoch }: ComponentMandate): CkeError {
+function newerOperationError({ node, component, epoch }: ComponentMandate): CkeError {
   return new CkeError({
     code: 'Fenced',
-    message: `${component} on ${node} was made by a newer operation: it is left alone`,
+    message: `${component} on ${node} was created by a newer operation: it is left alone`,
     node,
     got: `epoch ${epoch}`,
     remedy: 'never',
   });
 }
 
-function foreign({ node, component, cluster }: ComponentMandate, found: string | undefined): CkeError {
+function foreignContainerError({ node, component, cluster }: ComponentMandate, found: string | undefined): CkeError {
   return new CkeError({
     code: 'PreflightFailed',
     message: `the container ${component} on ${node} is not ours: it is left alone`,
     node,
     got: found === undefined ? 'no label cke.cluster' : `cluster ${found}`,
     want: `cluster ${cluster}`,
-    fix: `see whose it is, then on ${node}: docker rm -f ${component}`,
+    fix: `find out who owns the container, then on ${node}: docker rm -f ${component}`,
     remedy: 'never',
   });
 }

@@ -22,7 +22,7 @@ interface DeparturePorts {
   credentials: OwnCredentials;
 }
 
-/** Activities on nodes that have left the declaration. `places.departed` refuses a declared node. */
+/** Activities that clean up nodes that were removed from the declaration. `places.departed` throws if the node is still declared. */
 export function departureActivities(ports: DeparturePorts): DepartureActivities & Pick<NodeActivities, 'enrolNode'> {
   const { places, fence, store, kubernetes } = ports;
   return {
@@ -85,8 +85,8 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 }
 
 /**
- * Whether the node may have files of ours to remove. It has none if another cluster has taken the machine over, or if the node was never
- * prepared and lacks the rivers image.
+ * Whether the node may hold files of this cluster that must be removed. The node holds none if another cluster has taken over the machine.
+ * It also holds none if it was never prepared, that is, if it has neither the helper container for file access nor the rivers image.
  */
 export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);
@@ -101,7 +101,7 @@ async function demandNoMember({ store }: DeparturePorts, { cluster, node }: Node
   if (record.state === 'never' || record.memberships[node] === undefined) return;
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `${node} is not cleaned: its etcd member is still on record`,
+    message: `${node} can't be cleaned up: its etcd membership is still recorded`,
     node,
     want: 'rule W-08 to hold',
     remedy: 'never',

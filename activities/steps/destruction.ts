@@ -24,12 +24,15 @@ interface DestructionPorts {
 
 const stopSeconds = 30;
 
-/** Maximum number of attempts to change the etcd record. It exceeds the number of control planes, whose writes can conflict. */
-const conflicts = 10;
+/**
+ * Maximum number of attempts to update the etcd record. The cleanups of the control planes can conflict with each other, so the limit
+ * exceeds the number of control planes.
+ */
+const maxAttempts = 10;
 
 /**
- * Activities on the nodes of a cluster that is being destroyed. `places.departed` refuses a declared node unless the order to destroy the
- * cluster is recorded.
+ * Activities on the nodes of a cluster that is being destroyed. `places.departed` throws for a declared node unless a request to destroy
+ * the cluster is recorded.
  */
 export function destructionActivities(ports: DestructionPorts): DestructionActivities {
   const { places, fence, declarations, store } = ports;
@@ -50,7 +53,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const { docker } = await places.departed(mandate);
       const container = await docker.inspect('etcd');
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
-      demand(mayGiveUp({ cluster: await orderOn(ports, mandate) }), `stop etcd on ${mandate.node}`);
+      demand(mayGiveUp({ cluster: await clusterFate(ports, mandate) }), `stop etcd on ${mandate.node}`);
       await stopAndRemove({ docker, fence, mandate, containerId: container.id, seconds: stopSeconds });
     },
 
@@ -58,7 +61,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const place = await places.departed(mandate);
       const membership = await membershipIfAny(ports, mandate);
       if (membership === undefined) return;
-      if ((await filesOf(place)) === 'ours') await putAway(ports, { mandate, place, membership });
+      if ((await filesOf(place)) === 'ours') await disposeOfData(ports, { mandate, place, membership });
       await dropMembership(ports, mandate);
     },
 
@@ -73,8 +76,8 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     },
 
     async concludeDestruction({ cluster, revision, epoch, by, done, left }) {
-      // The schedules are deleted before the result is recorded: after that, a new cluster of this name could be created, and would lose
-      // its schedules.
+      // Delete the cluster's Temporal Schedules before recording the result. Once the result is recorded, a new cluster can take this
+      // name, and a late deletion would remove the new cluster's Schedules.
       if (left.length === 0) await ports.endUpkeep(cluster);
       const { at, finishedAt = at } = await store.destructions.conclude(cluster, { left, epoch });
       const failed = left.map(({ node, because }) => ({
@@ -89,22 +92,25 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
   };
 }
 
-interface PutAway {
+interface DataDisposal {
   mandate: Parameters<DestructionActivities['giveUpData']>[0];
   place: BarePlace;
   membership: Membership;
 }
 
 /**
- * Moves a member's data to the trash, or deletes it. The order to destroy must be recorded, and no container may use the data (W-01,
- * W-02). The trash is deleted only if the order says purge.
+ * Moves an etcd member's data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
+ * the trash instead. The request must be recorded, and no container may be using the data (W-01, W-02).
  */
-async function putAway(ports: DestructionPorts, { mandate, place, membership }: PutAway): Promise<void> {
+async function disposeOfData(ports: DestructionPorts, { mandate, place, membership }: DataDisposal): Promise<void> {
   const { docker, files, declaration } = place;
   const { node, data, epoch } = mandate;
   const container = await docker.inspect('etcd');
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';
-  demand(mayGiveUp({ cluster: await orderOn(ports, mandate), container: state }), `give up the etcd data of ${node}`);
+  demand(
+    mayGiveUp({ cluster: await clusterFate(ports, mandate), container: state }),
+    `give up the etcd data of ${node}`,
+  );
   const from = etcdDataDirectory(declaration, membership.directory);
   await ports.fence.mayAct(mandate);
   if (data === 'purge') {
@@ -126,7 +132,10 @@ async function membershipIfAny(
   return record.state === 'never' ? undefined : record.memberships[node];
 }
 
-/** Compare and swap, retried on conflicts: nodes are cleaned concurrently. */
+/**
+ * Removes the node's membership from the etcd record by compare-and-swap. Retries on a conflict, because nodes are cleaned up
+ * concurrently.
+ */
 async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeMandate): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
@@ -137,12 +146,16 @@ async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeM
     try {
       await store.records.putEtcdRecord(mandate.cluster, changed, { version, epoch: mandate.epoch });
     } catch (error) {
-      if (attempt >= conflicts || !(error instanceof CkeError) || error.complaint.code !== 'StoreConflict') throw error;
+      if (attempt >= maxAttempts || !(error instanceof CkeError) || error.complaint.code !== 'StoreConflict')
+        throw error;
     }
   }
 }
 
-async function orderOn({ store }: DestructionPorts, { cluster, epoch }: NodeMandate): Promise<'given up' | 'wanted'> {
+async function clusterFate(
+  { store }: DestructionPorts,
+  { cluster, epoch }: NodeMandate,
+): Promise<'given up' | 'wanted'> {
   return fateOf(await store.destructions.get(cluster), epoch);
 }
 

@@ -11,9 +11,9 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { Places } from './places.ts';
 
-/** Maximum number of looks while waiting, one per second. Together they take twice the time for which members have to be stable (I-04). */
-const mostLooks = 20;
-const longestMilliseconds = 30_000;
+/** Maximum number of observations while waiting, one per second. The total is twice the time for which members must be stable (I-04). */
+const maxObservations = 20;
+const timeoutMilliseconds = 30_000;
 
 export interface EtcdPorts {
   places: Places;
@@ -26,7 +26,7 @@ export interface EtcdPorts {
   pause: (seconds: number) => Promise<void>;
 }
 
-/** How to reach a cluster's etcd, including members on former control planes. */
+/** Returns the nodes and credentials needed to connect to a cluster's etcd. Members on former control planes are included. */
 export async function access(
   { credentials, store }: Pick<EtcdPorts, 'credentials' | 'store'>,
   declaration: Declaration,
@@ -40,7 +40,7 @@ export async function access(
   };
 }
 
-/** @throws CkeError EtcdUnavailable */
+/** Observes etcd once. @throws CkeError EtcdUnavailable */
 export async function observedEtcd(
   ports: Pick<EtcdPorts, 'credentials' | 'store' | 'etcd'>,
   declaration: Declaration,
@@ -54,38 +54,39 @@ export async function observedEtcd(
   });
 }
 
-interface Waiting {
+interface WaitInput {
   observe: () => Promise<ObservedEtcd>;
-  /** The rule for the planned change. */
+  /** The safety rule that decides whether the planned change is allowed. */
   may: (etcd: ObservedEtcd) => Verdict;
   /** Waits for some seconds. */
   pause: (seconds: number) => Promise<void>;
 }
 
 /**
- * Observes etcd until a rule allows the change, refuses it for good, or 20 s have passed. The plan found the change allowed a moment ago.
- * But a member may have been slow since, or this worker may have just started and not know for how long the members have been stable
- * (I-04, I-07, I-09).
+ * Observes etcd until the rule `may` allows the change, or refuses it permanently, or about 20 s have passed. Returns the last
+ * observation.
+ * The plan allowed the change a moment ago, but waiting may still be necessary. A member may have been slow since then. Or this worker may
+ * have just started, and not know yet how long the members have been stable (I-04, I-07, I-09).
  */
-export async function onceTimeAllows({ observe, may, pause }: Waiting): Promise<ObservedEtcd> {
+export async function onceTimeAllows({ observe, may, pause }: WaitInput): Promise<ObservedEtcd> {
   const begun = performance.now();
   for (let look = 1; ; look += 1) {
     const etcd = await observe();
-    const isLast = look === mostLooks || performance.now() - begun > longestMilliseconds;
-    if (isLast || !mayPass(may(etcd))) return etcd;
+    const isLast = look === maxObservations || performance.now() - begun > timeoutMilliseconds;
+    if (isLast || !isWorthWaiting(may(etcd))) return etcd;
     await pause(1);
   }
 }
 
-const mayPass = (verdict: Verdict): boolean =>
+const isWorthWaiting = (verdict: Verdict): boolean =>
   verdict.kind === 'unknown' || (verdict.kind === 'refused' && verdict.cure === 'time');
 
-interface Steady extends Pick<Waiting, 'may'> {
+interface SteadyEtcdInput extends Pick<WaitInput, 'may'> {
   ports: EtcdPorts;
   declaration: Declaration;
 }
 
-/** @throws CkeError EtcdUnavailable */
-export function steadyEtcd({ ports, declaration, may }: Steady): Promise<ObservedEtcd> {
+/** Runs `onceTimeAllows` against the cluster's etcd. @throws CkeError EtcdUnavailable */
+export function steadyEtcd({ ports, declaration, may }: SteadyEtcdInput): Promise<ObservedEtcd> {
   return onceTimeAllows({ observe: () => observedEtcd(ports, declaration), may, pause: ports.pause });
 }

@@ -13,16 +13,19 @@ export interface BootstrapPorts extends EtcdPorts {
   recordEncryption(declaration: Declaration): Promise<void>;
 }
 
-/** The record is written before the first process starts (W-04), so that an interrupted bootstrap continues with the same token. */
+/**
+ * Records the token and the initial members of a new etcd cluster. The record is written before the first etcd process starts (W-04), so
+ * an interrupted bootstrap continues with the same token.
+ */
 export async function recordBootstrap(ports: BootstrapPorts, mandate: Mandate): Promise<void> {
   const { store, fence, declarations } = ports;
   const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
   if (record.state !== 'never') return;
   const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-  const born: EtcdRecord = { state: 'started', ...founding(declaration) };
+  const initial: EtcdRecord = { state: 'started', ...founding(declaration) };
   await fence.mayAct(mandate);
   await ports.recordEncryption(declaration);
-  await store.records.putEtcdRecord(mandate.cluster, born, { version, epoch: mandate.epoch });
+  await store.records.putEtcdRecord(mandate.cluster, initial, { version, epoch: mandate.epoch });
 }
 
 export async function createDataDirectory({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
@@ -34,7 +37,9 @@ export async function createDataDirectory({ places, store, fence }: EtcdPorts, m
   await files.makeDirectories([{ path: etcdDataDirectory(declaration, membership.directory), mode: '0700' }]);
 }
 
-/** Waits until all initial members are in sync, then records their memberships as settled. */
+/**
+ * Waits until all initial members are in sync, then records their memberships as `settled`, which means that their first start is over.
+ */
 export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Promise<void> {
   const members = await awaitAllSynced(ports, mandate);
   const { record, version } = await ports.store.records.getEtcdRecord(mandate.cluster);
@@ -47,7 +52,7 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
     }),
   );
   await ports.fence.mayAct(mandate);
-  // Every member has its data, so the downloaded snapshot is not needed any more.
+  // After a restore, every member has its data by now, so the downloaded snapshot is no longer needed.
   if (record.restore) await dropDownload(record.restore.place);
   const done: EtcdRecord = { ...record, state: 'done', memberships };
   await ports.store.records.putEtcdRecord(mandate.cluster, done, { version, epoch: mandate.epoch });
@@ -57,7 +62,7 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
 export function staleBootstrap(node: string): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `${node} has no etcd member that is to be started`,
+    message: `${node} has no etcd member waiting to be started`,
     node,
     remedy: 'never',
   });

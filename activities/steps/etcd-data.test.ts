@@ -50,5 +50,5 @@ test('a member that runs is asked before it is stopped', async () => {
     node: 'cp-1',
     containerId: 'etcd-id',
   });
-  await expect(restarted).rejects.toThrow('the etcd member on cp-1 is not downgraded to 3.6');
+  await expect(restarted).rejects.toThrow("the etcd member on cp-1 can't be downgraded to 3.6");
 });

@@ -7,14 +7,14 @@ import { access, type EtcdPorts } from './etcd-access.ts';
 
 interface RunningMember {
   node: string;
-  /** Image from which its container was created. */
+  /** The image from which the member's container was created. */
   image: string | undefined;
 }
 
 /**
- * S-04: etcd does not start on data that a newer minor version has changed. `apply` has checked this, but the declaration may come from an
- * old backup, or somebody may have cancelled the downgrade in etcd since. So a member's data version is read right before the member is
- * stopped for a downgrade.
+ * Checks a member's data version right before the member is stopped for a downgrade. etcd does not start on data that a newer minor
+ * version has changed (S-04). `apply` runs the same check, but that is not enough: the declaration may come from an old backup, or
+ * somebody may have cancelled the downgrade in etcd since then.
  * @throws CkeError QuorumAtRisk
  */
 export async function demandReadableData(
@@ -31,10 +31,10 @@ export async function demandReadableData(
   if (data !== undefined && !isOlderMinor(wanted, data)) return;
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `the etcd member on ${node} is not downgraded to ${minorOf(wanted)}: that version may be unable to read its data`,
+    message: `the etcd member on ${node} can't be downgraded to ${minorOf(wanted)}: that version may be unable to read its data`,
     node,
     got: data === undefined ? 'the member does not report its data version' : `data of etcd ${minorOf(data)}`,
-    fix: `declare images: {etcd: "${image}"}, or first tell etcd to go back: etcdctl downgrade enable ${minorOf(wanted)}`,
+    fix: `declare images: {etcd: "${image}"}, or first enable the downgrade in etcd: etcdctl downgrade enable ${minorOf(wanted)}`,
     remedy: 'never',
   });
 }

@@ -16,7 +16,7 @@ import { staleBootstrap } from './etcd-bootstrap.ts';
 import { demandReadableData } from './etcd-data.ts';
 import type { BarePlace } from './places.ts';
 
-/** If the member on this node leads, moves leadership to another member in sync (I-08). */
+/** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
 export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const reach = await access(ports, declaration);
@@ -25,37 +25,45 @@ export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Pr
   if (to !== undefined) await handOver(ports, mandate, { reach, to });
 }
 
-/** Id of the next leader if the member on this node leads; undefined if it doesn't, or if no other member is in sync. */
+/**
+ * Returns the id of the member that should take over as leader. Returns undefined if the member on the node `leading` is not the leader,
+ * or if no other member is in sync.
+ */
 function successorOf(declaration: Declaration, seen: ObservedEtcd, leading: string): string | undefined {
   const leader = leaderOf(seen);
   if (leader?.node !== leading) return undefined;
-  // Members that are to leave come last: they would have to hand leadership over again.
+  // Prefer members that stay in the cluster. A member that is about to be removed would have to transfer leadership again.
   const staying = seen.members.filter(({ node }) => node !== undefined && isControlPlane(declaration, node));
   return nextLeader({ ...seen, members: staying }, leader.id) ?? nextLeader(seen, leader.id);
 }
 
-interface Handing {
+interface LeaderTransfer {
   reach: Awaited<ReturnType<typeof access>>;
-  /** Id of the member. */
+  /** Member id of the new leader. */
   to: string;
 }
 
-async function handOver({ fence, etcd }: EtcdPorts, mandate: NodeMandate, { reach, to }: Handing): Promise<void> {
+async function handOver(
+  { fence, etcd }: EtcdPorts,
+  mandate: NodeMandate,
+  { reach, to }: LeaderTransfer,
+): Promise<void> {
   await fence.mayAct(mandate);
   await etcd.moveLeader({ ...reach, to });
 }
 
 /**
- * Checks I-03, W-05 and W-06 against the current state: a voter is started only on an intact data directory, and a running voter is not
- * stopped if its directory was emptied. A voter is stopped only if the quorum survives both that stop and one more failure.
+ * Restarts a member, after checking these rules against the current state:
+ * - A voter is started only on an intact data directory, so a running voter whose directory was emptied is not stopped (W-05, W-06).
+ * - A voter is stopped only while the other voters form a quorum (I-03). Clusters of one or two voters accept the outage (A-06).
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
   const place = await ports.places.ofMember(mandate);
   const container = await place.docker.inspect('etcd');
-  const membership = await standingMembership(ports, mandate);
+  const membership = await activeMembership(ports, mandate);
   const spec = membership.state === 'settled' ? 'settled' : 'first';
   await demandStartable(mandate, { place, membership, spec });
-  // Pulled before the check, because a pull may take minutes, and the result of the check has to be fresh when the member stops.
+  // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
   await bringImage({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
   const replaced =
     container !== undefined && container.id !== mandate.containerId && isWanted(await place.wanted('etcd'), container);
@@ -70,7 +78,7 @@ export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { c
 /** Starts a stopped member (W-05, W-06). Works without a quorum, since starting members can restore the quorum. */
 export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { containerId: string }): Promise<void> {
   const place = await ports.places.anywhere(mandate);
-  const membership = await standingMembership(ports, mandate);
+  const membership = await activeMembership(ports, mandate);
   const container = await place.docker.inspect(mandate.containerId);
   if (container === undefined) throw gone({ ...mandate, component: 'etcd' });
   const spec = isSettledSpec(readLabels(container.labels).spec ?? '') ? 'settled' : 'first';
@@ -79,20 +87,20 @@ export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { con
   if ((await place.docker.start(mandate.containerId)) === 'gone') throw gone({ ...mandate, component: 'etcd' });
 }
 
-interface Start {
+interface StartCheck {
   place: BarePlace;
   membership: Membership;
   spec: 'settled' | 'first';
 }
 
-/** W-05, W-06, checked right before the start. */
-async function demandStartable({ node }: NodeMandate, { place, membership, spec }: Start): Promise<void> {
+/** Throws unless the member's data directory and spec allow a safe start (W-05, W-06). Called right before the start. */
+async function demandStartable({ node }: NodeMandate, { place, membership, spec }: StartCheck): Promise<void> {
   const directory = etcdDataDirectory(place.declaration, membership.directory);
   const verdict = mayStartVoter({ directory: await place.files.directoryState(directory), spec });
   if (verdict.kind !== 'allowed') throw atRisk(node, `${verdict.because} (${directory})`);
 }
 
-async function standingMembership({ store }: EtcdPorts, { cluster, node }: NodeMandate): Promise<Membership> {
+async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMandate): Promise<Membership> {
   const { record } = await store.records.getEtcdRecord(cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[node];
   if (membership === undefined || membership.state === 'removed') throw staleBootstrap(node);
@@ -100,8 +108,8 @@ async function standingMembership({ store }: EtcdPorts, { cluster, node }: NodeM
 }
 
 /**
- * Waits until the other members can keep the quorum without this member. If this member is the leader again by then, moves leadership
- * away, and checks once more.
+ * Waits until the other members can keep the quorum without this member. If this member has become the leader again by then, transfers
+ * leadership and repeats the check.
  */
 async function demandRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);

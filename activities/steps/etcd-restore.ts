@@ -11,22 +11,25 @@ import type { EtcdPorts } from './etcd-access.ts';
 import { staleBootstrap } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-/** Stops the node's API server and old etcd member: any write that they accepted from now on would be lost. */
+/** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
 export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await places.at(mandate);
   await restoreOf(store, mandate);
   for (const component of ['kube-apiserver', 'etcd'] as const) {
-    const standing = await place.docker.inspect(component);
-    if (standing === undefined) continue;
+    const existing = await place.docker.inspect(component);
+    if (existing === undefined) continue;
     const wanted = await place.wanted(component);
-    if (component === 'etcd' && isWanted(wanted, standing)) continue;
-    demandOlder({ ...mandate, component }, standing);
+    if (component === 'etcd' && isWanted(wanted, existing)) continue;
+    demandOlder({ ...mandate, component }, existing);
     const { stop_seconds: seconds } = wanted.container;
-    await stopAndRemove({ docker: place.docker, fence, mandate, containerId: standing.id, seconds });
+    await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
   }
 }
 
-/** The directory gets its final name once it is complete. An interrupted attempt starts again, under another temporary name. */
+/**
+ * Restores the member's data directory from the snapshot. The data is written under a temporary name, and renamed when it is complete.
+ * After an interruption, the next attempt starts over.
+ */
 export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { places, store, fence } = ports;
   const place = await places.at(mandate);
@@ -41,8 +44,8 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
     await files.removeTree(copy);
     return;
   }
-  const snapshot = await sameSnapshot(restore);
-  await untilNobodyRestores(ports, place, mandate);
+  const snapshot = await openVerifiedSnapshot(restore);
+  await removeLeftoverRestoreContainer(ports, place, mandate);
   await fence.mayAct(mandate);
   await files.makeDirectories([{ path: volume, mode: '0700' }]);
   await files.removeTree(unfinished);
@@ -50,11 +53,11 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
   await unpack(ports, place, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
   await fence.mayAct(mandate);
   await files.renamePath({ from: unfinished, to: directory });
-  if ((await files.directoryState(directory)) !== 'intact') throw notWhole(mandate.node, directory);
+  if ((await files.directoryState(directory)) !== 'intact') throw emptyAfterRestore(mandate.node, directory);
   await files.removeTree(copy);
 }
 
-/** @throws CkeError StalePlan unless a restore is under way */
+/** Returns the restore in progress, and the cluster's records. @throws CkeError StalePlan if no restore is in progress */
 async function restoreOf(store: EtcdPorts['store'], { cluster, node }: NodeMandate) {
   const records = await store.records.all(cluster);
   const { etcd } = records;
@@ -62,8 +65,8 @@ async function restoreOf(store: EtcdPorts['store'], { cluster, node }: NodeManda
   return { restore: etcd.restore, records };
 }
 
-/** Checks the snapshot's digest, since all members need the same data. @throws CkeError BackupFailed */
-async function sameSnapshot({ place, digest }: EtcdRestore): Promise<SnapshotFile> {
+/** Opens the snapshot and checks its digest, because all members must restore the same data. @throws CkeError BackupFailed */
+async function openVerifiedSnapshot({ place, digest }: EtcdRestore): Promise<SnapshotFile> {
   const snapshot = await openSnapshotFile(place);
   if (snapshot.digest === digest) return snapshot;
   throw new CkeError({
@@ -71,62 +74,62 @@ async function sameSnapshot({ place, digest }: EtcdRestore): Promise<SnapshotFil
     message: `${place} has changed since the restore began`,
     got: `SHA-256 ${snapshot.digest.slice(0, 16)}…`,
     want: `SHA-256 ${digest.slice(0, 16)}…`,
-    fix: 'put it back, or begin again: cke-client etcd restore PLACE',
+    fix: 'put the original snapshot back, or start over: cke-client etcd restore PLACE',
     remedy: 'never',
   });
 }
 
-/** The exit code of a container that somebody has removed. */
-const lost = -1;
+/** The exit code that `waitForExit` returns if somebody has removed the container. */
+const removedExitCode = -1;
 
-interface Unpacking {
+interface UnpackInput {
   mandate: NodeMandate;
   spec: ReturnType<typeof etcdRestoreSpec>;
 }
 
-async function unpack(ports: EtcdPorts, place: NodePlace, { mandate, spec }: Unpacking): Promise<void> {
+async function unpack(ports: EtcdPorts, place: NodePlace, { mandate, spec }: UnpackInput): Promise<void> {
   const { docker, pull } = place;
   if (!(await docker.hasImage(spec.image))) await pull(spec.image);
   await ports.fence.mayAct(mandate);
   const labels = { 'cke.cluster': mandate.cluster, 'cke.component': etcdRestoreName };
   const { id } = await docker.create({ name: etcdRestoreName, spec, labels });
   await docker.start(id);
-  const code = await endOf(ports, place, id);
-  const said = code === 0 ? [] : await docker.logs(id, 3);
+  const code = await waitForExit(ports, place, id);
+  const logLines = code === 0 ? [] : await docker.logs(id, 3);
   await docker.remove(id);
   if (code === 0) return;
   throw new CkeError({
     code: 'BackupFailed',
-    message: `etcdutl on ${mandate.node} did not make a data directory of the snapshot: exit code ${code}`,
+    message: `etcdutl on ${mandate.node} failed to create a data directory from the snapshot: exit code ${code}`,
     node: mandate.node,
-    got: said.join(' | ').slice(0, 500),
+    got: logLines.join(' | ').slice(0, 500),
     remedy: 'retry',
   });
 }
 
-/** Removes the remains of an interrupted attempt. */
-async function untilNobodyRestores(ports: EtcdPorts, place: NodePlace, mandate: NodeMandate): Promise<void> {
+/** If an interrupted attempt left its etcdutl container behind, waits for that container to exit and removes it. */
+async function removeLeftoverRestoreContainer(ports: EtcdPorts, place: NodePlace, mandate: NodeMandate): Promise<void> {
   const left = await place.docker.inspect(etcdRestoreName);
   if (left === undefined) return;
-  await endOf(ports, place, left.id);
+  await waitForExit(ports, place, left.id);
   await ports.fence.mayAct(mandate);
   await place.docker.remove(left.id);
 }
 
-/** Waits for the exit code of a container that ends by itself. */
-async function endOf({ pause }: EtcdPorts, { docker }: NodePlace, id: string): Promise<number> {
+/** Waits for a container to exit, and returns its exit code. */
+async function waitForExit({ pause }: EtcdPorts, { docker }: NodePlace, id: string): Promise<number> {
   for (;;) {
     const found = await docker.inspect(id);
-    if (found === undefined || found.state !== 'running') return found?.exitCode ?? lost;
+    if (found === undefined || found.state !== 'running') return found?.exitCode ?? removedExitCode;
     await pause(1);
   }
 }
 
-/** The error for a restored directory without data, on which etcd would bootstrap an empty cluster. */
-function notWhole(node: string, directory: string): CkeError {
+/** The error for a restored directory that has no data. etcd would bootstrap an empty cluster on such a directory. */
+function emptyAfterRestore(node: string, directory: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
-    message: `${directory} on ${node} has no data after the restore: another attempt was in the way`,
+    message: `${directory} on ${node} has no data after the restore: another restore attempt interfered`,
     node,
     remedy: 'retry',
   });

@@ -11,7 +11,8 @@ const patienceMilliseconds = 45_000;
 
 /**
  * Waits until all initial members are in sync, and returns them.
- * @throws CkeError NotHealthy on timeout (a retry goes on waiting); CrashLoop, at once, when a member keeps crashing
+ * @throws CkeError NotHealthy on timeout; a retry of the activity continues to wait
+ * @throws CkeError CrashLoop as soon as a member is found to keep crashing
  */
 export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promise<EtcdMember[]> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
@@ -31,8 +32,8 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
 }
 
 /**
- * Waits up to 45 s until a restarted member is in sync; if it catches up slowly, the operation's next looks go on waiting.
- * @throws CkeError CrashLoop, at once, when the member keeps crashing
+ * Waits up to 45 s for a restarted member to be in sync. If the member needs longer, the operation waits for it in its next rounds.
+ * @throws CkeError CrashLoop as soon as the member is found to keep crashing
  */
 export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
@@ -60,15 +61,17 @@ function syncedMembers(seen: EtcdObservation): EtcdMember[] {
 function notSynced(nodes: string, seen: EtcdObservation, wanted: number): CkeError {
   return new CkeError({
     code: 'NotHealthy',
-    message: `etcd was started on ${nodes}, and is not in sync yet`,
-    got: sayEtcd(seen, wanted),
+    message: `etcd was started on ${nodes}, but is not in sync yet`,
+    got: describeSync(seen, wanted),
     fix: 'docker logs etcd on the nodes named above',
     remedy: 'retry',
   });
 }
 
-function sayEtcd(seen: EtcdObservation, wanted: number): string {
+function describeSync(seen: EtcdObservation, wanted: number): string {
   if (seen.state === 'unobservable') return seen.because;
-  const sick = seen.members.filter(({ sync }) => sync !== 'synced').map(({ node, because }) => `${node}: ${because}`);
-  return `${seen.members.length - sick.length} of ${wanted} members are in sync; ${sick.join('; ')}`;
+  const unsynced = seen.members
+    .filter(({ sync }) => sync !== 'synced')
+    .map(({ node, because }) => `${node}: ${because}`);
+  return `${seen.members.length - unsynced.length} of ${wanted} members are in sync; ${unsynced.join('; ')}`;
 }

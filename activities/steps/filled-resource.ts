@@ -11,21 +11,25 @@ import { trusting, wantsAuthority } from '../../cluster/resources/user/trusting.
 import type { StoredResource } from '../store/resources.ts';
 import type { Vault } from '../vault/vault.ts';
 
-/** An object, completed with the parts that its definition lacks. It holds secrets, and is only passed from Vault to the API server. */
+/**
+ * A user-defined object with the parts added that its stored definition omits. It contains secrets, so it is only passed from Vault to the
+ * API server.
+ */
 export interface Filled extends Pick<AppliedResource, 'trusts' | 'certificate'> {
   object: KubernetesObject;
 }
 
-interface Source {
+interface FillContext {
   vault: Pick<Vault, 'resourceSecret' | 'authorityBundle' | 'issue'>;
   declaration: Declaration;
 }
 
 /**
- * Adds the data of a Secret, the CA for webhooks that ask for it, and a new certificate if one is requested.
- * @throws CkeError Vault…; VaultFailed when the failure concerns only this object
+ * Completes an object with data from Vault. A Secret gets its data, and a new certificate if it requests one. An object with webhooks gets
+ * the CA bundle if it requests the bundle.
+ * @throws CkeError with one of the Vault codes; VaultFailed means that the failure concerns only this object
  */
-export async function filledIn(source: Source, { object, secretVersion = 0 }: StoredResource): Promise<Filled> {
+export async function filledIn(source: FillContext, { object, secretVersion = 0 }: StoredResource): Promise<Filled> {
   if (wantsAuthority(object)) return withAuthority(source, object);
   if (!isSecret(object)) return { object };
   const { vault, declaration } = source;
@@ -38,7 +42,7 @@ export async function filledIn(source: Source, { object, secretVersion = 0 }: St
   return service === undefined ? { object: full } : withCertificate(source, full, service);
 }
 
-async function withAuthority({ vault, declaration }: Source, object: KubernetesObject): Promise<Filled> {
+async function withAuthority({ vault, declaration }: FillContext, object: KubernetesObject): Promise<Filled> {
   const issuers = trustedIssuers(declaration.trust, 'kubernetes-webhook');
   const bundle = await vault.authorityBundle({
     cluster: declaration.name,
@@ -49,7 +53,7 @@ async function withAuthority({ vault, declaration }: Source, object: KubernetesO
 }
 
 async function withCertificate(
-  { vault, declaration }: Source,
+  { vault, declaration }: FillContext,
   object: KubernetesObject,
   service: { namespace: string; name: string },
 ): Promise<Filled> {
@@ -72,7 +76,7 @@ function contentLost(of: { namespace: string; name: string; secretVersion: numbe
   return new CkeError({
     code: 'VaultFailed',
     message: `Vault lacks version ${of.secretVersion} of the data of Secret ${of.namespace}/${of.name}`,
-    fix: 'cke-client resource set FILE, with the Secret in it',
+    fix: 'cke-client resource set FILE, where FILE contains the Secret',
     remedy: 'never',
   });
 }

@@ -20,7 +20,7 @@ interface KubernetesPorts {
   credentials: OwnCredentials;
 }
 
-/** Writes to the Kubernetes API. Each is an apply or a read-modify-write, and idempotent. */
+/** Activities that write to the Kubernetes API. Each write is an apply or a read-modify-write, so it is idempotent. */
 export function kubernetesActivities(ports: KubernetesPorts): KubernetesActivities {
   const { declarations, fence, store, kubernetes } = ports;
   return {

@@ -1,10 +1,10 @@
-const shortest = 200;
-const longest = 1_000;
+const minPauseMilliseconds = 200;
+const maxPauseMilliseconds = 1_000;
 
 /**
- * Milliseconds until a step looks again at something that is starting: a fifth of the `waited` milliseconds so far, from 200 ms to 1 s.
- * Each look costs the manager and the node CPU time which the start itself needs.
+ * Returns how many milliseconds to pause before polling a starting component again. The pause is a fifth of the milliseconds `waited` so
+ * far, but at least 200 ms and at most 1 s. Each poll takes CPU time on the manager and the node, which slows down the start.
  */
 export function pauseAfter(waited: number): number {
-  return Math.min(longest, Math.max(shortest, waited / 5));
+  return Math.min(maxPauseMilliseconds, Math.max(minPauseMilliseconds, waited / 5));
 }

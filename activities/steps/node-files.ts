@@ -28,14 +28,17 @@ type FileActivities = Pick<
   'checkNode' | 'pullImages' | 'createFileContainer' | 'installFiles' | 'installCniConfiguration'
 >;
 
-/** Installs everything on a node except components: images, the file container, and file sets. */
+/**
+ * Activities that prepare a node for its components. They check the node, pull images, create the helper container for file access, and
+ * install the components' files.
+ */
 export function nodeFileActivities({ places, fence, vault, store }: FilePorts): FileActivities {
   return {
     async checkNode(mandate) {
       const place = await places.at(mandate);
       const known = await place.docker.list();
-      const strangers = known.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
-      if (strangers.length > 0) throw unfit(mandate.node, strangers.map(sayStranger));
+      const foreignContainers = known.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
+      if (foreignContainers.length > 0) throw unfit(mandate.node, foreignContainers.map(describeForeignContainer));
       if (known.length > 0) return;
       await fence.mayAct(mandate);
       const lacking = await place.preflight();
@@ -45,7 +48,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
     async pullImages(mandate) {
       const { docker, pull, declaration, node } = await places.at(mandate);
       const images = imagesOf(declaration, ['rivers', ...componentsOf(declaration, node)]);
-      await bring({ docker, pull, images, mayPull: () => fence.mayAct(mandate) });
+      await pullMissing({ docker, pull, images, mayPull: () => fence.mayAct(mandate) });
     },
 
     async createFileContainer(mandate) {
@@ -59,8 +62,8 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
       const spec = await wanted(mandate.component);
       const digest = filesDigest(spec);
       const rotations = await store.rotations.list(mandate.cluster);
-      const standing = await files.readManifest(spec);
-      if (standing?.digest === digest && isFresh(standing, { declaration, mandate, rotations })) {
+      const installed = await files.readManifest(spec);
+      if (installed?.digest === digest && isFresh(installed, { declaration, mandate, rotations })) {
         const damage = await files.damage();
         if (damage.every(({ set }) => set !== spec.component)) return;
       }
@@ -96,18 +99,18 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
   };
 }
 
-/** Pulls images in advance. Running containers are left alone, so no epoch is needed. */
+/** The activity that pulls images in advance. It does not touch running containers, so it needs no fencing epoch. */
 export function imageActivities({ places }: Pick<FilePorts, 'places'>): ImageActivities {
   return {
     async bringImages({ cluster, revision, node: name, images }) {
       const { docker, pull, declaration, node } = await places.at({ cluster, revision, node: name, epoch: 0 });
       const wanted = imagesOf({ images }, ['rivers', ...componentsOf(declaration, node)]);
-      return { pulled: await bring({ docker, pull, images: wanted }) };
+      return { pulled: await pullMissing({ docker, pull, images: wanted }) };
     },
   };
 }
 
-interface Bringing {
+interface PullInput {
   docker: NodePlace['docker'];
   pull: NodePlace['pull'];
   images: string[];
@@ -116,7 +119,7 @@ interface Bringing {
 }
 
 /** Pulls missing images, and returns their number. */
-async function bring({ docker, pull, images, mayPull }: Bringing): Promise<number> {
+async function pullMissing({ docker, pull, images, mayPull }: PullInput): Promise<number> {
   let pulled = 0;
   for (const image of images) {
     if (await docker.hasImage(image)) continue;
@@ -131,19 +134,19 @@ function imagesOf({ images }: Pick<Declaration, 'images'>, components: Component
   return [...new Set(components.map((component) => images[namingOf[component].image]))];
 }
 
-interface Wanted {
+interface FreshnessInput {
   declaration: Declaration;
   mandate: { node: string };
   rotations: ReissueOrder[];
 }
 
-/** Whether the installed certificates can stay (C-03): an interrupted attempt may have renewed them already. */
-function isFresh({ certificates }: Manifest, { declaration, mandate: { node }, rotations }: Wanted): boolean {
+/** Whether the installed certificates need no renewal (C-03). An interrupted attempt may have renewed them already. */
+function isFresh({ certificates }: Manifest, { declaration, mandate: { node }, rotations }: FreshnessInput): boolean {
   const at = new Date().toISOString();
   return whyRenew({ certificates, node, at, rotations, ...lifetimesOf(declaration) }) === undefined;
 }
 
-function sayStranger({ name, image, labels }: ListedContainer): string {
+function describeForeignContainer({ name, image, labels }: ListedContainer): string {
   const { cluster } = readLabels(labels);
   return `there is a container ${name} (${image}) of ${cluster === undefined ? 'somebody else' : `cluster ${cluster}`}`;
 }

@@ -4,36 +4,45 @@ import type { Mandate } from '../contracts/mandates.ts';
 import { readLabels } from '../labels.ts';
 import type { InspectedContainer, ListedContainer, NodeDocker } from '../node/docker.ts';
 
-type Standing = Pick<InspectedContainer, 'image' | 'labels'>;
+type ReplacedContainer = Pick<InspectedContainer, 'image' | 'labels'>;
 
-/** The previous image, for the label of the new container. If the image does not change, the old label's value is kept. */
-export function previousImage(standing: Standing | undefined, image: string): string | undefined {
+/**
+ * Returns the previous image to record in the new container's label. If the image does not change, returns the value from the old
+ * container's label.
+ */
+export function previousImage(standing: ReplacedContainer | undefined, image: string): string | undefined {
   if (standing === undefined) return undefined;
   return standing.image === image ? readLabels(standing.labels).previousImage : standing.image;
 }
 
 /**
- * The image that is not needed any more after a replacement: the present and the previous image are kept, and the third newest is removed.
- * That image is ours, since a label of our container names it. Undefined while any of our containers on the node uses it, or has it as the
- * previous image in a label.
+ * Returns the image that can be removed after a container was replaced. The current and the previous image are kept, so the candidate is
+ * the third newest. We may remove that image, because the label of our old container names it. Returns undefined if any of our containers
+ * on the node still uses the image, or names it as its previous image.
  */
-export function needlessImage(standing: Standing | undefined, listed: readonly ListedContainer[]): string | undefined {
+export function needlessImage(
+  standing: ReplacedContainer | undefined,
+  listed: readonly ListedContainer[],
+): string | undefined {
   const oldest = standing && readLabels(standing.labels).previousImage;
   const isKept = (one: Pick<ListedContainer, 'image' | 'labels'>) =>
     one.image === oldest || readLabels(one.labels).previousImage === oldest;
   return oldest === undefined || listed.some(isKept) ? undefined : oldest;
 }
 
-interface Dropping {
+interface ImageCleanup {
   docker: Pick<NodeDocker, 'list' | 'removeImage'>;
   fence: Fence;
   mandate: Mandate;
   /** The container that was replaced. */
-  standing: Standing | undefined;
+  standing: ReplacedContainer | undefined;
 }
 
-/** Removes the unneeded image, if there is one. A failure only costs disk space, since the component already runs. */
-export async function dropNeedlessImage({ docker, fence, mandate, standing }: Dropping): Promise<void> {
+/**
+ * Removes the unneeded image, if there is one. A failure is ignored: the component is already running, and the image only takes up disk
+ * space.
+ */
+export async function dropNeedlessImage({ docker, fence, mandate, standing }: ImageCleanup): Promise<void> {
   if (standing === undefined || readLabels(standing.labels).previousImage === undefined) return;
   try {
     const image = needlessImage(standing, await docker.list());

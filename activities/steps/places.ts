@@ -19,7 +19,9 @@ import type { Vault } from '../vault/vault.ts';
 import { pullOptions } from './registry-logins.ts';
 import type { Store } from '../store/store.ts';
 
-/** The node that an activity works on, as the mandate's revision declares it. */
+/**
+ * Access to the node that an activity works on. The activity's input (its mandate) selects the node and the revision of the declaration.
+ */
 export interface NodePlace {
   declaration: Declaration;
   node: NodeDeclaration;
@@ -27,28 +29,34 @@ export interface NodePlace {
   files: NodeFiles;
   /** Pulls an image on the node, with the declared login for its registry. */
   pull: (image: string) => Promise<void>;
-  /** Opens a port that only programs of the node can reach. */
+  /** Connects to a port that is reachable only from the node itself. */
   openLocalPort: (port: number) => Promise<LocalPort>;
   machine: NodeHost;
   /** Unmet requirements of the node, as sentences. */
   preflight: () => Promise<string[]>;
-  /** The wanted spec of a component here, with the recorded etcd membership or the recorded keys for Secrets. */
+  /**
+   * The wanted spec of a component on this node. etcd's spec includes the recorded membership, and the API server's spec includes the
+   * recorded Secret encryption keys.
+   */
   wanted: (component: Component) => Promise<ComponentSpec>;
 }
 
-/** Limited access to a node that should no longer run anything of ours. */
+/** Limited access to a node. It is enough to clean up a node that should no longer run this cluster's containers. */
 export type BarePlace = Pick<NodePlace, 'declaration' | 'node' | 'docker' | 'files'>;
 
 export interface Places {
   at(mandate: NodeMandate): Promise<NodePlace>;
   /**
-   * A node that has left the declaration, or any node of a cluster that this mandate destroys.
-   * @throws CkeError StalePlan for a node that is declared, or is not on record
+   * Returns a node that was removed from the declaration, or any node of a cluster that the calling operation is destroying.
+   * @throws CkeError StalePlan in all other cases: the node is still declared, or the store has no record of it
    */
   departed(mandate: NodeMandate): Promise<BarePlace>;
-  /** A declared node, or one that has left. */
+  /** Returns a node that is declared or was removed from the declaration. */
   anywhere(mandate: NodeMandate): Promise<BarePlace>;
-  /** The node of an etcd member, even if the node has left the declaration: the member counts until it is removed. */
+  /**
+   * Returns the node of an etcd member, even if the node was removed from the declaration. The member counts towards the quorum until it
+   * is removed from etcd.
+   */
   ofMember(mandate: NodeMandate): Promise<NodePlace>;
 }
 
@@ -76,10 +84,10 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     const { enrolled: known } = await store.records.ofNode(cluster, name);
     if (known === undefined) throw stale(name, `${name} is not on record`);
     const here = declared ?? nodeAt(declaration, known.address);
-    if (here !== undefined) throw stale(name, `${here.name} (${here.address}) is declared: it is not cleaned`);
+    if (here !== undefined) throw stale(name, `${here.name} (${here.address}) is declared, so it can't be cleaned up`);
     return bare(declaration, departedNode(name, known));
   };
-  const whole = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
+  const fullPlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
     const here = bare(declaration, node);
     const pull = async (image: string) => here.docker.pull(image, await pullOptions(vault, declaration, image));
     return {
@@ -103,11 +111,11 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
       const { declaration } = await declarations.get(cluster, revision);
       const node = nodeNamed(declaration, name);
       if (node === undefined) throw notDeclared(name, revision);
-      return whole(declaration, node);
+      return fullPlace(declaration, node);
     },
     async ofMember(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      return whole(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
+      return fullPlace(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
     },
     departed,
     async anywhere(mandate) {

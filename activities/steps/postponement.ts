@@ -2,12 +2,12 @@ import { randomInt } from 'node:crypto';
 import type { Postponement } from '../../cluster/observation.ts';
 
 /**
- * Seconds until the next attempt to drain: five minutes, then twice as long each time, twenty minutes at most; plus up to five minutes at
- * random.
+ * Delays in seconds before the next drain attempt. The delay starts at 5 minutes and doubles each time, up to 20 minutes. A random jitter
+ * of up to 5 minutes is added.
  */
 const [firstDelay, longestDelay, spread] = [300, 1200, 300];
 
-/** Computes when to retry a reboot or repair whose drain was given up. */
+/** Computes when to retry a reboot or repair, for example after its drain was abandoned. */
 export function postponement(before: Postponement | undefined, because: string): Postponement {
   const times = (before?.times ?? 0) + 1;
   const seconds = Math.min(firstDelay * 2 ** (times - 1), longestDelay) + randomInt(spread);
@@ -15,8 +15,8 @@ export function postponement(before: Postponement | undefined, because: string):
 }
 
 /**
- * Whether the reboot or repair is postponed already: an earlier attempt of this activity postponed it, and its worker crashed before it
- * could report.
+ * Whether the reboot or repair is already postponed. This happens if an earlier attempt of the activity postponed it, and the worker
+ * crashed before reporting the result.
  */
 export const isPostponed = ({ postponed }: { postponed?: Postponement }): boolean =>
   postponed !== undefined && Date.parse(postponed.until) > Date.now();

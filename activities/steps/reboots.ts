@@ -23,7 +23,7 @@ interface RebootPorts {
   pause: (seconds: number) => Promise<unknown>;
 }
 
-/** Seconds for a machine to shut down: systemd gives services 90 s to end. */
+/** Seconds allowed for a machine to shut down. systemd gives services 90 s to stop. */
 const shutdownSeconds = 120;
 
 /** Seconds to wait for a machine to go down before the reboot is requested again. A power controller may be slow. */
@@ -32,8 +32,9 @@ function goingDownSeconds({ declaration }: NodePlace): number {
 }
 
 /**
- * Time limit in seconds for one attempt of a command when `command_timeout_seconds` is 0. Other work on the cluster waits meanwhile. A
- * reboot_command may wait until the machine is back; the boot check is repeated anyway.
+ * Time limits in seconds for one run of a command when `command_timeout_seconds` is 0. A limit is needed because other work on the cluster
+ * waits for the command. The reboot limit is long because a reboot_command may block until the machine is back. The boot check limit is
+ * short because the check is repeated anyway.
  */
 const limitSeconds = { reboot: 1800, check: 60 };
 
@@ -42,11 +43,11 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   const update = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
-  /** Whether the machine is going down or has rebooted at the request of an earlier attempt, whose worker crashed. */
-  const hasObeyed = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
+  /** Whether the machine goes down, or has rebooted, because an earlier attempt requested the reboot before its worker crashed. */
+  const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (let left = goingDownSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
-      if (await hasLeft(place, begun.bootId)) return true;
+      if (await isDownOrRebooted(place, begun.bootId)) return true;
       if (left <= 0) return false;
       await pause(5);
     }
@@ -57,7 +58,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const record = await store.reboots.get(mandate.cluster, mandate.node);
       if (record === undefined || isPostponed(record)) return;
       const place = await places.at(mandate);
-      if (await hasObeyed(place, record)) return;
+      if (await isAlreadyRebooting(place, record)) return;
       const bootId = await place.machine.bootId();
       await fence.mayAct(mandate);
       const { told } = record.postponed ?? {};
@@ -66,10 +67,10 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       if ((await update(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
       await deleteOnDeletePods(ports, place);
       try {
-        await tellToReboot(place, bootId);
+        await requestReboot(place, bootId);
       } catch (error) {
         // A command may fail, or take too long, although the machine reboots.
-        if (await hasLeft(place, bootId)) return;
+        if (await isDownOrRebooted(place, bootId)) return;
         const because =
           error instanceof CkeError ? describeOnOneLine(error.complaint) : 'the command that reboots it failed';
         await update(mandate, postponed({ ...record, begun }, { because, needs: 'person' }));
@@ -86,7 +87,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const { begun } = record;
       const limit = bootLimit(place.declaration);
       if (await hasBooted(place, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
-      else if (Date.now() - Date.parse(begun.at) > limit * 1000 && !(await hasLeft(place, begun.bootId)))
+      else if (Date.now() - Date.parse(begun.at) > limit * 1000 && !(await isDownOrRebooted(place, begun.bootId)))
         await update(mandate, postponed(record, { because: stillUp(limit), needs: 'person' }));
       else await update(mandate, { ...record, begun: { ...begun, askedAt: new Date().toISOString() } });
     },
@@ -101,8 +102,8 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
 }
 
 /**
- * Checks before a drain that the reboot command can be run: otherwise the drain would be wasted. @throws CkeError, after postponing the
- * reboot, when its command can't be run
+ * Checks before a drain that the reboot command can be run, because the drain would otherwise be wasted.
+ * @throws CkeError if the command can't be run; the reboot is postponed first
  */
 export async function demandRebootCommand(
   { fence, store }: Pick<RebootPorts, 'fence' | 'store'>,
@@ -127,13 +128,13 @@ export async function demandRebootCommand(
   }
 }
 
-const stillUp = (seconds: number): string => `told to reboot, it was still up after ${seconds} s`;
+const stillUp = (seconds: number): string => `the machine was still up ${seconds} s after the reboot was requested`;
 
 const notThere = (): string => 'not there';
 
 /**
- * Deletes the node's pods of OnDelete DaemonSets, so that the reboot updates them. The reboot does not wait for pods that can't be
- * deleted.
+ * Deletes the node's pods that belong to DaemonSets with the OnDelete strategy, so that the pods come back updated after the reboot. The
+ * reboot does not wait for pods that can't be deleted.
  */
 async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, place: NodePlace): Promise<void> {
   const node = place.node.name;
@@ -142,13 +143,13 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
     const because = visibleLine(describeOnOneLine(error.complaint));
-    console.warn(`${node} reboots with pods that wait for an update: ${because}`);
+    console.warn(`${node} reboots without updating its OnDelete DaemonSet pods: ${because}`);
   }
 }
 
 /**
- * Remembers the boot id that the machine had when the reboot was requested: if the boot id differs later, the machine is not rebooted
- * again.
+ * Returns the record of a postponed reboot. The record keeps the boot id that the machine had when the reboot was requested. If the boot
+ * id differs later, the machine has rebooted after all, and is not rebooted again.
  */
 function postponed(
   { by, at, begun, postponed: before }: RebootRecord,
@@ -159,13 +160,14 @@ function postponed(
 }
 
 /** Whether the machine is down, or has booted since it had this boot id. */
-const hasLeft = async ({ machine }: NodePlace, bootId: string): Promise<boolean> =>
+const isDownOrRebooted = async ({ machine }: NodePlace, bootId: string): Promise<boolean> =>
   (await machine.bootId().catch(notThere)) !== bootId;
 
 /**
- * Reboots a machine by the declared command, with the node's address as its last argument, or else with `systemctl reboot` on the machine.
+ * Runs the declared reboot command, with the node's address as its last argument. If no command is declared, runs `systemctl reboot` on
+ * the machine.
  */
-async function tellToReboot(place: NodePlace, bootId: string): Promise<void> {
+async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
   const {
     declaration: { reboot },
     node,
@@ -179,25 +181,25 @@ async function tellToReboot(place: NodePlace, bootId: string): Promise<void> {
     timeoutField: 'reboot.command_timeout_seconds',
     retries: reboot.command_retries,
     intervalSeconds: reboot.command_interval,
-    isDone: () => hasLeft(place, bootId),
+    isDone: () => isDownOrRebooted(place, bootId),
   });
 }
 
 /** Whether the machine is up, and has booted since it had this boot id. */
-async function hasOtherBoot({ machine }: NodePlace, bootId: string): Promise<boolean> {
+async function hasNewBootId({ machine }: NodePlace, bootId: string): Promise<boolean> {
   const now = await machine.bootId().catch(notThere);
   return now !== notThere() && now !== bootId;
 }
 
 async function hasBooted(place: NodePlace, { at, bootId }: NonNullable<RebootRecord['begun']>): Promise<boolean> {
   const { reboot } = place.declaration;
-  if (reboot === undefined || reboot.boot_check_command.length === 0) return hasOtherBoot(place, bootId);
+  if (reboot === undefined || reboot.boot_check_command.length === 0) return hasNewBootId(place, bootId);
   const since = String(Math.floor(Date.parse(at) / 1000));
-  const said = await runCommand([...reboot.boot_check_command, place.node.address, since], {
+  const output = await runCommand([...reboot.boot_check_command, place.node.address, since], {
     field: 'reboot.boot_check_command',
     timeoutSeconds: reboot.command_timeout_seconds || limitSeconds.check,
     retries: 0,
     intervalSeconds: 0,
   }).catch(() => '');
-  return said.trim() === 'true';
+  return output.trim() === 'true';
 }

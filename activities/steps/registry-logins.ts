@@ -5,8 +5,9 @@ import { secretsMount } from '../vault/paths.ts';
 import type { Vault } from '../vault/vault.ts';
 
 /**
- * The declared login for an image, read from Vault for this one pull, and the fix for a refused login.
- * @throws CkeError of Vault
+ * Returns the options for pulling an image: the declared registry login, and the fix to suggest if the registry refuses the pull. The
+ * login is read from Vault for each pull.
+ * @throws CkeError if the login can't be read from Vault
  */
 export async function pullOptions(
   vault: Pick<Vault, 'registryLogin'>,
@@ -24,4 +25,4 @@ export async function pullOptions(
 }
 
 const undeclared = (cluster: string, host: string): string =>
-  `store its login USERNAME:PASSWORD: vault kv patch -mount=${secretsMount(cluster)} registries LOGIN=@FILE (the first of all: vault kv put), then declare private_registries: [{host: ${host}, credentials_secret: LOGIN}] and: cke-client apply cluster.yaml`;
+  `store the registry login as USERNAME:PASSWORD in Vault: vault kv patch -mount=${secretsMount(cluster)} registries LOGIN=@FILE (for the first login, use vault kv put), then declare private_registries: [{host: ${host}, credentials_secret: LOGIN}] and run: cke-client apply cluster.yaml`;

@@ -18,8 +18,11 @@ interface RepairPorts {
 
 /** Activities that repair machines with the declared commands. The commands run on the worker's machine. */
 export function repairActivities({ declarations, fence, store }: RepairPorts): RepairActivities {
-  /** The record and the declared operation; undefined when the repair is over, was deleted, or is not declared any more. */
-  const wanted = async ({ cluster, revision, node }: NodeMandate) => {
+  /**
+   * Returns the repair's record and its declared repair operation. Returns undefined if the repair has ended, was deleted, or is no longer
+   * declared.
+   */
+  const activeRepair = async ({ cluster, revision, node }: NodeMandate) => {
     const { declaration } = await declarations.get(cluster, revision);
     const address = machineAddress(declaration, node);
     const record = await store.repairs.get(cluster, address);
@@ -33,33 +36,34 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
 
   return {
     async checkRepair(mandate) {
-      const found = await wanted(mandate);
+      const found = await activeRepair(mandate);
       if (found === undefined) return;
       const { address, operation } = found;
       await fence.mayAct(mandate);
       const isWell = await isHealthy(operation, address).catch(async (error: unknown) => {
-        await change(mandate, address, (record) => unchecked(record, inWords(error)));
+        await change(mandate, address, (record) => unchecked(record, describeError(error)));
         throw error;
       });
       if (!isWell) {
         await change(mandate, address, (record) => afterUnhealthy(checked(record), operation, now()));
         return;
       }
-      const failure = await runSuccessCommand(operation, address).catch(inWords);
+      const failure = await runSuccessCommand(operation, address).catch(describeError);
       if (failure === undefined) await end(mandate, address, 'succeeded', 'the machine is healthy');
       else await end(mandate, address, 'failed', `the machine is healthy, but ${failure}`);
     },
 
     async repairMachine(mandate) {
-      const found = await wanted(mandate);
+      const found = await activeRepair(mandate);
       const step = found?.operation.repair_steps[found.record.step];
       if (found === undefined || step === undefined) return;
       const { address, record } = found;
       await fence.mayAct(mandate);
-      // Recorded before the command runs: if the worker crashes now, the machine is watched before the next command.
-      const begun = await change(mandate, address, (standing) =>
-        standing.command === undefined && standing.step === record.step
-          ? { ...standing, command: { at: now() } }
+      // Record the command before running it. If the worker crashes now, the machine is still given time to recover before another command
+      // runs.
+      const begun = await change(mandate, address, (current) =>
+        current.command === undefined && current.step === record.step
+          ? { ...current, command: { at: now() } }
           : undefined,
       );
       if (begun === undefined) return;
@@ -73,16 +77,16 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
           intervalSeconds: step.command_interval,
         });
       } catch (error) {
-        await end(mandate, address, 'failed', inWords(error));
+        await end(mandate, address, 'failed', describeError(error));
         throw error instanceof CkeError ? new CkeError({ ...error.complaint, remedy: 'never' }) : error;
       }
-      await change(mandate, address, ({ command, ...standing }) =>
-        command === undefined ? undefined : { ...standing, command: { ...command, endedAt: now() } },
+      await change(mandate, address, ({ command, ...current }) =>
+        command === undefined ? undefined : { ...current, command: { ...command, endedAt: now() } },
       );
     },
 
     async postponeRepair({ because, ...mandate }) {
-      const found = await wanted(mandate);
+      const found = await activeRepair(mandate);
       if (found === undefined || isPostponed(found.record)) return;
       await fence.mayAct(mandate);
       await change(mandate, found.address, (record) => withoutTurn(record, postponement(record.postponed, because)));
@@ -95,13 +99,16 @@ function withoutTurn(record: RepairRecord, postponed: Postponement): RepairRecor
   return { ...waiting, postponed };
 }
 
-/** Nothing is known of a machine whose health check can't be run. Once a command has run, the machine keeps its turn. */
+/**
+ * Postpones a repair whose health check can't be run, because the machine's health is then unknown. If a repair command has already run,
+ * the repair keeps its turn; otherwise other repairs may go first.
+ */
 function unchecked(record: RepairRecord, because: string): RepairRecord {
   const postponed = { ...postponement(record.postponed, because), needs: 'person' as const };
   return record.command ? { ...record, postponed } : withoutTurn(record, postponed);
 }
 
-/** Drops a postponement that waited for a person, now that the health check can be run. */
+/** Called once the health check can be run. Drops any postponement that was waiting for an operator. */
 function checked(record: RepairRecord): RepairRecord {
   const { postponed, ...rest } = record;
   return postponed?.needs ? rest : record;
@@ -109,12 +116,15 @@ function checked(record: RepairRecord): RepairRecord {
 
 const now = (): string => new Date().toISOString();
 
-const inWords = (error: unknown): string =>
+const describeError = (error: unknown): string =>
   error instanceof CkeError ? describeOnOneLine(error.complaint) : 'a command of its repair could not be run';
 
-/** A health check that fails or hangs on a machine means unhealthy. Throws CkeError when the worker can't run the command at all. */
+/**
+ * Runs the health check. If the check fails or hangs, the machine counts as unhealthy.
+ * @throws CkeError if the worker can't run the command at all
+ */
 async function isHealthy(operation: RepairOperation, address: string): Promise<boolean> {
-  const said = await runCommand([...operation.health_check_command, address], {
+  const output = await runCommand([...operation.health_check_command, address], {
     field: 'health_check_command',
     timeoutSeconds: operation.command_timeout_seconds,
     retries: 0,
@@ -123,7 +133,7 @@ async function isHealthy(operation: RepairOperation, address: string): Promise<b
     if (error instanceof CkeError && error.complaint.remedy === 'retry') return '';
     throw error;
   });
-  return said.trim() === 'true';
+  return output.trim() === 'true';
 }
 
 async function runSuccessCommand(operation: RepairOperation, address: string): Promise<undefined> {

@@ -7,17 +7,20 @@ import type { Filled } from './filled-resource.ts';
 /** An attempt to apply an object, and its result. */
 export interface Tried {
   outcome: ResourceOutcome;
-  /** What was applied, or should have been. */
+  /** The object that was applied, or that failed to apply. */
   filled: Filled;
   revision: string;
 }
 
-/** The record before the first attempt: it holds enough to delete the object later, or to know that the object must be kept. */
+/**
+ * Builds the record that is written before the first attempt to apply an object. The record holds enough to delete the object later, or to
+ * know that the object must be kept.
+ */
 export function claimOf(object: KubernetesObject): AppliedResource {
   return { apiVersion: object.apiVersion, ...(isKept(object) && { kept: true }) };
 }
 
-/** The record after an attempt. */
+/** Builds an object's record after an attempt to apply the object. */
 export function recordAfterAttempt(
   { outcome, filled, revision }: Tried,
   before: AppliedResource | undefined,
@@ -40,7 +43,7 @@ export function recordAfterAttempt(
   };
 }
 
-/** The record with one more refusal. `revision` is absent if the refused request was a deletion. */
+/** Adds a refusal to an object's record. `revision` is absent if the refused request was a deletion. */
 export function refusedRecord(record: AppliedResource, because: string, revision?: string): AppliedResource {
   const before = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
   const refused: ResourceRefusal = {

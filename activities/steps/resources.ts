@@ -31,9 +31,9 @@ interface ResourcePorts {
 const lanes = 16;
 
 /**
- * Applies and deletes user-defined objects. Temporal payloads carry only the objects' keys; the definitions are read from the store. A
- * record is written before the first attempt, so that an applied object is never forgotten. A refusal is recorded, and does not affect
- * other objects.
+ * Activities that apply and delete user-defined objects. Temporal payloads carry only the objects' keys; the definitions are read from the
+ * store. Each object is recorded before the first attempt to apply it, so an applied object is never forgotten. If an object is refused,
+ * the refusal is recorded, and the other objects are not affected.
  */
 export function resourceActivities(ports: ResourcePorts): ResourceActivities {
   const { declarations, fence, store, kubernetes } = ports;
@@ -53,7 +53,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
       for (const group of ranksOf([...definitions.keys()])) {
         const tried = await mapLanes(group, lanes, async (key): Promise<[ResourceKey, Tried]> => {
           const { resource, revision } = definitions.get(key) ?? nothingDefined(key);
-          return [key, { revision, ...(await tryOne(ports, resource, { servers, declaration, mandate })) }];
+          return [key, { revision, ...(await applyOne(ports, resource, { servers, declaration, mandate })) }];
         });
         await demandAnAnswer(ports, servers, tried);
         const records = tried.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
@@ -70,12 +70,12 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
       ]);
       const servers = await serversOf(ports.credentials, declaration);
       await fence.mayAct(mandate);
-      const going = keys.flatMap((key) => {
+      const toDelete = keys.flatMap((key) => {
         const record = applied.get(key);
         // Somebody may have defined the object again since the step was planned.
         return record === undefined || defined.has(key) ? [] : [{ key, record }];
       });
-      const outcomes = await mapLanes(going, lanes, async ({ key, record }) => {
+      const outcomes = await mapLanes(toDelete, lanes, async ({ key, record }) => {
         if (record.kept) return [key, 'forget'] as const;
         await fence.mayAct(mandate);
         const { apiVersion, namespace } = record;
@@ -88,17 +88,20 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
   };
 }
 
-interface Trial {
+interface ApplyContext {
   servers: ApiServers;
   declaration: Declaration;
   mandate: Mandate;
 }
 
-/** Fills in one object and applies it. Returns a refusal that only concerns this object; throws all other errors. */
-async function tryOne(
+/**
+ * Completes one object with data from Vault, and applies it. An error that concerns only this object is returned as a refusal. All other
+ * errors are thrown.
+ */
+async function applyOne(
   { fence, kubernetes, vault }: ResourcePorts,
   resource: StoredResource,
-  { servers, declaration, mandate }: Trial,
+  { servers, declaration, mandate }: ApplyContext,
 ): Promise<Omit<Tried, 'revision'>> {
   let filled: Filled = { object: resource.object };
   try {
@@ -112,27 +115,31 @@ async function tryOne(
 }
 
 /**
- * Turns an error that concerns only one object into a refusal: no API server answers the request (a webhook hangs, for example), or Vault
- * refuses or lacks the object's data. Errors that concern all objects are thrown: a newer operation, a sealed Vault.
+ * Turns an error that concerns only one object into a refusal. There are two such errors: no API server answers the request (for example,
+ * because a webhook hangs), or Vault refuses or lacks the object's data. Errors that concern all objects are rethrown, for example when a
+ * newer operation has taken over or Vault is sealed.
  */
 function refusalOf(error: unknown): ResourceOutcome {
   if (!(error instanceof CkeError)) throw error;
   const { code, message, got } = error.complaint;
-  if (code === 'KubernetesUnavailable') return { outcome: 'refused', because: `${silence}: ${got ?? message}` };
+  if (code === 'KubernetesUnavailable') return { outcome: 'refused', because: `${noAnswerPrefix}: ${got ?? message}` };
   if (code === 'VaultFailed')
     return { outcome: 'refused', because: got === undefined ? message : `${message}: ${got}` };
   throw error;
 }
 
-const silence = 'no API server answered';
+const noAnswerPrefix = 'no API server answered';
 
-/** If no object got an answer, sends a simple request to the API servers. When that fails as well, the attempt fails, and is repeated. */
+/**
+ * If the API servers answered none of the requests, probes them with a simple list request. If the probe fails too, the activity fails and
+ * is retried.
+ */
 async function demandAnAnswer(
   { kubernetes }: ResourcePorts,
   servers: ApiServers,
   tried: [ResourceKey, Tried][],
 ): Promise<void> {
-  const isSilent = ({ outcome }: Tried) => outcome.outcome === 'refused' && outcome.because.startsWith(silence);
+  const isSilent = ({ outcome }: Tried) => outcome.outcome === 'refused' && outcome.because.startsWith(noAnswerPrefix);
   if (tried.every(([, one]) => isSilent(one)))
     await kubernetes.listResources({ ...servers, kinds: [{ apiVersion: 'v1', kind: 'Namespace' }] });
 }

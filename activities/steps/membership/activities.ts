@@ -23,13 +23,13 @@ export type MembershipActivities = Pick<
 >;
 
 export interface MembershipPorts extends EtcdPorts {
-  /** Takes a verified snapshot of a cluster's etcd, keeps it on this machine, and records it (W-10). */
+  /** Takes a snapshot of the cluster's etcd, verifies it, stores it on the worker's machine, and records it (W-10). */
   snapshotBeforeChange: (declaration: Declaration) => Promise<void>;
 }
 
 /**
- * Activities that change etcd's members. Each reads the current state, checks its rules, acts once, and verifies the result; a retry
- * adopts what it finds (E-05).
+ * Activities that change etcd's membership. Each activity reads the current state, checks its safety rules, acts once, and verifies the
+ * result. A retry continues from the state that the earlier attempt left (E-05).
  */
 export function membershipActivities(ports: MembershipPorts): MembershipActivities {
   return {

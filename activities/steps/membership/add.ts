@@ -31,7 +31,10 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
   });
 }
 
-/** W-04: a new learner is started on its empty directory only once; after that its container is only started again. */
+/**
+ * Starts a new learner. A learner may start on an empty data directory only once (W-04). Later attempts only start its existing container
+ * again.
+ */
 export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
   const membership = await membershipOf(ports, mandate);
@@ -47,7 +50,10 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
   await replaceContainer({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
-/** Promotes a learner that has been in sync for long enough and runs with its settled spec (I-07). */
+/**
+ * Promotes a learner to a voter. The learner must have been in sync for long enough, and must run with its settled spec, which is the spec
+ * used after the first start (I-07).
+ */
 export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
   const place = await ports.places.at(mandate);

@@ -5,10 +5,14 @@ import { staleBootstrap } from '../etcd-bootstrap.ts';
 import type { EtcdPorts } from '../etcd-access.ts';
 import { firstMembership } from './first-membership.ts';
 
-type Change = (membership: Membership | undefined) => Membership | undefined;
+type MembershipUpdate = (membership: Membership | undefined) => Membership | undefined;
 
-/** Compare and swap of one node's membership in the record (E-03). */
-export async function changeRecord({ store, fence }: EtcdPorts, mandate: NodeMandate, change: Change): Promise<void> {
+/** Updates one node's membership in the etcd record by compare-and-swap (E-03). */
+export async function changeRecord(
+  { store, fence }: EtcdPorts,
+  mandate: NodeMandate,
+  change: MembershipUpdate,
+): Promise<void> {
   const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
   if (record.state !== 'done') throw staleBootstrap(mandate.node);
   const { [mandate.node]: before, ...others } = record.memberships;
@@ -35,7 +39,10 @@ export async function membershipOf(ports: EtcdPorts, mandate: NodeMandate): Prom
   return membership;
 }
 
-/** The record is written first, so that a retry uses the same directory, and no other membership ever uses that directory. */
+/**
+ * Records a new membership, including the name of its data directory. This happens before the directory is created, so a retry uses the
+ * same directory, and no other membership ever uses it.
+ */
 export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   return changeRecord(ports, mandate, (membership) => {
     if (membership?.state === 'first-start') return membership;
@@ -44,14 +51,14 @@ export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promis
   });
 }
 
-/** The recorded membership, if it is marked as removed; undefined when there is none. */
+/** Returns the membership if it is recorded as removed, or undefined if none is recorded. Throws for a membership in any other state. */
 export async function removedMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership | undefined> {
   const membership = await recordedMembership(ports, mandate);
   if (membership === undefined || membership.state === 'removed') return membership;
   throw atRisk(mandate.node, 'W-08', 'its member is not on record as removed');
 }
 
-/** The error for a refusal that protects a member's data: a person has to investigate. */
+/** The error for an action that is refused to protect a member's data. An operator has to investigate. */
 export function atRisk(node: string, rule: string, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',

@@ -39,7 +39,7 @@ describe('a member is not removed', () => {
       'when the id is that of a member on another node (I-11)',
       { node: 'cp-8', memberId: '9', manner: 'failed-voter' },
       {},
-      'member 9 is not that of cp-8',
+      'member 9 does not belong to cp-8',
     ],
     [
       'when its node is declared again (I-09)',
@@ -51,7 +51,7 @@ describe('a member is not removed', () => {
       'when its data are there again (W-05)',
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
       { etcd: emptied, directory: 'intact' },
-      'its data are there',
+      'its data directory is intact',
     ],
   ])('%s', async (_, removal, scene, says) => {
     const { happened, done } = remove(removal, scene);

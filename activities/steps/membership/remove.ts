@@ -20,8 +20,8 @@ import { access, steadyEtcd, type EtcdPorts } from '../etcd-access.ts';
 type Removal = Parameters<EtcdActivities['removeMember']>[0];
 
 /**
- * Each reason for a removal has rules of its own. The member of a declared control plane is only removed if it is a learner that never
- * started, or if it has lost its data.
+ * Removes a member from etcd. Each reason for a removal has its own safety rules. The member of a declared control plane is removed only
+ * if it is a learner that never started, or if it has lost its data.
  */
 export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<void> {
   const { memberId, manner, node } = mandate;
@@ -33,7 +33,7 @@ export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<
   const member = memberById(etcd, memberId);
   if (member === undefined) return;
   const act = `remove the etcd member of ${node}`;
-  if (member.node !== node) demand(refused('I-11', `member ${memberId} is not that of ${node}`), act);
+  if (member.node !== node) demand(refused('I-11', `member ${memberId} does not belong to ${node}`), act);
   if (manner !== 'learner' && manner !== 'lost-data' && isControlPlane(declaration, node))
     demand(refused('I-09', `${node} is declared as a control plane`), act);
   if (manner === 'lost-data') await demandNoData(ports, mandate);
@@ -70,12 +70,19 @@ const failedVoter = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => ({
   graceSeconds: departedGraceSeconds,
 });
 
-/** W-05, checked right before the removal: if the data are back, the member is started again, and nothing is given up. */
+/**
+ * Confirms, right before the removal, that the member's data is still lost (W-05). If the data is back, the removal is refused, so that
+ * the member can be started again.
+ */
 async function demandNoData(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
   const membership = await membershipOf(ports, mandate);
   const container = await place.docker.inspect('etcd');
   const state = await place.files.directoryState(etcdDataDirectory(place.declaration, membership.directory));
   if (container?.state !== 'running' && state !== 'intact') return;
-  throw atRisk(mandate.node, 'W-05', container?.state === 'running' ? 'it runs' : 'its data are there');
+  throw atRisk(
+    mandate.node,
+    'W-05',
+    container?.state === 'running' ? 'the member is running' : 'its data directory is intact',
+  );
 }

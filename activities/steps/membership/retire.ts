@@ -10,7 +10,7 @@ import { stopAndRemove } from '../stop-and-remove.ts';
 import { changeRecord, removedMembership } from './record.ts';
 import { observedEtcd, type EtcdPorts } from '../etcd-access.ts';
 
-/** W-08: records the removal only once a member list that was read through a quorum no longer has the member. */
+/** Records a member as removed, but only after a quorum read of the member list confirms that the member is gone (W-08). */
 export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const etcd = await observedEtcd(ports, declaration);
@@ -21,7 +21,10 @@ export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Pro
   });
 }
 
-/** Any member on the node counts, whatever its id: the record may hold the id of a former member. */
+/**
+ * Checks that etcd lists neither the recorded member nor any other member on the node. The id alone is not enough, because the record may
+ * hold the id of a former member.
+ */
 function isNoMember(etcd: ObservedEtcd, node: string, { memberId }: Membership): Verdict {
   const member = etcd.members.find(({ id, node: on }) => on === node || id === memberId);
   return member ? refused('W-08', `member ${member.id} is still in the member list`) : allowed;
@@ -43,7 +46,8 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
 }
 
 /**
- * Moves a removed member's directory to the trash. The member id need not be read from the data: it is recorded with the directory's name.
+ * Moves a removed member's data directory to the trash. The member id is recorded together with the directory's name, so it need not be
+ * read from the data.
  */
 export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.anywhere(mandate);

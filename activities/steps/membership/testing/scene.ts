@@ -5,9 +5,9 @@ import type { EtcdPorts } from '../../etcd-access.ts';
 
 export interface Scene {
   etcd: ObservedEtcd;
-  /** On record, by node. */
+  /** The recorded memberships, by node name. */
   memberships: Record<string, Membership>;
-  /** State of the etcd container, the same on every node; absent: no container. */
+  /** The state of the etcd container on every node. If omitted, the nodes have no etcd container. */
   container?: 'running' | 'exited';
   /** The spec in the container's label. */
   spec?: string;
@@ -17,7 +17,10 @@ export interface Scene {
 const { declaration } = converged(declare());
 export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
 
-/** Fake ports for etcd's activities, and a list of the effects on them. Only cp-1 to cp-3 are declared. */
+/**
+ * Returns fake ports for the etcd activities, and `happened`, a log of the changes made through those ports. Only cp-1 to cp-3 are
+ * declared.
+ */
 export function sceneWith({ etcd, memberships, container, spec = '', directory = 'intact' }: Scene) {
   const happened: string[] = [];
   const note = (name: string) => async (what?: unknown) => {
