@@ -5,76 +5,70 @@ import { minorOf, parseVersion, type Version } from '../declaration/versions.ts'
 import type { Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { lacksApproval } from './approvals.ts';
+import { firstReason, type Block, type Blocks } from './blocks.ts';
 import { isControlPlaneHeld } from './leases.ts';
 import { withoutForKeyChange } from './encryption.ts';
 import { mayOthersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
 import {
+  combine,
   imageOf,
   missingControlPlanes,
   nothing,
   placements,
+  type Contribution,
   type Facts,
-  type Held,
   type PhaseRule,
   type Placement,
 } from './facts.ts';
-import { whyNoPlugin } from './kms-plugins.ts';
-import { hasWantedSpec, mayRecover, runTarget } from './placement.ts';
-import { cutOff, lacksWayToEtcd, recoverInTurn } from './recovering-api-servers.ts';
+import { hasWantedSpec, runTarget } from './placement.ts';
+import { recoverInTurn } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
 import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
 import { whyNoWayBack } from './way-back.ts';
 
 /**
- * Starts missing API servers together, and recovers failed ones one at a time. Replaces running API servers one at a time, and only while
- * all others are healthy. Each is withdrawn from the endpoints one round earlier (A-01, A-02).
+ * Starts missing API servers together, and recovers failed ones one at a time, unless `blocks.recovery` leaves them alone. Replaces healthy
+ * API servers one at a time. Each is withdrawn from the endpoints one round earlier (A-01, A-02).
  */
-export const apiServers: PhaseRule = (facts) => {
-  const all = apiServerPlacements(facts);
-  const noWayBack = whyNoWayBack(facts);
-  if (noWayBack) return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [noWayBack] };
-  const replaceable = all.filter(
-    (one) => one.drift !== undefined && one.condition === 'healthy' && one.aside === undefined,
-  );
-  const outdated = replaceable.filter((one) => whyNoPlugin(facts, one) === undefined);
-  const severed = all.filter((one) => one.condition === 'failing' && lacksWayToEtcd(facts, one));
-  const waiting = recoverInTurn(facts, { all, severed });
-  // Docker's restart ends by itself, so it is waited for and not reported as a blocker.
-  const restarting = all.some((one) => one.condition === 'healthy') ? [] : waiting.filter(({ one }) => mayRecover(one));
-  const held = waiting.filter((entry) => !restarting.includes(entry));
-  const left = [...replaceable, ...severed, ...waiting.map(({ one }) => one)];
-  const brought = rollOut(
-    all.filter((one) => !left.includes(one) && hasVoterOrRuns(facts, one)),
-    { atOnce: 1, atLeast: 0, blockNewSpec: (one) => whyNoPlugin(facts, one) },
-  );
-  const whyNone = outdated.length > 0 ? whyNoneMayStop(facts, all) : undefined;
-  const next =
-    whyNone === undefined ? (outdated.find((one) => !isReadyEndpoint(facts, one)) ?? outdated[0]) : undefined;
-  const replacement = next && replace(facts, next);
-  const isPutOff = replacement !== undefined && (isControlPlaneHeld(facts) || lacksApproval(facts, replacement));
-  const isDue = replacement !== undefined && (isPutOff || mayBeStopped(facts, next));
-  return {
-    ...brought,
-    // An API server whose replacement waits for approval, or for a paused node, is not withdrawn from the endpoints meanwhile.
-    steps: [
-      ...brought.steps,
-      ...endpointSteps(facts, all, isPutOff || isAlone(facts) ? undefined : next),
-      ...(isDue ? [replacement] : []),
-    ],
-    waits: [
-      ...brought.waits,
-      ...restarting.map(({ one, because }) => ({ on: `kube-apiserver on ${one.node.name}`, because })),
-    ],
-    held: [
-      ...brought.held,
-      ...severed.map((one) => holdBack(one, cutOff(one))),
-      ...held.map(({ one, because }) => ({ ...holdBack(one, because), gate: 'A-01' })),
-      ...replaceable.flatMap((one) => heldBy(one, whyNoPlugin(facts, one))),
-      ...takeTurns(outdated, whyNone),
-      ...(next !== undefined && isAlone(facts) && !isDue ? [holdBack(next, othersMayServe)] : []),
-    ],
+export const apiServers =
+  (blocks: Blocks & { recovery: Block[] }): PhaseRule =>
+  (facts) => {
+    const all = apiServerPlacements(facts);
+    const noWayBack = whyNoWayBack(facts);
+    if (noWayBack) return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [noWayBack] };
+    const blockNewSpec = firstReason(facts, blocks.newSpec);
+    const blockReplacement = firstReason(facts, blocks.replacement);
+    const blockRecovery = firstReason(facts, blocks.recovery);
+    const outdated = all.filter((one) => one.condition === 'healthy' && one.drift !== undefined && !one.aside);
+    const replaceable = outdated.filter((one) => blockNewSpec(one) === undefined);
+    const leftAlone = all.filter((one) => one.condition === 'failing' && blockRecovery(one) !== undefined);
+    const recovery = recoverInTurn(facts, { all, leftAlone, blockNewSpec });
+    const handled = [...outdated, ...leftAlone, ...recovery.delayed];
+    const brought = rollOut(
+      all.filter((one) => !handled.includes(one) && hasVoterOrRuns(facts, one)),
+      { atOnce: 1, atLeast: 0, blockNewSpec },
+    );
+    const free = replaceable.filter((one) => blockReplacement(one) === undefined);
+    const held = [
+      ...leftAlone.flatMap((one) => heldBy(one, blockRecovery(one))),
+      ...recovery.held,
+      ...outdated.flatMap((one) => heldBy(one, blockNewSpec(one))),
+      ...replaceable.flatMap((one) => heldBy(one, blockReplacement(one))).map((one) => ({ ...one, gate: 'A-01' })),
+    ];
+    return combine([brought, { ...nothing, waits: recovery.waits, held }, replaceNext(facts, all, free)]);
   };
-};
+
+/** Updates the endpoints, and replaces one of the `free` API servers once it is withdrawn from them. */
+function replaceNext(facts: Facts, all: Placement[], free: Placement[]): Contribution {
+  const next = free.find((one) => !isReadyEndpoint(facts, one)) ?? free[0];
+  if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
+  const replacement = replace(facts, next);
+  // An API server whose replacement waits for approval, or for a paused node, is not withdrawn from the endpoints meanwhile.
+  const isPutOff = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
+  const steps = endpointSteps(facts, all, isPutOff || isAlone(facts) ? undefined : next);
+  if (isPutOff || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
+  return { ...nothing, steps, held: isAlone(facts) ? [holdBack(next, othersMayServe)] : [] };
+}
 
 const othersMayServe =
   'it is the only API server that stays, and clients may still be sent to another one: the other is withdrawn from the endpoints first';
@@ -93,7 +87,8 @@ export function apiServerPlacements(facts: Facts): Placement[] {
 }
 
 /** A-01, A-02: an API server is stopped only while all others are known to be healthy. */
-function whyNoneMayStop(facts: Facts, all: Placement[]): string | undefined {
+export const untilAllApiServersServe: Block = (facts) => () => {
+  const all = apiServerPlacements(facts);
   const without = withoutForKeyChange(facts);
   const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
   if (unseen.length > 0) return `${unseen.join(', ')} can't be observed, and no API server is stopped meanwhile`;
@@ -101,17 +96,21 @@ function whyNoneMayStop(facts: Facts, all: Placement[]): string | undefined {
   if (sick) return `the API server on ${sick.node.name} does not serve, and no other is stopped meanwhile`;
   if (all.length + without.length < controlPlanes(facts.declaration).length)
     return 'not every control plane is prepared yet';
-  if (all.length > 1 && facts.observation.kubernetes.state !== 'observed')
-    return "Kubernetes can't be observed, so that the API server can't be withdrawn from the endpoints first";
-  return whyTooNew(facts);
-}
+  return undefined;
+};
+
+/** A-01: one of several API servers is withdrawn from the endpoints before it is stopped. */
+export const untilKubernetesIsObserved: Block = (facts) => () =>
+  apiServerPlacements(facts).length > 1 && facts.observation.kubernetes.state !== 'observed'
+    ? "Kubernetes can't be observed, so that the API server can't be withdrawn from the endpoints first"
+    : undefined;
 
 /** S-01, S-02: no running component may end up too many minors behind. */
-function whyTooNew({ declaration, observation, readImage }: Facts): string | undefined {
+export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
   const because = to && whyTooFar(to, runningIn(observation, readImage));
-  return because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
-}
+  return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
+};
 
 /**
  * Why the new version of a component may not even be started: an API server runs an older minor, or can't be observed and may run an older
@@ -157,18 +156,13 @@ function hasFollowed({ observation, readImage }: Facts, wanted: Version | undefi
 
 const following: Component[] = ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
 
-function takeTurns(outdated: Placement[], whyNone: string | undefined): Held[] {
-  return whyNone === undefined ? [] : outdated.map((one) => ({ ...holdBack(one, whyNone), gate: 'A-01' }));
-}
-
 const isAlone = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 
 /**
  * The only API server is never withdrawn from the endpoints: its replacement is an outage of a few seconds (A-06). But the API servers of
  * control planes that leave must be withdrawn first.
  */
-function mayBeStopped(facts: Facts, next: Placement | undefined): boolean {
-  if (next === undefined) return false;
+function mayBeStopped(facts: Facts, next: Placement): boolean {
   return isAlone(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
 }
 

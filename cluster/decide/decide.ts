@@ -2,7 +2,14 @@ import type { Component } from '../components/component.ts';
 import type { Plan } from '../plan.ts';
 import { askForApproval, openPolicyChange } from './approvals.ts';
 import { withoutClashes } from './clashes.ts';
-import { apiServers, untilApiServersAreDone, untilApiServersAreUpgraded } from './api-servers.ts';
+import {
+  apiServers,
+  untilAllApiServersServe,
+  untilApiServersAreDone,
+  untilApiServersAreUpgraded,
+  untilKubernetesIsObserved,
+  whileComponentsAreTooOld,
+} from './api-servers.ts';
 import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
 import { dnsServes } from './dns.ts';
@@ -11,7 +18,7 @@ import { openExclusions, secretsEncryption } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
 import { combine, type Contribution, type Facts, type PhaseRule } from './facts.ts';
-import { kmsPlugins } from './kms-plugins.ts';
+import { kmsPlugins, untilKmsPluginServes } from './kms-plugins.ts';
 import { firstApiServer, kubelets, kubeProxies, leaderElected, untilOthersRun } from './kubernetes-components.ts';
 import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
@@ -21,6 +28,7 @@ import { etcdRivers, rivers, untilOtherApiServersServe, whileItMayRecover } from
 import { reachability } from './reachability.ts';
 import { openDeletions, userResources } from './resources.ts';
 import { reboots } from './reboots.ts';
+import { untilEtcdRiversServes } from './recovering-api-servers.ts';
 import { repairs } from './repairs.ts';
 import { renewals } from './renewals.ts';
 import { withoutSetAside } from './set-aside.ts';
@@ -31,7 +39,8 @@ import { untilDrained } from './upgrade-drains.ts';
 /*
  * The policy, in the order of work. Every rule is asked in every round, and the steps that they plan run side by side: a step that has to
  * wait is planned in a later round. `newSpec` lists what keeps a component's new spec off a node, `replacement` what keeps a running
- * container from being replaced. Beyond that, `rollOut` gives each new spec to one node first, and to others once it is healthy there.
+ * container from being replaced, `recovery` what keeps a failing API server from being replaced. Beyond that, `rollOut` gives each new
+ * spec to one node first, and to others once it is healthy there.
  */
 
 /** No component is newer than an API server (S-02), and API servers are replaced first (S-03). */
@@ -62,7 +71,11 @@ const beforeEtcd: Rules<BeforeEtcd> = {
 
 const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 11. Run API servers, one at a time: each is withdrawn from the endpoints first, and stopped only while all others serve (A-01, A-02).
-  'kube-apiserver': apiServers,
+  'kube-apiserver': apiServers({
+    newSpec: [untilKmsPluginServes],
+    replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld],
+    recovery: [untilEtcdRiversServes],
+  }),
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
   kubernetesObservability,
   firstApiServer,

@@ -5,7 +5,8 @@ import { kmsServerCipher } from '../encryption/cipher.ts';
 import { ciphersOf } from '../encryption/key-change.ts';
 import { givenCiphers } from '../encryption/serving.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import { placements, usableNode, type Facts, type PhaseRule, type Placement } from './facts.ts';
+import type { Block } from './blocks.ts';
+import { placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
 import { hasWantedSpec, sayHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
@@ -21,17 +22,17 @@ export const kmsPlugins: PhaseRule = (facts) => {
 
 const asWait = ({ node = '', because }: Blocker): Wait => ({ on: `vault-kms on ${node}`, because });
 
-/** Why an API server that uses the plugin is not started yet: without the plugin it could read no Secret. */
-export function whyNoPlugin(facts: Facts, { node, container, drift }: Placement): string | undefined {
-  if (container !== undefined && drift === undefined) return undefined;
-  if (!isPluginWanted(facts)) return undefined;
+/** An API server that uses the plugin is not started before the plugin of its node is healthy: it could read no Secret. */
+export const untilKmsPluginServes: Block = (facts) => (server) => {
+  if (hasWantedSpec(server) || !isPluginWanted(facts)) return undefined;
+  const { node } = server;
   const [plugin] = placements(facts, 'vault-kms', [node]);
   if (plugin?.condition === 'healthy' && hasWantedSpec(plugin)) return undefined;
   const said = plugin?.container?.lastLog?.at(-1);
   const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? sayHealth(plugin));
   const words = said === undefined ? '' : `; its last log line: ${said}`;
   return `waiting for vault-kms on ${node.name}: ${state}${words}${isDeclared(facts, node) ? '' : leftTooSoon}`;
-}
+};
 
 const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean => runs(declaration, node, 'vault-kms');
 

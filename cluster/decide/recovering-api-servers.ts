@@ -1,21 +1,29 @@
-import { placements, type Facts, type Placement } from './facts.ts';
-import { whyNoPlugin } from './kms-plugins.ts';
+import type { Wait } from '../plan.ts';
+import type { Block } from './blocks.ts';
+import { placements, type Facts, type Held, type Placement } from './facts.ts';
 import { mayRecover } from './placement.ts';
+import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
-/**
- * Whether this API server lacks a healthy etcd-rivers. The API server will recover as soon as etcd-rivers does, possibly while the API
- * server is being replaced (A-02).
- */
-export function lacksWayToEtcd(facts: Facts, { node }: Placement): boolean {
-  return !placements(facts, 'etcd-rivers', [node]).some((one) => one.condition === 'healthy');
-}
-
-export const cutOff = ({ node }: Placement): string => `waiting for etcd-rivers on ${node.name}`;
+/** A-02: an API server without a healthy etcd-rivers recovers as soon as etcd-rivers does, possibly while it is being replaced. */
+export const untilEtcdRiversServes: Block =
+  (facts) =>
+  ({ node }) => {
+    const [proxy] = placements(facts, 'etcd-rivers', [node]);
+    return proxy?.condition === 'healthy' ? undefined : `waiting for etcd-rivers on ${node.name}`;
+  };
 
 interface ApiServers {
   all: Placement[];
-  severed: Placement[];
+  leftAlone: Placement[];
+  blockNewSpec: ReturnType<Block>;
+}
+
+interface Recovery {
+  /** API servers that are not replaced yet. Each has an entry in `waits` or in `held`. */
+  delayed: Placement[];
+  waits: Wait[];
+  held: Held[];
 }
 
 /**
@@ -23,14 +31,19 @@ interface ApiServers {
  * would then be stopped while it has clients. So they are replaced one at a time, those in a crash loop first. Each is withdrawn from the
  * endpoints first, unless no API server is healthy and the endpoints can't be written (A-01, A-03).
  */
-export function recoverInTurn(facts: Facts, { all, severed }: ApiServers): { one: Placement; because: string }[] {
-  const recovering = all.filter(mayComeBack).filter((one) => !severed.includes(one));
-  const able = recovering.filter((one) => whyNoPlugin(facts, one) === undefined);
+export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: ApiServers): Recovery {
+  const recovering = all.filter((one) => mayComeBack(one) && !leftAlone.includes(one));
+  const able = recovering.filter((one) => blockNewSpec(one) === undefined);
   const [first] = able.toSorted((a, b) => restarts(b) - restarts(a));
-  return recovering.flatMap((one) => {
-    const because = whyNotYet(facts, { one, first: first ?? one, all });
-    return because === undefined ? [] : [{ one, because }];
-  });
+  const recovery: Recovery = { delayed: [], waits: [], held: [] };
+  for (const one of recovering) {
+    const { as, because } = delayOf(facts, { one, first: first ?? one, all });
+    if (because === undefined) continue;
+    recovery.delayed.push(one);
+    if (as === 'wait') recovery.waits.push({ on: `kube-apiserver on ${one.node.name}`, because });
+    else recovery.held.push({ ...holdBack(one, because), gate: 'A-01' });
+  }
+  return recovery;
 }
 
 interface Turn {
@@ -39,13 +52,16 @@ interface Turn {
   all: Placement[];
 }
 
-function whyNotYet(facts: Facts, { one, first, all }: Turn): string | undefined {
-  if (first !== one) return `waiting for the API server on ${first.node.name}: this one may recover by itself`;
-  if (all.some((one) => one.condition === 'healthy')) return whyNotWithdrawn(facts, one.node.name);
-  // It can't be withdrawn, and is likely to be the first API server that is healthy again.
-  return mayRecover(one)
-    ? `Docker is restarting the API server on ${one.node.name}, and no other is healthy`
-    : undefined;
+function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'; because: string | undefined } {
+  const { name } = one.node;
+  const someServes = all.some(({ condition }) => condition === 'healthy');
+  // Docker's restart ends by itself, so it is waited for and not reported as a blocker.
+  const as = !someServes && mayRecover(one) ? 'wait' : 'hold';
+  if (first !== one)
+    return { as, because: `waiting for the API server on ${first.node.name}: this one may recover by itself` };
+  // This API server can't be withdrawn, and is likely to be the first that is healthy again.
+  if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
+  return { as, because: someServes ? whyNotWithdrawn(facts, name) : undefined };
 }
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;

@@ -1,6 +1,7 @@
 import { inSchedules, inTest, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
+const policy = 'cluster/decide/decide.ts';
 const recovering = 'cluster/decide/recovering-api-servers.ts';
 
 /** Guards of API servers and of roll-outs. */
@@ -10,9 +11,9 @@ export const apiServerGuards: Mutant[] = [
       'A-01',
       'an API server stops only while all others serve',
       {
-        file: apiServers,
-        find: 'outdated.length > 0 ? whyNoneMayStop(facts, all) : undefined',
-        put: 'undefined as string | undefined',
+        file: policy,
+        find: 'replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld]',
+        put: 'replacement: []',
       },
     ],
     [
@@ -23,16 +24,12 @@ export const apiServerGuards: Mutant[] = [
     [
       'A-01',
       'an API server that may come back is withdrawn before it is replaced',
-      { file: recovering, find: 'return whyNotWithdrawn(facts, one.node.name);', put: 'return undefined;' },
+      { file: recovering, find: 'whyNotWithdrawn(facts, name)', put: 'undefined' },
     ],
     [
       'A-02',
       'an API server without its etcd-rivers is left alone',
-      {
-        file: apiServers,
-        find: "one.condition === 'failing' && lacksWayToEtcd(facts, one)",
-        put: "one.condition === 'failing' && one.component === 'etcd'",
-      },
+      { file: policy, find: 'recovery: [untilEtcdRiversServes]', put: 'recovery: []' },
       {
         file: recovering,
         find: "['failing', 'restarting'].includes(one.condition)",
@@ -43,7 +40,7 @@ export const apiServerGuards: Mutant[] = [
       'A-02',
       'etcd-rivers stops only while all other API servers serve',
       {
-        file: 'cluster/decide/decide.ts',
+        file: policy,
         find: 'replacement: [untilOtherApiServersServe]',
         put: 'replacement: []',
       },
@@ -94,7 +91,7 @@ export const apiServerGuards: Mutant[] = [
       [
         'A-03',
         'API servers that may come back are replaced one after the other',
-        { file: recovering, find: 'if (first !== one) return', put: 'if (first.component === "etcd") return' },
+        { file: recovering, find: 'if (first !== one)', put: 'if (first.component === "etcd")' },
       ],
     ],
   ),
