@@ -1,9 +1,8 @@
-import { wrapsByVault } from '../declaration/encryption-provider.ts';
-import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
+import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { components, namingOf, type Component } from './component.ts';
 import { containerOf } from './container.ts';
-import type { ComponentDefinition, ComponentPlace } from './definition.ts';
+import type { ComponentDefinition, ComponentPlace, ComponentSwitches } from './definition.ts';
 import { etcdRivers } from './etcd-rivers.ts';
 import { etcd } from './etcd.ts';
 import { kubeApiserver } from './kube-apiserver.ts';
@@ -42,17 +41,13 @@ export function componentSpec({ component, ...place }: ComponentPlace & { compon
 }
 
 /** The components that a node runs, in the order in which they are started. */
-export function componentsOf(declaration: Running, node: NodeDeclaration): Component[] {
+export function componentsOf(declaration: ComponentSwitches, node: NodeDeclaration): Component[] {
   return components.filter((component) => runs(declaration, node, component));
 }
 
-type Running = Pick<Declaration, 'options' | 'secrets_encryption'>;
-
 /** Whether a node should run this component. */
-export function runs(declaration: Running, node: NodeDeclaration, component: Component): boolean {
-  const { options } = declaration;
-  if (component === 'vault-kms') return node.control_plane && wrapsByVault(declaration);
-  if (component === 'kube-proxy') return !options['kube-proxy'].disable;
-  if (component === 'etcd-rivers') return node.control_plane || options['etcd-rivers'].on_workers;
+export function runs(declaration: ComponentSwitches, node: NodeDeclaration, component: Component): boolean {
+  const rule = definitions[component].runs;
+  if (rule !== 'always') return rule(declaration, node);
   return node.control_plane || namingOf[component].runsOn === 'every node';
 }

@@ -3,6 +3,7 @@ import type { Images } from '../declaration/images.ts';
 import type { Options } from '../declaration/service-options.ts';
 
 interface Naming {
+  /** Where the component runs, unless `runs` in its definition chooses other nodes. */
   runsOn: 'every node' | 'control planes';
   /** The component's field of `options` in cluster.yaml. */
   options: keyof Options;

@@ -8,11 +8,16 @@ import type { ComponentSpec } from './spec.ts';
 
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */
 export interface ComponentDefinition {
+  /** Whether a node runs the component. `always` means all nodes that `runsOn` names (component.ts), in clusters that exist, too. */
+  runs: 'always' | ((declaration: ComponentSwitches, node: NodeDeclaration) => boolean);
   /** @throws RangeError for etcd without a membership, and for vault-kms without Vault's address: no container can be defined */
   parts(place: ComponentPlace): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
   /** The health port. Components without one count as healthy while they run; etcd and API servers are checked in other ways. */
   healthPort: 'none' | ((place: Pick<ComponentPlace, 'declaration' | 'node'>) => HealthPort);
 }
+
+/** The parts of a declaration that turn components on and off. */
+export type ComponentSwitches = Pick<Declaration, 'options' | 'secrets_encryption'>;
 
 export interface ComponentPlace {
   declaration: Declaration;

@@ -12,6 +12,7 @@ const directory = '/etc/rivers/etcd-rivers';
  * belongs to no etcd user: no worker may hold a certificate that can read Kubernetes' keys.
  */
 export const etcdRivers: ComponentDefinition = {
+  runs: ({ options }, node) => node.control_plane || options['etcd-rivers'].on_workers,
   healthPort: 'none',
   parts({ declaration }) {
     const text = proxyConfiguration({

@@ -32,6 +32,7 @@ export function etcdDataDirectory(declaration: Pick<Declaration, 'options'>, dir
 
 /** The etcd member of a control plane; its name is the node's address, as in CKE's runbooks. */
 export const etcd: ComponentDefinition = {
+  runs: 'always',
   healthPort: 'none',
   parts({ declaration, node, membership }) {
     if (membership === undefined) throw new RangeError(`the etcd of ${node.name} needs a membership`);

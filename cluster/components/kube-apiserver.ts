@@ -22,6 +22,7 @@ const own = '/etc/kubernetes/apiserver';
  * CKE did.
  */
 export const kubeApiserver: ComponentDefinition = {
+  runs: 'always',
   healthPort: 'none',
   parts({ declaration, node, ciphers }) {
     const options = declaration.options['kube-api'];

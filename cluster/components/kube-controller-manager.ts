@@ -11,6 +11,7 @@ const pair = `${directory}/controller-manager`;
 
 /** The controller-manager of a control plane. It uses the same certificate as a client and for its health port. */
 export const kubeControllerManager: ComponentDefinition = {
+  runs: 'always',
   healthPort: ({ declaration }) =>
     tlsHealthPort(ports.controllerManager, declaration.options['kube-controller-manager']),
   parts({ declaration, node }) {

@@ -14,6 +14,7 @@ const configuration = `${directory}/config.yml`;
 
 /** kube-proxy of a node, unless the declaration disables it. */
 export const kubeProxy: ComponentDefinition = {
+  runs: ({ options }) => !options['kube-proxy'].disable,
   healthPort({ declaration, node }) {
     const address = optionsOf(declaration, node)['kube-proxy'].config?.['metricsBindAddress'];
     return { scheme: 'http', port: ports.proxyHealth, path: '/healthz', from: reachOf(address) };

@@ -12,6 +12,7 @@ const pair = `${directory}/scheduler`;
 
 /** The scheduler of a control plane. It uses the same certificate as a client and for its health port. */
 export const kubeScheduler: ComponentDefinition = {
+  runs: 'always',
   healthPort: ({ declaration }) => tlsHealthPort(ports.scheduler, declaration.options['kube-scheduler']),
   parts({ declaration, node }) {
     const certificate = certificateRequest({ kind: 'scheduler', declaration, node });

@@ -14,6 +14,7 @@ import type { BindMount, FileSpec } from './spec.ts';
  * and taints (cluster/node-attributes): a kubelet could only add them when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
+  runs: 'always',
   healthPort({ declaration, node }) {
     const { extra_args, config } = optionsOf(declaration, node).kubelet;
     const address = flagValue(extra_args, 'healthz-bind-address') ?? config?.['healthzBindAddress'];

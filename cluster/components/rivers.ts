@@ -11,6 +11,7 @@ const configuration = '/etc/rivers/rivers/haproxy.cfg';
 
 /** rivers proxies 127.0.0.1:16443 on each node to an API server that is ready. */
 export const rivers: ComponentDefinition = {
+  runs: 'always',
   healthPort: 'none',
   parts({ declaration }) {
     const text = proxyConfiguration({

@@ -1,4 +1,5 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
+import { wrapsByVault } from '../declaration/encryption-provider.ts';
 import { bind, fileRoot } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
 import { ports } from './endpoint.ts';
@@ -32,6 +33,7 @@ export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vaul
  * network the plugin could not reach Vault while Docker's NAT rules are missing, and a starting API server needs Vault.
  */
 export const vaultKms: ComponentDefinition = {
+  runs: (declaration, node) => node.control_plane && wrapsByVault(declaration),
   // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so that a
   // firewall can close the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),

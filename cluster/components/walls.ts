@@ -9,9 +9,12 @@ import type { BindMount, ComponentSpec } from './spec.ts';
 export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
   const { visibleFiles, capabilities } = defaultsOf(generation);
   if (visibleFiles === 'of all components') return spec;
-  const kept = capabilities[spec.component];
+  const kept = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
   const mounts = spec.container.mounts.flatMap((mount) => (mount.destination === spec.root ? ownFiles(spec) : [mount]));
-  return { ...spec, container: { ...spec.container, mounts, ...(kept && { capabilities: kept }) } };
+  return {
+    ...spec,
+    container: { ...spec.container, mounts, ...(kept !== 'as Docker has them' && { capabilities: kept }) },
+  };
 }
 
 /**

@@ -5,13 +5,17 @@ import { minorOf, parseVersion, type Version } from '../declaration/versions.ts'
 import type { Observation } from '../observation.ts';
 
 /** How many minors a component may be behind the newest API server (S-01, S-02), and etcd behind its newest member (S-05). */
-const mostBehind: Partial<Record<Component, number>> = {
+const mostBehind: Record<Component, number> = {
   'kube-apiserver': 1,
   'kube-controller-manager': 1,
   'kube-scheduler': 1,
   kubelet: 3,
   'kube-proxy': 3,
   etcd: 1,
+  // The versions of these components follow neither Kubernetes nor etcd.
+  rivers: Infinity,
+  'etcd-rivers': Infinity,
+  'vault-kms': Infinity,
 };
 
 /** A component that runs on a node, with its version. */
@@ -46,7 +50,7 @@ export function whyTooFar(to: Version, running: Running[]): string | undefined {
   for (const { node, component, version } of running) {
     const is = parseVersion(version ?? '');
     const allowed = mostBehind[component];
-    if (is === undefined || allowed === undefined || is.major !== to.major || to.minor - is.minor <= allowed) continue;
+    if (is === undefined || is.major !== to.major || to.minor - is.minor <= allowed) continue;
     const distance = `${to.minor - is.minor} minors behind ${minorOf(to)}, and at most ${allowed} are allowed`;
     return `${component} on ${node} runs ${version}: it would be ${distance}`;
   }

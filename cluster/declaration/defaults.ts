@@ -7,10 +7,8 @@ export interface Defaults {
   options: { [Name in keyof Options]?: DefaultSettings };
   /** Which of our files on a node are visible to a component's container. */
   visibleFiles: 'of all components' | 'of its own';
-  /**
-   * Linux capabilities of a component's container, which can't gain others. Components without an entry have Docker's default capabilities.
-   */
-  capabilities: { [Name in Component]?: Capability[] };
+  /** Linux capabilities of each component's container, which can't gain others. */
+  capabilities: 'as Docker has them' | Record<Component, Capability[] | 'as Docker has them'>;
   /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;
   /** Group of a kubeconfig that is issued without `--group`. `system:masters` has all rights, whatever RBAC says. */
@@ -58,7 +56,12 @@ rules:
 `;
 
 const generations: readonly [Defaults, ...Defaults[]] = [
-  { options: {}, visibleFiles: 'of all components', capabilities: {}, administrators: 'system:masters' },
+  {
+    options: {},
+    visibleFiles: 'of all components',
+    capabilities: 'as Docker has them',
+    administrators: 'system:masters',
+  },
   {
     options: {
       etcd: { extra_args: [`--cipher-suites=${aeadCipherSuites.join(',')}`] },
@@ -91,7 +94,6 @@ const generations: readonly [Defaults, ...Defaults[]] = [
       },
     },
     visibleFiles: 'of its own',
-    // kubelet and kube-proxy are privileged: they set up mounts, cgroups and the kernel's network.
     capabilities: {
       // HAProxy switches to another user once it has read its keys.
       rivers: ['SETGID', 'SETUID'],
@@ -102,6 +104,9 @@ const generations: readonly [Defaults, ...Defaults[]] = [
       'kube-apiserver': ['NET_BIND_SERVICE'],
       'kube-controller-manager': [],
       'kube-scheduler': [],
+      // kubelet and kube-proxy are privileged: they set up mounts, cgroups and the kernel's network.
+      kubelet: 'as Docker has them',
+      'kube-proxy': 'as Docker has them',
     },
     podSecurity: { enforce: 'privileged', audit: 'baseline', warn: 'baseline' },
     administrators: boundAdministrators,

@@ -1,4 +1,4 @@
-import { gone, inUpkeep, type Mutant } from './mutant.ts';
+import { inUpkeep, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
 const changes = 'cluster/declaration/changes.ts';
@@ -34,7 +34,11 @@ export const versionGuards: Mutant[] = inUpkeep([
   [
     'S-02',
     'controller-managers and schedulers are not left behind when API servers go on',
-    { file: skew, find: "'kube-controller-manager': 1,\n  'kube-scheduler': 1,", put: '' },
+    {
+      file: skew,
+      find: "'kube-controller-manager': 1,\n  'kube-scheduler': 1,",
+      put: "'kube-controller-manager': 9,\n  'kube-scheduler': 9,",
+    },
   ],
   [
     'S-03',
@@ -47,5 +51,5 @@ export const versionGuards: Mutant[] = inUpkeep([
     'no way back to an older minor',
     { file: changes, find: 'compareVersions(wanted, is) < 0', put: 'compareVersions(wanted, is) < -9' },
   ],
-  ['S-05', 'no etcd member is left more than one minor behind', gone({ file: skew, find: 'etcd: 1,' })],
+  ['S-05', 'no etcd member is left more than one minor behind', { file: skew, find: 'etcd: 1,', put: 'etcd: 9,' }],
 ]);
