@@ -8,7 +8,7 @@ export const oneWriter: Mutant[] = inSchedules([
   [
     'E-02',
     'the fence before a container is made',
-    gone({ file: containers, after: 'if (standing !== undefined) await clear', find: 'await fence.mayAct(mandate);' }),
+    gone({ file: containers, after: 'await removeOldContainer(', find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-02',
@@ -25,8 +25,8 @@ export const oneWriter: Mutant[] = inSchedules([
     'a container that stands already with the wanted spec is adopted',
     {
       file: containers,
-      find: 'standing.id !== mandate.containerId && isWanted(spec, standing)',
-      put: "standing.id === ''",
+      find: 'existing.id !== mandate.containerId && isWanted(spec, existing)',
+      put: "existing.id === ''",
     },
   ],
   [
