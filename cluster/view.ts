@@ -155,14 +155,14 @@ function leftOn(seen: Observation['nodes'][string] | undefined, declared: Compon
   return components.filter((one) => !declared.includes(one) && seen.containers[one]?.spec !== undefined);
 }
 
-interface Machine {
+interface ViewedNode {
   node: NodeDeclaration;
   seen: Observation['nodes'][string] | undefined;
   observation: Observation;
 }
 
 /** A node that is to be cleaned. No component is wanted there, so none is shown as different. */
-function viewLeaving({ node, seen, observation }: Machine): NodeView {
+function viewLeaving({ node, seen, observation }: ViewedNode): NodeView {
   const standing = seen?.state === 'observed' ? components.map((one) => [one, seen.containers[one]] as const) : [];
   return {
     ...viewMachine({ node, seen, observation }),
@@ -172,7 +172,7 @@ function viewLeaving({ node, seen, observation }: Machine): NodeView {
   };
 }
 
-function viewMachine({ node, seen, observation }: Machine): Omit<NodeView, 'components'> {
+function viewMachine({ node, seen, observation }: ViewedNode): Omit<NodeView, 'components'> {
   const registered = kubernetesNode(observation, node.name);
   return {
     name: node.name,

@@ -27,7 +27,7 @@ export type NodeCertificateKind =
 /** Longest lifetime, in hours (ten years): no certificate outlives its CA. */
 const longestHours = 87_600;
 
-type Facts = Pick<Declaration, 'certificates' | 'service_subnet' | 'options' | 'trust'>;
+type CertificateSettings = Pick<Declaration, 'certificates' | 'service_subnet' | 'options' | 'trust'>;
 
 /** Kinds of certificates that name a person, an application or a Service. The caller has to pass that name. */
 type NamedKind = 'admin' | 'etcd-user' | 'webhook';
@@ -35,11 +35,11 @@ type NamedKind = 'admin' | 'etcd-user' | 'webhook';
 type ClientKind = Exclude<CertificateKind, NodeCertificateKind | NamedKind>;
 
 export type CatalogueEntry =
-  | { kind: NodeCertificateKind; declaration: Facts; node: NodeDeclaration }
-  | { kind: ClientKind; declaration: Facts; node?: NodeDeclaration }
-  | { kind: 'webhook'; declaration: Facts; service: { namespace: string; name: string } }
-  | { kind: 'etcd-user'; declaration: Facts; user: string; ttlHours?: number }
-  | { kind: 'admin'; declaration: Facts; user?: string; groups?: readonly string[]; ttlHours?: number };
+  | { kind: NodeCertificateKind; declaration: CertificateSettings; node: NodeDeclaration }
+  | { kind: ClientKind; declaration: CertificateSettings; node?: NodeDeclaration }
+  | { kind: 'webhook'; declaration: CertificateSettings; service: { namespace: string; name: string } }
+  | { kind: 'etcd-user'; declaration: CertificateSettings; user: string; ttlHours?: number }
+  | { kind: 'admin'; declaration: CertificateSettings; user?: string; groups?: readonly string[]; ttlHours?: number };
 
 /**
  * The desired certificate of a kind: subject, SANs, usages and lifetime. SANs are exactly the declared identities (C-04). Lifetimes come
@@ -135,7 +135,7 @@ function nodeCertificate(
   };
 }
 
-function dnsNames(kind: NodeCertificateKind, declaration: Facts): string[] {
+function dnsNames(kind: NodeCertificateKind, declaration: CertificateSettings): string[] {
   const services: Record<NodeCertificateKind, string[]> = {
     'etcd-server': ['localhost', 'cke-etcd', 'cke-etcd.kube-system', 'cke-etcd.kube-system.svc'],
     'etcd-peer': [],

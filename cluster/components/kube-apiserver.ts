@@ -42,7 +42,7 @@ export const kubeApiserver: ComponentDefinition = {
         ],
         mounts: [fileRoot('/etc/kubernetes'), ...auditMounts(options), ...kmsMounts(ciphers)],
         tmpfs: ['/run/kubernetes'],
-        stop_seconds: 30 + drainSeconds(declaration),
+        stop_seconds: 30 + shutdownDelaySeconds(declaration),
       },
       root: '/etc/kubernetes',
       files: [
@@ -81,7 +81,7 @@ function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclarati
  * (A-01).
  */
 function drainArgs(declaration: Declaration): string[] {
-  const seconds = drainSeconds(declaration);
+  const seconds = shutdownDelaySeconds(declaration);
   return [endWatches, ...(seconds === 0 ? [] : [`--shutdown-delay-duration=${seconds}s`])];
 }
 
@@ -91,7 +91,7 @@ function drainArgs(declaration: Declaration): string[] {
 const endWatches = '--shutdown-watch-termination-grace-period=5s';
 
 /** Seconds that a stopping API server keeps serving. The only API server of a cluster exits at once: no other could take over. */
-function drainSeconds(declaration: Declaration): number {
+function shutdownDelaySeconds(declaration: Declaration): number {
   return controlPlanes(declaration).length === 1 ? 0 : declaration.update_strategy.api_server_drain_seconds;
 }
 

@@ -3,7 +3,7 @@ import { componentSpec } from '../components/component-spec.ts';
 import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { demands } from './approvals.ts';
-import { familyOf } from './risk.ts';
+import { productOf } from './risk.ts';
 
 type Part = (declaration: Declaration) => unknown;
 
@@ -27,7 +27,7 @@ export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[]
     case 'remove-node':
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':
-      return [({ images }) => Object.entries(images).filter(([image]) => familyOf(image) === target)];
+      return [({ images }) => Object.entries(images).filter(([image]) => productOf(image) === target)];
     // Outages happen only if there is a single API server, or too few etcd members.
     case 'run-component':
       return specOf('kube-apiserver');

@@ -1,5 +1,5 @@
 import { controlPlanes, controlPlaneNames } from '../declaration/nodes.ts';
-import { majorityProblems, overlapProblems } from '../declaration/changes.ts';
+import { majorityProblems, tooFewStayProblems } from '../declaration/changes.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { problemAt, type Problem } from '../declaration/problem.ts';
 import { quorum } from '../etcd/quorum.ts';
@@ -72,7 +72,7 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
   const after = controlPlaneNames(wished);
-  return overlapProblems({
+  return tooFewStayProblems({
     present: voters.length,
     what: 'members of etcd',
     leaving: voters.flatMap(({ node }) => (after.includes(node) ? [] : node)).toSorted(),

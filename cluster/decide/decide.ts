@@ -24,7 +24,7 @@ import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
 import { planOf } from './plan-of.ts';
 import { prepare } from './prepare.ts';
-import { etcdRivers, rivers, untilOtherApiServersServe, whileItMayRecover } from './proxies.ts';
+import { rollOutEtcdRivers, rollOutRivers, untilOtherApiServersServe, whileItMayRecover } from './proxies.ts';
 import { reachability } from './reachability.ts';
 import { openDeletions, userResources } from './resources.ts';
 import { reboots } from './reboots.ts';
@@ -53,9 +53,9 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   // 2. Check new nodes, and give them their images and the file container. Nothing else touches a node before that.
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
-  rivers,
+  rivers: rollOutRivers,
   // 4. Run etcd-rivers, on one control plane at a time: its API server loses etcd meanwhile.
-  'etcd-rivers': etcdRivers({ newSpec: [whileItMayRecover], replacement: [untilOtherApiServersServe] }),
+  'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileItMayRecover], replacement: [untilOtherApiServersServe] }),
   // 5. Run the KMS plugin, one at a time, before the API servers that ask it for the keys of Secrets.
   'vault-kms': kmsPlugins,
   // 6. Renew certificates that need no restart: an expired one may be why etcd or an API server does not serve.

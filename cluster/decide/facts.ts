@@ -148,7 +148,7 @@ function placementOn(facts: Facts, component: Component, node: NodeDeclaration):
   return { node, component, container, condition: conditionOf(container), drift: undefined, aside, ...difference };
 }
 
-interface Standing {
+interface ObservedContainer {
   node: NodeDeclaration;
   component: Component;
   container: ContainerObservation;
@@ -156,10 +156,10 @@ interface Standing {
 }
 
 /** How the container differs from the wanted spec, and whether new files are enough or the container has to be recreated. */
-function differenceOf(facts: Facts, standing: Standing): Pick<Placement, 'drift' | 'renewal'> {
-  const drift = driftOf(facts, standing);
+function differenceOf(facts: Facts, observed: ObservedContainer): Pick<Placement, 'drift' | 'renewal'> {
+  const drift = driftOf(facts, observed);
   if (drift !== undefined) return { drift };
-  const { node, component, container, seen } = standing;
+  const { node, component, container, seen } = observed;
   const { declaration, observation } = facts;
   const why =
     seen.damage?.[component] ??
@@ -182,7 +182,7 @@ function differenceOf(facts: Facts, standing: Standing): Pick<Placement, 'drift'
 
 function driftOf(
   { declaration, observation, compare = driftOnNode }: Facts,
-  { node, component, container }: Standing,
+  { node, component, container }: ObservedContainer,
 ): string | undefined {
   const wanted = wantedSpec({ declaration, observation, node }, component);
   if (wanted === undefined) return undefined;

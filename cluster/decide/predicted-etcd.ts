@@ -40,7 +40,7 @@ export function bornEtcd(draft: Draft): void {
 export function addedMember(draft: Draft, name: string): void {
   const node = nodeNamed(draft.declaration, name);
   if (node === undefined) return;
-  changeMembership(draft, name, { directory: 'predicted', memberId: `predicted-${name}`, state: 'first-start' });
+  setMembership(draft, name, { directory: 'predicted', memberId: `predicted-${name}`, state: 'first-start' });
   changeMembers(draft, (members) => [
     ...members.filter((one) => one.node !== name),
     member(name, node.address, 'learner'),
@@ -51,7 +51,7 @@ export function addedMember(draft: Draft, name: string): void {
 export function settledMember(draft: Draft, name: string): void {
   const membership = predictedMembership(draft, name);
   if (membership === undefined) return;
-  changeMembership(draft, name, { ...membership, state: 'settled' });
+  setMembership(draft, name, { ...membership, state: 'settled' });
   withContainer(draft, name, 'etcd');
 }
 
@@ -67,7 +67,7 @@ export function promotedMember(draft: Draft, id: string): void {
 export function removedMember(draft: Draft, id: string, name: string): void {
   const membership = predictedMembership(draft, name);
   changeMembers(draft, (members) => members.filter((one) => one.id !== id));
-  if (membership !== undefined) changeMembership(draft, name, { ...membership, state: 'removed' });
+  if (membership !== undefined) setMembership(draft, name, { ...membership, state: 'removed' });
 }
 
 export function retiredMember(draft: Draft, name: string): void {
@@ -90,7 +90,7 @@ function predictedMembership({ observation }: Draft, name: string): Membership |
   return etcd.state === 'never' ? undefined : etcd.memberships[name];
 }
 
-function changeMembership({ observation: { records } }: Draft, name: string, membership: Membership): void {
+function setMembership({ observation: { records } }: Draft, name: string, membership: Membership): void {
   if (records.etcd.state === 'never') return;
   records.etcd = { ...records.etcd, memberships: { ...records.etcd.memberships, [name]: membership } };
 }

@@ -7,13 +7,13 @@ import { isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /** Rolls rivers out to every node. */
-export const rivers: PhaseRule = (facts) => {
+export const rollOutRivers: PhaseRule = (facts) => {
   const { nodes, update_strategy } = facts.declaration;
   return rollOut(placements(facts, 'rivers', nodes), { atOnce: update_strategy.max_concurrent_updates });
 };
 
 /** Rolls etcd-rivers out to control planes, whose API servers need it, and to workers if `on_workers` is set. */
-export const etcdRivers =
+export const rollOutEtcdRivers =
   (onControlPlanes: Blocks): PhaseRule =>
   (facts) => {
     const { declaration } = facts;

@@ -116,7 +116,7 @@ function upgrade(step: Step, { node }: Target, facts: Facts): Risk[] {
   const to = versionOf(wanted);
   const from = versionOf(made) ?? versionElsewhere(facts, component, to);
   if (from === undefined || to === undefined || from === to) return [];
-  const target = familyOf(namingOf[component].image);
+  const target = productOf(namingOf[component].image);
   const subject = { kind: 'upgrade', target, from, to };
   return [{ risk: 'version-upgrade', subject, because: `${target} goes from ${from} to ${to}` }];
 }
@@ -135,7 +135,7 @@ function replacedComponent(step: Step): Component | undefined {
 }
 
 /** Name of the product that is upgraded with an image. */
-export function familyOf(image: string): string {
+export function productOf(image: string): string {
   return image.startsWith('kube') ? 'kubernetes' : image;
 }
 

@@ -14,7 +14,7 @@ import { compareVersions, minorOf, parseVersion } from './versions.ts';
 export function judgeChange(accepted: Declaration, wished: Declaration): Problem[] {
   return [
     ...immutableProblems(accepted, wished),
-    ...versionProblems(accepted, wished),
+    ...upgradeProblems(accepted, wished),
     ...majorityProblems(accepted, wished),
     ...nameProblems(accepted, wished),
     ...identityProblems(accepted, wished),
@@ -107,7 +107,7 @@ interface VersionChange {
 }
 
 /** Kubernetes and etcd go up one minor at a time, and never down (D-09, S-03, S-04, S-05). */
-function versionProblems(accepted: Declaration, wished: Declaration): Problem[] {
+function upgradeProblems(accepted: Declaration, wished: Declaration): Problem[] {
   return [
     {
       steps: ['kubernetes_version'],
@@ -164,7 +164,7 @@ export function majorityProblems(accepted: Declaration, wished: Declaration): Pr
   const after = new Set(controlPlanes(wished).map(({ address }) => address));
   const leaving = before.filter(({ address }) => !after.has(address)).map(({ name }) => name);
   const otherwise = 'replace one control plane at a time and wait for converged in between';
-  return overlapProblems({ present: before.length, what: 'control planes', leaving, otherwise });
+  return tooFewStayProblems({ present: before.length, what: 'control planes', leaving, otherwise });
 }
 
 interface Overlap {
@@ -177,7 +177,7 @@ interface Overlap {
 }
 
 /** D-04: a majority of the present control planes has to stay. */
-export function overlapProblems({ present, what, leaving, otherwise }: Overlap): Problem[] {
+export function tooFewStayProblems({ present, what, leaving, otherwise }: Overlap): Problem[] {
   const staying = present - leaving.length;
   const needed = quorum(present);
   if (staying >= needed) return [];

@@ -9,9 +9,9 @@ import { nearest } from './suggestion.ts';
 import { minorsUpTo, parseVersion } from './versions.ts';
 
 /** The components that know Kubernetes' feature gates. */
-const components = ['kube-api', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'kubelet'] as const;
+const withFeatureGates = ['kube-api', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'kubelet'] as const;
 
-type KubernetesComponent = (typeof components)[number];
+type KubernetesComponent = (typeof withFeatureGates)[number];
 
 type Settings = Partial<Record<KubernetesComponent, { extra_args: string[]; config?: ConfigDocument }>>;
 
@@ -23,7 +23,7 @@ export function withdrawnProblems({ fields: { kubernetes_version, options, pools
     ...pools.map((settings, index) => ({ steps: ['pools', index], settings })),
   ];
   return places.flatMap(({ steps, settings }) =>
-    components.flatMap((component) => {
+    withFeatureGates.flatMap((component) => {
       const { extra_args: entries = [], config } = settings[component] ?? {};
       return [
         ...entries.flatMap((entry, index) =>

@@ -4,7 +4,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import type { Observation } from '../observation.ts';
 import { sayCipher, writingCipher, type EncryptionRecord, type KeyChange } from './key-change.ts';
 
-interface Looked {
+interface ExclusionFacts {
   declaration: Declaration;
   observation: Observation;
   approvals: ApprovalFacts;
@@ -14,7 +14,7 @@ interface Looked {
  * Approval requests to continue a key change without API servers that can't be observed, one request per node. From the stage `rewriting`
  * on, before the old key is dropped, the change waits for every declared control plane, even if its exclusion was approved.
  */
-export function exclusionQuestions(looked: Looked): PendingApproval[] {
+export function exclusionQuestions(looked: ExclusionFacts): PendingApproval[] {
   const { encryption } = looked.observation.records;
   const change = encryption?.change;
   if (encryption === undefined || change === undefined) return [];
@@ -24,7 +24,7 @@ export function exclusionQuestions(looked: Looked): PendingApproval[] {
 }
 
 /** Nodes that the present stage does not wait for, because a person has approved their exclusion. */
-export function excludedNodes(looked: Looked): string[] {
+export function excludedNodes(looked: ExclusionFacts): string[] {
   const allowed = exclusionQuestions(looked).filter(
     ({ fingerprint }) => looked.approvals.stateOf(fingerprint).state === 'approved',
   );
@@ -37,25 +37,25 @@ export function excludedNodes(looked: Looked): string[] {
  */
 const waitsForAll = ({ stage }: KeyChange): boolean => stage === 'rewriting' || stage === 'dropping';
 
-function hiddenControlPlanes({ declaration, observation }: Looked): string[] {
+function hiddenControlPlanes({ declaration, observation }: ExclusionFacts): string[] {
   return controlPlanes(declaration)
     .map(({ name }) => name)
     .filter((name) => observation.nodes[name]?.state !== 'observed');
 }
 
-function hiddenDepartures({ observation: { departing = {} } }: Looked): string[] {
+function hiddenDepartures({ observation: { departing = {} } }: ExclusionFacts): string[] {
   return Object.entries(departing).flatMap(([name, { node, seen }]) =>
     node.control_plane && seen.state !== 'observed' ? [name] : [],
   );
 }
 
-interface Asked {
+interface Exclusion {
   record: EncryptionRecord;
   change: KeyChange;
   node: string;
 }
 
-function question({ approvals }: Looked, { record, change, node }: Asked): PendingApproval {
+function question({ approvals }: ExclusionFacts, { record, change, node }: Exclusion): PendingApproval {
   const from = sayCipher(record.settled[0] ?? 'identity');
   const subject = { kind: exclusionKind, target: node, from, to: sayCipher(change.to) };
   const asked = { ...subject, revision: approvals.revision };

@@ -40,13 +40,13 @@ export function objectDrift(wanted: KubernetesObject, live: unknown): string | u
   return other?.manager === undefined ? found.because : `${found.because} (set by ${other.manager})`;
 }
 
-interface Seen {
+interface LiveValue {
   live: unknown;
   /** Our fields at this place. */
   ours: FieldSet | undefined;
 }
 
-function difference(wanted: unknown, seen: Seen, place: ObjectField): Difference | undefined {
+function difference(wanted: unknown, seen: LiveValue, place: ObjectField): Difference | undefined {
   const { live } = seen;
   const { text, tokens } = place;
   if (Array.isArray(wanted)) return listDifference(wanted, seen, place);
@@ -61,7 +61,7 @@ function difference(wanted: unknown, seen: Seen, place: ObjectField): Difference
   return wanted === live ? undefined : { because: `${text} is ${shown(live)} instead of ${shown(wanted)}`, tokens };
 }
 
-function listDifference(wanted: unknown[], { live, ours }: Seen, place: ObjectField): Difference | undefined {
+function listDifference(wanted: unknown[], { live, ours }: LiveValue, place: ObjectField): Difference | undefined {
   const { text, tokens } = place;
   if (!Array.isArray(live)) return { because: `${text} is missing`, tokens };
   if (isKeyed(ours))

@@ -91,11 +91,11 @@ function mayUpgrade(stopping: Stopping, wanted: string): void {
   const { host, container, world } = stopping;
   const [from, to] = [container.spec, wanted].map((spec) => parseImageReference(imageOf(world, spec))?.tag);
   if (from === undefined || to === undefined || from === to) return;
-  const subject = { kind: 'upgrade', target: familyOf(container.component), from, to };
+  const subject = { kind: 'upgrade', target: productOf(container.component), from, to };
   demand(stopping, { risk: 'version-upgrade', subject, what: `${container.component} on ${host.name} got ${to}` });
 }
 
-const familyOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
+const productOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
 
 /** The only API server, or one of two members, that has served for a while: what has just come up was not known to serve. */
 function isOutage({ world, decision, host, container }: Stopping): boolean {

@@ -43,7 +43,7 @@ export function waitingActivities(
         }),
       );
       if (because !== undefined && !['running', 'restarting'].includes(containerOf()?.state ?? 'gone'))
-        throw failure('NotHealthy', `${component} on ${node} does not serve: ${because}`);
+        throw failure('NotHealthy', `${component} on ${node} is not healthy: ${because}`);
     },
 
     awaitMemberSynced: async ({ node }) => {

@@ -31,7 +31,7 @@ export interface LiveResource {
   lastWriter?: string;
 }
 
-interface Looked {
+interface ResourceFacts {
   declaration: Pick<Declaration, 'certificates' | 'trust'>;
   /** RFC 3339. */
   at: string;
@@ -45,7 +45,7 @@ interface Looked {
 }
 
 /** Compares definitions with the records of what was applied, and those records with the live objects. Pure. */
-export function findingsOf(looked: Looked): ResourceFindings {
+export function findingsOf(looked: ResourceFacts): ResourceFindings {
   const { defined, applied, at } = looked;
   const outdated: ResourceFinding[] = [];
   const refused: ResourceFinding[] = [];
@@ -86,7 +86,7 @@ function holdingOf(known: AppliedResource | undefined): Pick<ResourceFinding, 'h
  * Set when somebody else overwrites our fields again and again. Such an object is then applied with a backoff, so that it does not delay
  * other objects.
  */
-function contestOf(known: AppliedResource | undefined, { because, rival }: Reason): (Attempts & Finding) | undefined {
+function contestOf(known: AppliedResource | undefined, { because, rival }: Reason): (Attempts & Cause) | undefined {
   if (rival === undefined || known?.contested === undefined) return undefined;
   return {
     ...known.contested,
@@ -94,9 +94,9 @@ function contestOf(known: AppliedResource | undefined, { because, rival }: Reaso
   };
 }
 
-type Finding = Pick<ResourceFinding, 'because'>;
+type Cause = Pick<ResourceFinding, 'because'>;
 
-interface Reason extends Finding {
+interface Reason extends Cause {
   /** Set when somebody else has changed our fields. */
   rival?: true;
 }
@@ -106,7 +106,7 @@ interface Reason extends Finding {
  * removed, or can't be observed.
  */
 function whyApply(
-  { declaration, at, applied, live, unknown }: Looked,
+  { declaration, at, applied, live, unknown }: ResourceFacts,
   key: ResourceKey,
   revision: string,
 ): Reason | undefined {
@@ -125,7 +125,7 @@ function whyApply(
 }
 
 /** Why the CAs or the certificate in the object are not the wanted ones any more. */
-function whyCertify(declaration: Looked['declaration'], { trusts, certificate }: AppliedResource, at: string) {
+function whyCertify(declaration: ResourceFacts['declaration'], { trusts, certificate }: AppliedResource, at: string) {
   if (trusts !== undefined && trusts !== trustedNames(declaration))
     return 'its webhooks trust other CAs than they should';
   if (certificate === undefined) return undefined;
