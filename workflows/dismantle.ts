@@ -3,13 +3,17 @@ import type { NodeMandate } from '../activities/contracts/mandates.ts';
 import type { DataFate } from '../cluster/destruction.ts';
 import { dismantlingOrder } from '../cluster/steps/node-steps.ts';
 
-/** Removes everything of ours from a node of a cluster that is being destroyed. Each line is one effect, and idempotent. */
-export async function dismantle(place: NodeMandate, data: DataFate, activities: DismantlingActivities): Promise<void> {
-  for (const component of dismantlingOrder) await activities.removeContainer({ ...place, component });
-  await activities.stopCondemnedMember(place);
-  await activities.giveUpData({ ...place, data });
-  await activities.removeFiles(place);
-  await activities.removeFileContainer(place);
-  await activities.confirmClean(place);
-  await activities.forgetNode(place);
+/** Removes everything that this program installed on a node, when the cluster is destroyed. Each activity makes one idempotent change. */
+export async function dismantle(
+  mandate: NodeMandate,
+  data: DataFate,
+  activities: DismantlingActivities,
+): Promise<void> {
+  for (const component of dismantlingOrder) await activities.removeContainer({ ...mandate, component });
+  await activities.stopCondemnedMember(mandate);
+  await activities.giveUpData({ ...mandate, data });
+  await activities.removeFiles(mandate);
+  await activities.removeFileContainer(mandate);
+  await activities.confirmClean(mandate);
+  await activities.forgetNode(mandate);
 }

@@ -1,9 +1,9 @@
 import { ActivityFailure, ApplicationFailure, ChildWorkflowFailure, TimeoutFailure } from '@temporalio/common';
 import type { Complaint, ErrorCode } from '../cluster/errors.ts';
 
-/** The error of a failed activity or child workflow, with its fix, for people. */
+/** Converts the failure of an activity or child workflow into an error for the operator, including the suggested fix. */
 export function complaintOfFailure(error: unknown): Complaint {
-  const cause = innermost(error);
+  const cause = innermostCause(error);
   if (cause instanceof ApplicationFailure) {
     const [details] = (cause.details ?? []) as Partial<Complaint>[];
     return {
@@ -16,13 +16,13 @@ export function complaintOfFailure(error: unknown): Complaint {
   if (cause instanceof TimeoutFailure)
     return {
       code: 'NotHealthy',
-      message: 'the worker that ran it stopped answering, and so did those that tried again',
+      message: 'the worker that ran the task stopped responding, and so did the workers that retried it',
       remedy: 'retry',
     };
   return { code: 'NotHealthy', message: cause instanceof Error ? cause.message : String(cause), remedy: 'retry' };
 }
 
-function innermost(error: unknown): unknown {
+function innermostCause(error: unknown): unknown {
   const wrapped = error instanceof ActivityFailure || error instanceof ChildWorkflowFailure;
-  return wrapped && error.cause !== undefined ? innermost(error.cause) : error;
+  return wrapped && error.cause !== undefined ? innermostCause(error.cause) : error;
 }

@@ -4,7 +4,7 @@ import { showDetails } from './show-details.ts';
 import { wakeEntity } from './wake.ts';
 
 /** Number of checks before the workflow continues as new, which keeps its history short. */
-const looksPerRun = 200;
+const checksPerRun = 200;
 
 /** Seconds between two checks. Waiting machines are checked less often, because there may be many of them. */
 const pauseSeconds = { working: 5, waiting: 60 };
@@ -14,12 +14,13 @@ interface Progress {
   because: string;
 }
 
-interface Wish<P extends Progress> {
+interface MachineRequest<P extends Progress> {
   cluster: string;
   /** Describes the request, such as `reboot of worker-1`. */
   what: string;
-  /** `run` records the request. `because` is the reason with which the entity is then woken. */
+  /** `run` records the request. The cluster's main workflow is then woken, with `because` as the reason. */
   ask: { run: () => Promise<void>; because: string };
+  /** Reads the progress. `isNext` is true if the request may proceed, but the cluster's main workflow has not noticed yet. */
   look: () => Promise<P & { isNext: boolean }>;
   isOver: (stage: P['stage']) => boolean;
   /** Withdraws the request when a person cancels the workflow. */
@@ -27,29 +28,35 @@ interface Wish<P extends Progress> {
 }
 
 /**
- * Records a request for a machine, and watches until reconcile has done it. Updates `state` with the progress.
- * @returns `look on` when the history has become long: the workflow then continues as new
+ * Records a request for a machine, such as a reboot, and polls until the reconcile workflow has carried it out. Writes the progress to
+ * `state`.
+ * @returns `look on` if the workflow's history has become long; the caller must then continue as new
  */
-export async function followMachine<P extends Progress>(state: P, wish: Wish<P>): Promise<'over' | 'look on'> {
-  const { cluster, what, ask } = wish;
+export async function followMachine<P extends Progress>(
+  state: P,
+  request: MachineRequest<P>,
+): Promise<'over' | 'look on'> {
+  const { cluster, what, ask } = request;
   try {
     if (state.stage === 'asking') {
       await ask.run();
       await wakeEntity(cluster, ask.because);
     }
-    for (let look = 0; look < looksPerRun; look += 1) {
-      const { isNext, ...seen } = await wish.look();
+    for (let look = 0; look < checksPerRun; look += 1) {
+      const { isNext, ...seen } = await request.look();
       Object.assign(state, seen);
       showDetails(inMarkdown`**${cluster}**: ${what} · ${state.stage}: ${state.because}`);
-      if (wish.isOver(state.stage)) return 'over';
+      if (request.isOver(state.stage)) return 'over';
       if (isNext) await wakeEntity(cluster, `${what} is next`);
       const waits = state.stage === 'queued' || state.stage === 'postponed';
-      await wf.sleep((waits ? pauseSeconds.waiting : pauseSeconds.working) * 1000, { summary: 'reconcile is at work' });
+      await wf.sleep((waits ? pauseSeconds.waiting : pauseSeconds.working) * 1000, {
+        summary: 'waiting for reconciliation',
+      });
     }
   } catch (error) {
     if (wf.isCancellation(error))
       await wf.CancellationScope.nonCancellable(async () => {
-        await wish.cancel();
+        await request.cancel();
         await wakeEntity(cluster, `the ${what} was cancelled`);
       });
     throw error;

@@ -5,12 +5,16 @@ import { isFromManager } from './payload-converter.ts';
 import { argsOfSender } from './sender.ts';
 
 /**
- * Anybody who reaches Temporal's port could start workflows and send signals and updates. Only inputs that are encrypted with a key of
- * this manager are accepted, and they are attributed to the person named in the sender's certificate.
+ * Authenticates the inputs of workflows, signals and updates, because anybody who can reach Temporal's port can send them. An input is
+ * accepted only if it is encrypted with a key of this manager. The input is then attributed to the person named in the sender's
+ * certificate.
  */
 export function interceptors(): WorkflowInterceptors {
   let refusable = 0;
-  /** Inputs that a run accepted before this rule existed must be accepted again in a replay, so each input has a patch of its own. */
+  /**
+   * A run may have accepted unencrypted inputs before this check existed, and a replay must accept those inputs again. Therefore each
+   * unencrypted input has its own patch id.
+   */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;
     refusable += 1;
@@ -21,22 +25,22 @@ export function interceptors(): WorkflowInterceptors {
       {
         async execute(input, next) {
           if (isRefused(input.args)) throw refusal(`the input of ${workflowInfo().workflowId}`);
-          return next(ofSender(input));
+          return next(attributeToSender(input));
         },
         async handleSignal(input, next) {
-          if (!isRefused(input.args)) return next(ofSender(input));
+          if (!isRefused(input.args)) return next(attributeToSender(input));
           log.warn(refusal(`the signal ${input.signalName}`).message);
         },
         async handleUpdate(input, next) {
           if (isRefused(input.args)) throw refusal(`the update ${input.name}`);
-          return next(ofSender(input));
+          return next(attributeToSender(input));
         },
       },
     ],
   };
 }
 
-const ofSender = <Input extends { headers: Headers; args: unknown[] }>(input: Input): Input => ({
+const attributeToSender = <Input extends { headers: Headers; args: unknown[] }>(input: Input): Input => ({
   ...input,
   args: argsOfSender(input.headers, input.args),
 });

@@ -12,16 +12,16 @@ import { tell } from './tell.ts';
 
 /**
  * Generates the next declaration of a cluster from its inventory. Started by the Temporal Schedule `cluster/<name>/inventory` and by
- * `cke-client inventory run`. The cluster's entity notices the new revision by itself.
+ * `cke-client inventory run`. The cluster's main workflow detects the new revision, so no signal is sent.
  */
 export async function applyInventory(given: InventoryOrder): Promise<InventoryRun> {
   const { cluster } = given;
-  const order = isOfPerson(cluster) ? given : { cluster };
+  const order = isStartedByPerson(cluster) ? given : { cluster };
   try {
-    const { run, repairs = [], ...news } = await inventoryActivities.applyInventory(order);
-    await tell({ cluster, ...news });
-    // Comes last, so that runs of an older release can be replayed.
-    for (const repair of repairs) await followRepair(repair);
+    const { run, repairs = [], ...notification } = await inventoryActivities.applyInventory(order);
+    await tell({ cluster, ...notification });
+    // This loop must stay last, so that histories recorded by an older release still replay.
+    for (const repair of repairs) await startRepairWorkflow(repair);
     return run;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
@@ -33,16 +33,16 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
 }
 
 /**
- * Whether a person has started this run. Runs of the schedule have a time at the end of their id. Their input names a person too, but only
- * the one who created the schedule.
+ * Whether a person started this run. The workflow id decides: scheduled runs have a timestamp at the end of their id. The input can't
+ * decide, because the input of a scheduled run also names a person, the creator of the schedule.
  */
-const isOfPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
+const isStartedByPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
 
 /**
- * Starts the workflow that follows a recorded repair, so that the repair has a page in the Web UI, as if a person had requested it. Does
- * not wait for that workflow.
+ * Starts the workflow that tracks a recorded repair, and does not wait for it. The workflow gives the repair a page in the Web UI, like a
+ * repair that a person requested.
  */
-async function followRepair(order: RepairOrder): Promise<void> {
+async function startRepairWorkflow(order: RepairOrder): Promise<void> {
   const { cluster, machine, operation, by } = order;
   try {
     await wf.startChild(repairNode, {
@@ -53,19 +53,19 @@ async function followRepair(order: RepairOrder): Promise<void> {
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });
   } catch (error) {
-    // The workflow of an earlier repair of this machine still runs, and will follow the new repair.
+    // The workflow of an earlier repair of this machine is still running, and will track the new repair too.
     if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
   }
 }
 
-/** What an inventory run would change. Started by `cke-client inventory plan`; changes nothing. */
+/** Returns the changes that an inventory run would make, without making them. Started by `cke-client inventory plan`. */
 export async function planFromInventory(order: InventoryOrder): Promise<InventoryRun> {
   return inventoryActivities.planFromInventory(order);
 }
 
 /**
- * Like `planFromInventory`, for a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. A separate workflow type,
- * because it makes the worker run the template's command: only people who may set a template may start it.
+ * Like `planFromInventory`, but uses a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. This is a separate
+ * workflow type because the worker runs the template's command. Only people who may set a template may start this workflow.
  */
 export async function planFromTemplate(order: TemplateOrder): Promise<InventoryRun> {
   return inventoryActivities.planFromTemplate(order);

@@ -4,43 +4,46 @@ import { wantsFullLook } from '../cluster/shares.ts';
 import { mapBounded } from './bounded.ts';
 import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.ts';
 
-/** Number of shares that are observed in parallel. */
-const sharesAtOnce = 5;
+/** Number of shares that are observed in parallel. A share is a subset of the worker nodes of a large cluster. */
+const parallelShares = 5;
 
-/** If the watching worker does not pick up a look, looks go to any worker for this many milliseconds. */
+/** If the worker that watches the cluster does not pick up an observation, any worker may observe for this many milliseconds. */
 const unwatchedMilliseconds = 60_000;
 
 /**
- * Creates the function by which one operation observes its cluster and plans a round. `shares` comes from the previous decision, and is
- * absent for a small cluster.
+ * Creates the function that an operation calls to observe its cluster and plan a round. `shares` is the number of subsets into which the
+ * nodes are split. It comes from the previous decision, and is undefined for a small cluster.
  *
- * For a large cluster, the worker that runs the watch makes the decision, since only that worker knows which nodes are quiet. All workers
- * help with a full look: each observes some shares of the nodes. The deciding worker then queries a node again only if the node's digest
- * differs from the digest it already has.
+ * For a large cluster, the Temporal worker that watches the cluster's events makes the decision, because only that worker knows which
+ * nodes have not changed. When all nodes must be observed, the workers split the job: each observes some shares and returns a digest for
+ * each node. The deciding worker then queries a node again only if that digest differs from the digest it already has.
  */
 export function createLook(): (round: Round, shares: number | undefined) => Promise<Decision> {
   let unwatchedUntil = 0;
   return async (round, shares) => {
     if (shares === undefined || Date.now() < unwatchedUntil) return lookingActivities.observeAndDecide(round);
-    const input = wantsFullLook(round) ? { ...round, nodeDigests: await lookAtShares(round, shares) } : round;
+    const input = wantsFullLook(round) ? { ...round, nodeDigests: await observeShares(round, shares) } : round;
     try {
       return await onWatchingWorker(round.cluster).observeAndDecide(input);
     } catch (error) {
-      if (!wasNotTaken(error)) throw error;
+      if (!wasNotPickedUp(error)) throw error;
       unwatchedUntil = Date.now() + unwatchedMilliseconds;
       return lookingActivities.observeAndDecide(round);
     }
   };
 }
 
-/** A share that fails has no digests, so the deciding worker queries that share's nodes itself. */
-async function lookAtShares({ cluster, requestedBy = 'nobody' }: Round, shares: number): Promise<string[]> {
+/**
+ * Returns the digests of the nodes. If observing a share fails, its digests are missing, and the deciding worker queries those nodes
+ * itself.
+ */
+async function observeShares({ cluster, requestedBy = 'nobody' }: Round, shares: number): Promise<string[]> {
   const all = Array.from({ length: shares }, (_, share) => ({ cluster, requestedBy, share, shares }));
-  const results = await mapBounded(all, sharesAtOnce, (one) => shareActivities.lookAtShare(one));
+  const results = await mapBounded(all, parallelShares, (one) => shareActivities.lookAtShare(one));
   return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
 }
 
-const wasNotTaken = (error: unknown): boolean =>
+const wasNotPickedUp = (error: unknown): boolean =>
   error instanceof ActivityFailure &&
   error.cause instanceof TimeoutFailure &&
   error.cause.timeoutType === 'SCHEDULE_TO_START';

@@ -4,7 +4,7 @@ import type { Story, Subscription } from '../cluster/notification.ts';
 import { showDetails } from './show-details.ts';
 import { joinMarkdown, inMarkdown, visibleLine, type Markdown } from '../cluster/foreign-text.ts';
 
-/** Retries end after a day: an older notification is useless. */
+/** Retries stop after a day, because an older notification is useless. */
 const { tellWebhook } = wf.proxyActivities<NotifyActivities>({
   startToCloseTimeout: '30 seconds',
   scheduleToCloseTimeout: '24 hours',
@@ -15,13 +15,13 @@ export interface NotifyInput {
   cluster: string;
   stories: Story[];
   webhooks: Subscription[];
-  /** RFC 3339. */
+  /** Time of the notification, in RFC 3339 format. */
   at: string;
 }
 
 /**
- * Sends notifications to each webhook that wants them, with separate retries. Started by the cluster's entity as an abandoned child
- * workflow, since nothing waits for the result. Id `cluster/<name>/notify/…`.
+ * Sends each notification to the webhooks that subscribe to its event. Each delivery is retried separately. The cluster's main workflow
+ * starts this workflow as an abandoned child, because nothing waits for the result. The workflow id is `cluster/<name>/notify/…`.
  */
 export async function notify({ cluster, stories, webhooks, at }: NotifyInput): Promise<void> {
   showDetails(joinMarkdown(stories.map(describeStory), '\n\n'));
@@ -30,7 +30,7 @@ export async function notify({ cluster, stories, webhooks, at }: NotifyInput): P
   );
   const results = await Promise.allSettled(
     calls.map((call) =>
-      tellWebhook.executeWithOptions({ summary: visibleLine(`tell ${call.webhook}: ${call.story.title}`) }, [call]),
+      tellWebhook.executeWithOptions({ summary: visibleLine(`notify ${call.webhook}: ${call.story.title}`) }, [call]),
     ),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;

@@ -1,29 +1,29 @@
 import type { Wait } from '../cluster/plan.ts';
 
-/** An operation that can only wait checks every `shortPause` seconds, and ends after `shortest` seconds. */
-const shortPause = 1;
-const shortest = 25;
+/** An operation that has no step to run checks the cluster every `shortPauseSeconds`, and ends after `normalWaitSeconds`. */
+const shortPauseSeconds = 1;
+const normalWaitSeconds = 25;
 
 /**
- * While components are starting, an operation goes on checking every `longPause` seconds, for up to `longest` seconds: machines may be
- * busy. decide() reports such components as blockers long before that.
+ * If components are still starting, the operation waits longer, because their machines may be busy. It checks every `longPauseSeconds`,
+ * for up to `startupWaitSeconds`. decide() reports slow components as blockers long before that limit.
  */
-const longPause = 5;
-const longest = 600;
+const longPauseSeconds = 5;
+const startupWaitSeconds = 600;
 
 /**
- * Seconds until the next check of an operation that has done nothing but wait for `waited` seconds; undefined when the operation should
- * end.
+ * Returns the seconds until an operation's next check, or undefined if the operation should end. `waited` is the number of seconds that
+ * the operation has waited since it last ran a step.
  */
 export function pauseBeforeLook(waits: readonly Wait[], waited: number): number | undefined {
-  // An approval may take a day: the operation does not hold the lock for so long.
+  // An approval may take a day, and the operation must not hold the cluster's lock for that long.
   if (waits.every(({ until }) => until === 'approval')) return undefined;
-  if (waited < shortest) return shortPause;
-  return waited < longest && waits.some(({ until }) => until === 'started') ? longPause : undefined;
+  if (waited < normalWaitSeconds) return shortPauseSeconds;
+  return waited < startupWaitSeconds && waits.some(({ until }) => until === 'started') ? longPauseSeconds : undefined;
 }
 
 /**
- * Seconds (5 to 30) until a campaign for all nodes checks its progress again. `milliseconds` is how long the last check took. Each check
- * queries every node, so in a large cluster frequent checks would slow down the rollout.
+ * Returns the seconds (5 to 30) until a cluster-wide workflow, such as a CA rotation, checks its progress again. `milliseconds` is the
+ * duration of the last check. Each check queries every node, so in a large cluster frequent checks would slow down the rollout.
  */
 export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

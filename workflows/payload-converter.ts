@@ -1,11 +1,13 @@
 import { defaultPayloadConverter, type PayloadConverter } from '@temporalio/common';
 
-/** Metadata with which the worker marks an unencrypted payload (`worker/unencrypted.ts`). */
+/** The metadata key that the worker sets on a payload that arrived unencrypted (`worker/unencrypted.ts`). */
 export const unencryptedMark = 'cke-unencrypted';
 
 const unencrypted = new WeakSet<object>();
 
-/** The default converter, which also remembers which values arrived unencrypted. Only the workflow bundle loads it, by its path. */
+/**
+ * Wraps the default converter, and remembers which values arrived unencrypted. Only the workflow bundle loads this module, by its path.
+ */
 export const payloadConverter: PayloadConverter = {
   toPayload: (value, context, hint) => defaultPayloadConverter.toPayload(value, context, hint),
   fromPayload<T>(...[payload, context, hint]: Parameters<PayloadConverter['fromPayload']>): T {
@@ -16,8 +18,8 @@ export const payloadConverter: PayloadConverter = {
 };
 
 /**
- * Whether a value was encrypted by somebody with the key. All inputs of workflows are objects, so other values are refused. A worker
- * without a key marks no payload as unencrypted.
+ * Whether the input was encrypted with the manager's key. Every valid workflow input is an object, so any other value is refused. If the
+ * worker has no key, it marks no payload as unencrypted, and every object is accepted.
  */
 export function isFromManager(input: unknown): boolean {
   return typeof input === 'object' && input !== null && !unencrypted.has(input);

@@ -27,8 +27,8 @@ import { summaryOf, type ActivityPlace } from './summaries.ts';
 const heartbeatTimeout = '10 seconds';
 
 /**
- * Attempts per activity. The limit is high, because attempts whose worker crashed count as well. Activities that throw an error are given
- * up much sooner (asActivities), and errors with the remedy `never` are not retried at all.
+ * The retry policy of activities. `maximumAttempts` is high because an attempt also counts if its worker crashed. If an activity throws an
+ * error, `asActivities` stops the retries much sooner. Errors with the remedy `never` are not retried at all.
  */
 const retry = {
   initialInterval: '500 ms',
@@ -45,15 +45,15 @@ type LookingActivities = OperationActivities &
   VaultUpkeepActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
-/** A new worker's first look at 5,000 nodes takes about a minute, most of it for logins. */
-const looking = proxyActivities<LookingActivities>({
+/** A new worker needs about a minute for its first observation of 5,000 nodes. Logins take most of that time. */
+const observationProxy = proxyActivities<LookingActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,
   retry,
 });
 
-/** Few retries, because campaigns report what blocks them and then try again themselves. */
-const trying = proxyActivities<
+/** These activities get few attempts, because the calling workflows report the failure and then retry on their own. */
+const fewAttemptsProxy = proxyActivities<
   RotationActivities & EncryptionActivities & SshKeyActivities & EtcdUserActivities & InventoryActivities
 >({
   startToCloseTimeout: '2 minutes',
@@ -61,41 +61,41 @@ const trying = proxyActivities<
   retry: { ...retry, maximumAttempts: 3 },
 });
 
-/** Like `trying`, with time to download a snapshot from a bucket. */
-const restoring = proxyActivities<RestoreActivities>({
+/** These activities get few attempts, and a timeout long enough to download a snapshot from a bucket. */
+const restoreProxy = proxyActivities<RestoreActivities>({
   startToCloseTimeout: '2 hours',
   heartbeatTimeout,
   retry: { ...retry, maximumAttempts: 3 },
 });
 
-/** Time for one attempt on a slow node. Waiting for a healthy component ends by itself after 45 seconds. */
-const acting = proxyActivities<StepActivities & DismantlingActivities>({
+/** The timeout allows for one attempt on a slow node. An activity that waits for a component to be healthy gives up after 45 seconds. */
+const stepProxy = proxyActivities<StepActivities & DismantlingActivities>({
   startToCloseTimeout: '2 minutes',
   heartbeatTimeout,
   retry,
 });
 
 /** These activities run commands from the declaration. The declaration sets the timeouts of those commands. */
-const runCommands = ['rebootMachine', 'checkBoot', 'checkRepair', 'repairMachine'] as const;
+const commandActivityNames = ['rebootMachine', 'checkBoot', 'checkRepair', 'repairMachine'] as const;
 
-const commanding = proxyActivities<Pick<StepActivities, (typeof runCommands)[number]>>({
+const commandProxy = proxyActivities<Pick<StepActivities, (typeof commandActivityNames)[number]>>({
   startToCloseTimeout: '1 day',
   heartbeatTimeout,
   retry,
 });
 
 /** These activities may have to pull an image first. */
-const mayPull = ['pullImages', 'replaceContainer', 'restartMember', 'restoreDirectory'] as const;
+const pullingActivityNames = ['pullImages', 'replaceContainer', 'restartMember', 'restoreDirectory'] as const;
 
-/** Images may come over a slow line. */
-const pulling = proxyActivities<Pick<StepActivities, (typeof mayPull)[number]> & ImageActivities>({
+/** The timeout allows for imagePullProxy images over a slow network. */
+const imagePullProxy = proxyActivities<Pick<StepActivities, (typeof pullingActivityNames)[number]> & ImageActivities>({
   startToCloseTimeout: '30 minutes',
   heartbeatTimeout,
   retry,
 });
 
-/** Time to take a snapshot of several gigabytes, and to copy it over a slow line. */
-const backing = proxyActivities<BackupActivities & DrillActivities & RecoveryActivities>({
+/** The timeout allows for taking a snapshot of several gigabytes and copying it over a slow network. */
+const backupProxy = proxyActivities<BackupActivities & DrillActivities & RecoveryActivities>({
   startToCloseTimeout: '2 hours',
   heartbeatTimeout,
   retry: { ...retry, backoffCoefficient: 3, maximumInterval: '5 minutes' },
@@ -103,8 +103,10 @@ const backing = proxyActivities<BackupActivities & DrillActivities & RecoveryAct
 
 type Proxied = Record<string, ActivityFunction & { executeWithOptions(options: object, args: unknown[]): unknown }>;
 
-/** Activities with summaries for the Web UI's timeline: what each does, and where. */
-function summarised<T extends object>(choose: (name: string) => object, options: ActivityOptions = {}): T {
+/**
+ * Returns activity proxies that add a summary to each call. The Web UI's timeline shows the summary: what the activity does, and where.
+ */
+function withSummaries<T extends object>(choose: (name: string) => object, options: ActivityOptions = {}): T {
   const call = (name: string) => (input: ActivityPlace) => {
     const activity = (choose(name) as Proxied)[name];
     if (activity === undefined) throw new TypeError(`there is no activity ${name}`);
@@ -113,38 +115,41 @@ function summarised<T extends object>(choose: (name: string) => object, options:
   return new Proxy({} as T, { get: (_none, name: string) => call(name) });
 }
 
-export const lookingActivities = summarised<LookingActivities>(() => looking);
+export const lookingActivities = withSummaries<LookingActivities>(() => observationProxy);
 
 /** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START if no worker watches it. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
-  summarised(() => looking, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
+  withSummaries(() => observationProxy, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
 
-/** No retries: if a share fails, the deciding worker queries that share's nodes itself. */
-export const shareActivities = summarised<Pick<OperationActivities, 'lookAtShare'>>(() => looking, {
+/**
+ * The observation of a share (a subset of the nodes) is not retried. If it fails, the worker that plans the round queries those nodes
+ * itself.
+ */
+export const shareActivities = withSummaries<Pick<OperationActivities, 'lookAtShare'>>(() => observationProxy, {
   retry: { maximumAttempts: 1 },
 });
 
-export const rotationActivities = summarised<RotationActivities & EncryptionActivities>(() => trying);
+export const rotationActivities = withSummaries<RotationActivities & EncryptionActivities>(() => fewAttemptsProxy);
 
-export const etcdUserActivities = summarised<EtcdUserActivities>(() => trying);
+export const etcdUserActivities = withSummaries<EtcdUserActivities>(() => fewAttemptsProxy);
 
-export const inventoryActivities = summarised<InventoryActivities>(() => trying);
+export const inventoryActivities = withSummaries<InventoryActivities>(() => fewAttemptsProxy);
 
-export const restoreActivities = summarised<RestoreActivities>(() => restoring);
+export const restoreActivities = withSummaries<RestoreActivities>(() => restoreProxy);
 
-export const recoveryActivities = summarised<RecoveryActivities>(() => backing);
+export const recoveryActivities = withSummaries<RecoveryActivities>(() => backupProxy);
 
-export const sshKeyActivities = summarised<SshKeyActivities>(() => trying);
+export const sshKeyActivities = withSummaries<SshKeyActivities>(() => fewAttemptsProxy);
 
-export const stepActivities = summarised<StepActivities>((name) => {
-  if (runCommands.some((one) => one === name)) return commanding;
-  return mayPull.some((one) => one === name) ? pulling : acting;
+export const stepActivities = withSummaries<StepActivities>((name) => {
+  if (commandActivityNames.some((one) => one === name)) return commandProxy;
+  return pullingActivityNames.some((one) => one === name) ? imagePullProxy : stepProxy;
 });
 
-export const imageActivities = summarised<ImageActivities>(() => pulling);
+export const imageActivities = withSummaries<ImageActivities>(() => imagePullProxy);
 
-export const backupActivities = summarised<BackupActivities>(() => backing);
+export const backupActivities = withSummaries<BackupActivities>(() => backupProxy);
 
-export const drillActivities = summarised<DrillActivities>(() => backing);
+export const drillActivities = withSummaries<DrillActivities>(() => backupProxy);
 
-export const dismantlingActivities = summarised<DismantlingActivities>(() => acting);
+export const dismantlingActivities = withSummaries<DismantlingActivities>(() => stepProxy);

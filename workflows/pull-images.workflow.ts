@@ -8,28 +8,28 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
 /** Number of nodes that pull at the same time. It is limited because nodes share registries and uplinks. */
-const lanes = 10;
+const parallelNodes = 10;
 
-/** Number of nodes before the workflow continues as new, which keeps its history short. */
+/** Number of nodes that one run handles. The workflow then continues as new, which keeps its history short. */
 const nodesPerRun = 200;
 
 export type PullImagesInput = PullImages & { carried?: ImagesProgress };
 
 /**
- * Pulls images on nodes before an upgrade, so that the upgrade need not wait for registries. This workflow changes nothing that runs, so
- * it needs no lock and no epoch. `cke-client images pull` starts it with the id `cluster/<name>/images/<digest of the image names>`.
- * It ends when every node has been tried.
+ * Pulls images on nodes before an upgrade, so that the upgrade need not wait for registries. This workflow changes no running container,
+ * so it needs neither the cluster's lock nor a fencing epoch. Started by `cke-client images pull`, with the workflow id
+ * `cluster/<name>/images/<digest of the image names>`. The workflow ends when every node has been tried.
  */
 export async function pullImages({ carried, ...input }: PullImagesInput): Promise<ImagesProgress> {
   const { cluster, revision, nodes, images } = input;
   const state = carried ?? { of: nodes.length, done: 0, pulled: 0, failed: [] };
   wf.setHandler(imagesProgress, () => state);
-  const tell = () =>
+  const showProgress = () =>
     showDetails(
-      inMarkdown`**${cluster}**: images on ${state.done} of ${state.of} nodes, ${state.failed.length} failed`,
+      inMarkdown`**${cluster}**: image pull finished on ${state.done} of ${state.of} nodes, ${state.failed.length} failed`,
     );
-  tell();
-  await mapBounded(nodes.slice(0, nodesPerRun), lanes, async (node) => {
+  showProgress();
+  await mapBounded(nodes.slice(0, nodesPerRun), parallelNodes, async (node) => {
     try {
       const { pulled } = await imageActivities.bringImages({ cluster, revision, node, images });
       state.pulled += pulled;
@@ -38,7 +38,7 @@ export async function pullImages({ carried, ...input }: PullImagesInput): Promis
       state.failed.push({ node, because: describeComplaint(complaintOfFailure(error)) });
     }
     state.done += 1;
-    tell();
+    showProgress();
   });
   const rest = nodes.slice(nodesPerRun);
   if (rest.length === 0) return state;

@@ -6,8 +6,9 @@ import { lookingActivities } from './proxies.ts';
 export type RebootNodeInput = RebootOrder & { carried?: RebootProgress };
 
 /**
- * Campaign that reboots one node: it records the request, and watches until reconcile has done it. Started by `cke-client reboot`, id
- * `cluster/<name>/reboot/<node>`. Cancelling it cancels the reboot, unless the reboot command was already sent.
+ * Reboots one node. This workflow records the request, and polls until the reconcile workflow has carried it out. Started by
+ * `cke-client reboot`, with the workflow id `cluster/<name>/reboot/<node>`. Cancelling the workflow cancels the reboot, unless the reboot
+ * command was already sent.
  */
 export async function rebootNode({ carried, ...order }: RebootNodeInput): Promise<RebootProgress> {
   const { cluster, node, by } = order;

@@ -17,25 +17,26 @@ const roundsPerRun = 40;
 
 export interface ReconcileInput extends ReconcileRequest {
   cluster: string;
-  /** `Decision.shares` of the previous look. */
+  /** Number of subsets into which a large cluster's nodes are split for observation. Comes from the previous `Decision`. */
   shares?: number;
-  /** Carried over continue-as-new. */
+  /** State that the previous run passed on when it continued as new. */
   carried?: { epoch: number; round: number; done: string[]; failed: UnitFailure[]; spent?: string[] };
 }
 
 export interface ReconcileResult {
   report: OperationReport;
   intervalSeconds: number;
-  /** RFC 3339. The report covers everything that happened before this time. */
+  /** A time in RFC 3339 format. The report covers everything that happened before this time. */
   observedAt: string;
-  /** Webhooks with the events they want; absent when none is declared. */
+  /** The declared webhooks, with the events that each subscribes to. Absent if no webhook is declared. */
   webhooks?: Decision['webhooks'];
   shares?: Decision['shares'];
 }
 
 /**
- * Reconciles a cluster: observes it, decides, runs the round's steps, and repeats until nothing can be done safely. Started by the
- * cluster's entity only, with a fixed id, which is the lock. Ends converged, waiting, blocked, failed or paused.
+ * Reconciles a cluster: observes it, plans a round, runs the round's steps, and repeats until no safe step is left. Only the cluster's
+ * main workflow starts this workflow. The workflow id is fixed and acts as the cluster's lock, because Temporal refuses a second workflow
+ * with the same id. The outcome is converged, waiting, blocked, failed or paused.
  */
 export async function reconcile(input: ReconcileInput): Promise<ReconcileResult> {
   const { cluster } = input;
@@ -77,44 +78,49 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     }
     waited = 0;
     wf.upsertSearchAttributes([{ key: searchAttributes.phase, value: plan.phase }]);
-    // Adds finished steps to `seen.done`, which is `state.done`, while they run.
+    // `runRound` appends to `seen.done` as each step finishes. `state.done` is the same array.
     const { done, failed } = await runRound({ cluster, decision, seen, show: () => show(cluster, seen) });
-    spent = servedBy(plan.steps, kindsOf(failed));
-    state.failed.push(...failed, ...fruitlessAmong(done, state.done).map(fruitless));
-    if (isRunOver(rounds)) await continueLater({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
+    spent = servedBy(plan.steps, stepKindsOf(failed));
+    state.failed.push(...failed, ...unitsRepeatedTooOften(done, state.done).map(repetitionFailure));
+    if (isRunOver(rounds)) await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
   }
   return conclude({ input, decision, state });
 }
 
 /**
- * A unit is given up after this many repetitions in one operation: either something undoes its work, or the observation misses the result.
+ * An operation gives up on a unit (one step's work on one node) after repeating it this many times. Either something undoes the unit's
+ * work, or the observation misses the result.
  */
-const mostRepeats = 3;
+const maxRepeats = 3;
 
 /**
- * A round of 50 nodes adds 900 history events for each step. Even with a long history, a run must last enough rounds to detect a unit that
- * repeats without effect. The next run might miss the repetition, because it gets only the titles of the last 100 finished units.
+ * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. Even if its history is long, a run
+ * must last enough rounds to detect a unit that repeats without effect. The next run might miss the repetition, because it receives only
+ * the titles of the last 100 finished units.
  */
 const isRunOver = (rounds: number): boolean =>
   rounds >= roundsPerRun ||
-  (rounds > mostRepeats && wf.workflowInfo().continueAsNewSuggested && wf.patched('long histories end a run'));
+  (rounds > maxRepeats && wf.workflowInfo().continueAsNewSuggested && wf.patched('long histories end a run'));
 
-function fruitlessAmong(units: UnitDone[], all: string[]): UnitDone[] {
+function unitsRepeatedTooOften(units: UnitDone[], all: string[]): UnitDone[] {
   const times = new Map<string, number>();
   for (const title of all) times.set(title, (times.get(title) ?? 0) + 1);
-  return units.filter(({ title, aside }) => !asksAgain.has(aside.step) && (times.get(title) ?? 0) > mostRepeats);
+  return units.filter(({ title, aside }) => !asksAgain.has(aside.step) && (times.get(title) ?? 0) > maxRepeats);
 }
 
-function fruitless({ title, aside }: UnitDone): UnitFailure {
-  const message = `${title}: done ${mostRepeats + 1} times, and still wanted`;
-  const fix = 'cke-client history shows what happened; something else may be undoing it';
+function repetitionFailure({ title, aside }: UnitDone): UnitFailure {
+  const message = `${title}: done ${maxRepeats + 1} times, but still needed`;
+  const fix = 'cke-client history shows what happened; something else may be undoing the step';
   const complaint = { code: 'NotHealthy' as const, message, fix, remedy: 'retry' as const };
   return { title, complaint, aside: [{ ...aside, code: complaint.code, because: message, fix }] };
 }
 
-const kindsOf = (failed: UnitFailure[]) => new Set(failed.flatMap(({ aside }) => aside.map(({ step }) => step)));
+const stepKindsOf = (failed: UnitFailure[]) => new Set(failed.flatMap(({ aside }) => aside.map(({ step }) => step)));
 
-async function continueLater(input: ReconcileInput, carried: NonNullable<ReconcileInput['carried']>): Promise<never> {
+async function continueInNewRun(
+  input: ReconcileInput,
+  carried: NonNullable<ReconcileInput['carried']>,
+): Promise<never> {
   return wf.continueAsNew<typeof reconcile>({ ...input, carried: { ...carried, done: carried.done.slice(-100) } });
 }
 
@@ -137,11 +143,11 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
     waits: plan.waits,
     ...(plan.pending && { pending: plan.pending }),
     ...(plan.expiring && { expiring: plan.expiring }),
-    ...(decision.paused && nextOf(plan)),
+    ...(decision.paused && nextStepOf(plan)),
     revision: decision.revision,
     epoch: decision.epoch,
   };
-  // A crash that Docker repaired before the operation began is reported all the same.
+  // An operation that an event triggered is always recorded. This reports a crash even if Docker has already restarted the container.
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);
@@ -156,8 +162,8 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
   return { report, intervalSeconds, observedAt, ...(webhooks && { webhooks }), ...(shares && { shares }) };
 }
 
-/** The first step that a pause delays, shown to the person who resumes the cluster. */
-function nextOf({ steps: [next] }: Plan): Pick<OperationReport, 'nextStep'> {
+/** Returns the first step that would run if the cluster were not paused. The person who resumes the cluster sees this step. */
+function nextStepOf({ steps: [next] }: Plan): Pick<OperationReport, 'nextStep'> {
   return next === undefined ? {} : { nextStep: describeStep(next) };
 }
 

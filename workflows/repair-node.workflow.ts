@@ -6,12 +6,13 @@ import { lookingActivities } from './proxies.ts';
 
 export type RepairNodeInput = RepairOrder & { carried?: RepairProgress };
 
-const ends: readonly RepairProgress['stage'][] = ['succeeded', 'failed', 'cancelled', 'deleted'];
+const finalStages: readonly RepairProgress['stage'][] = ['succeeded', 'failed', 'cancelled', 'deleted'];
 
 /**
- * Campaign that repairs one machine: it records the request, and watches until reconcile has done it. Started by `cke-client repair add`,
- * and for each repair that an inventory has requested; id `cluster/<name>/repair/<node or address>`. Cancelling it cancels the repair; a
- * running command continues.
+ * Repairs one machine. This workflow records the request, and polls until the reconcile workflow has carried it out. Started by
+ * `cke-client repair add`, and by an inventory run for each repair that it requests. The workflow id is
+ * `cluster/<name>/repair/<node or address>`. Cancelling the workflow cancels the repair, but does not stop a repair command that is
+ * already running.
  */
 export async function repairNode({ carried, ...order }: RepairNodeInput): Promise<RepairProgress> {
   const { cluster, machine, by, operation } = order;
@@ -25,7 +26,7 @@ export async function repairNode({ carried, ...order }: RepairNodeInput): Promis
       because: `${by} wants ${machine} repaired: ${operation}`,
     },
     look: () => lookingActivities.lookAtRepair({ cluster, machine }),
-    isOver: (stage) => ends.includes(stage),
+    isOver: (stage) => finalStages.includes(stage),
     cancel: () => lookingActivities.cancelRepair({ cluster, machine, by }),
   });
   return end === 'over' ? state : wf.continueAsNew<typeof repairNode>({ ...order, carried: state });

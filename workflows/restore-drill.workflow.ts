@@ -5,8 +5,9 @@ import { drillActivities } from './proxies.ts';
 import { tell } from './tell.ts';
 
 /**
- * Tests whether the newest snapshot of a cluster's etcd can be restored. Started by the Temporal Schedule `cluster/<name>/restore-drill`,
- * which apply creates, and by `cke-client etcd drill`. A failure is recorded, and webhooks are notified.
+ * Tests whether the newest snapshot of a cluster's etcd can be restored. Started by `cke-client etcd drill`, and by the Temporal Schedule
+ * `cluster/<name>/restore-drill`, which `cke-client apply` creates. If the test fails, the workflow records the failure and notifies the
+ * webhooks.
  */
 export async function restoreDrill({ cluster }: { cluster: string }): Promise<Drill> {
   try {

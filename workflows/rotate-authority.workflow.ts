@@ -14,75 +14,85 @@ import { showDetails } from './show-details.ts';
 const pauseSeconds = 5;
 
 /** Number of checks before the workflow continues as new, which keeps its history short. */
-const looksPerRun = 200;
+const checksPerRun = 200;
 
 export type RotateAuthorityInput = RotateAuthority & { carried?: { to: string; progress: RotationProgress } };
 
 /**
- * Campaign that rotates a CA stage by stage; reconcile does the work. Each stage is entered when the one before is complete everywhere.
- * Temporary obstacles (Vault is sealed, a node is down) are reported and waited for. Started by `cke-client certificates rotate-ca`, id
- * `cluster/<name>/rotate/<authority>`. Cancelling it leaves the cluster in its stage.
+ * Rotates a CA stage by stage. This workflow advances the stages, and the reconcile workflow changes the nodes. A stage begins when the
+ * previous stage is complete everywhere. If a temporary problem occurs (Vault is sealed, a node is down), the workflow reports it and
+ * waits. Started by `cke-client certificates rotate-ca`, with the workflow id `cluster/<name>/rotate/<authority>`. Cancelling the workflow
+ * leaves the cluster in the current stage.
  */
 export async function rotateAuthority({ carried, ...input }: RotateAuthorityInput): Promise<RotationProgress> {
   const { cluster, of, wish } = input;
   const place = { cluster, of };
   const wake = (because: string) => wakeEntity(cluster, because);
   const state: RotationProgress = carried?.progress ?? { stage: 'beginning', missing: [], more: 0 };
-  // A new name each time, since specs refer to issuers by name.
+  // Each rotation gives its issuer a new name, because specs refer to issuers by name.
   const to = carried?.to ?? `${of === tokenSigner ? 'key' : 'root'}-${wf.uuid4().slice(0, 8)}`;
-  let wishes = 0;
-  const tell = (next: Partial<RotationProgress>) => {
+  let updateCount = 0;
+  const reportProgress = (next: Partial<RotationProgress>) => {
     Object.assign(state, next);
     showDetails(describeRotation(place, state));
   };
   wf.setHandler(rotationProgress, () => state);
-  wf.setHandler(directRotation, async (said) => {
-    tell(fromRotation(await rotationActivities.directRotation({ ...place, ...said })));
-    wishes += 1;
+  wf.setHandler(directRotation, async (instructions) => {
+    reportProgress(fromRotation(await rotationActivities.directRotation({ ...place, ...instructions })));
+    updateCount += 1;
     return state;
   });
-  tell({});
+  reportProgress({});
   if (state.stage === 'beginning') {
-    if (wf.patched('another person approves rotations') && !(await isApproved({ ...place, to, by: wish.by }, tell)))
+    if (
+      wf.patched('another person approves rotations') &&
+      !(await waitForApproval({ ...place, to, by: wish.by }, reportProgress))
+    )
       return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
     const begin = () => rotationActivities.beginRotation({ ...place, ...wish, to });
-    tell(fromRotation(await whenPossible(begin, (because) => tell({ missing: [because], more: 0 }))));
+    reportProgress(
+      fromRotation(await retryUntilDone(begin, (because) => reportProgress({ missing: [because], more: 0 }))),
+    );
     await wakeEntity(cluster, `${wish.by} rotates ${of}`);
   }
-  for (let looks = 0; looks < looksPerRun; looks += 1) {
+  for (let checks = 0; checks < checksPerRun; checks += 1) {
     const began = Date.now();
-    const seen = await tried(
+    const seen = await tryOrReport(
       () => lookAtRotation(place, { activities: rotationActivities, wake }),
-      (because) => tell({ missing: [because], more: 0 }),
+      (because) => reportProgress({ missing: [because], more: 0 }),
     );
     if (seen?.state === 'over') {
-      tell({ stage: 'done', missing: [], more: 0 });
+      reportProgress({ stage: 'done', missing: [], more: 0 });
       return state;
     }
-    if (seen) tell({ ...(seen.rotation && fromRotation(seen.rotation)), missing: seen.missing, more: seen.more });
-    const heard = wishes;
-    // The duration of a failed check says nothing about the cluster's size, so a fixed pause follows.
+    if (seen)
+      reportProgress({ ...(seen.rotation && fromRotation(seen.rotation)), missing: seen.missing, more: seen.more });
+    const updatesBeforePause = updateCount;
+    // The pause grows with the check's duration, which reflects the cluster's size. After a failed check, the pause is fixed.
     const pause = seen ? pauseAfterCheck(Date.now() - began) : pauseSeconds;
     if (seen?.state !== 'complete')
-      await wf.condition(() => wishes > heard, pause * 1000, { summary: 'reconcile is at work' });
+      await wf.condition(() => updateCount > updatesBeforePause, pause * 1000, {
+        summary: 'waiting for reconciliation',
+      });
   }
   await wf.condition(wf.allHandlersFinished);
   return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
 }
 
 /**
- * Waits for the approval of another person, if the declaration demands one. False when the history is long, and a new run has to continue.
+ * Waits until another person approves the rotation, if the declaration requires approval. Returns false if the workflow's history has
+ * become long; the caller must then continue as new.
  */
-async function isApproved(
+async function waitForApproval(
   wanted: RotationPlace & { to: string; by: string },
-  tell: (next: Partial<RotationProgress>) => void,
+  reportProgress: (next: Partial<RotationProgress>) => void,
 ): Promise<boolean> {
-  for (let looks = 0; looks < looksPerRun; looks += 1) {
+  for (let checks = 0; checks < checksPerRun; checks += 1) {
     const missing = await lookingActivities.missingForRotation(wanted);
     if (missing === undefined) return true;
-    tell({ missing: [missing], more: 0 });
-    if (looks === 0) await wakeEntity(wanted.cluster, `${wanted.by} wants to rotate ${wanted.of}`);
-    await wf.sleep(pauseSeconds * 1000, { summary: 'another person has to approve it' });
+    reportProgress({ missing: [missing], more: 0 });
+    if (checks === 0) await wakeEntity(wanted.cluster, `${wanted.by} wants to rotate ${wanted.of}`);
+    await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for approval by another person' });
   }
   return false;
 }
@@ -91,29 +101,32 @@ function fromRotation({ stage, from, to, direction }: Rotation): Partial<Rotatio
   return { stage, from, to, direction, missing: [], more: 0 };
 }
 
-/** Reports a failure instead of throwing it, so that the next check tries again. No obstacle ends a rotation. */
-async function tried<T>(act: () => Promise<T>, say: (because: string) => void): Promise<T | undefined> {
+/** Runs `action`. A failure is reported instead of thrown, so the rotation keeps running and the next check tries again. */
+async function tryOrReport<T>(
+  action: () => Promise<T>,
+  reportFailure: (because: string) => void,
+): Promise<T | undefined> {
   try {
-    return await act();
+    return await action();
   } catch (error) {
     if (wf.CancellationScope.current().consideredCancelled) throw error;
     const { message, fix } = complaintOfFailure(error);
-    say(fix === undefined ? message : `${message} (${fix})`);
+    reportFailure(fix === undefined ? message : `${message} (${fix})`);
     return undefined;
   }
 }
 
-/** Retries `act` until it succeeds or is refused for good. */
-async function whenPossible<T>(act: () => Promise<T>, say: (because: string) => void): Promise<T> {
+/** Retries `action` until it succeeds or fails with a non-retryable error. */
+async function retryUntilDone<T>(action: () => Promise<T>, reportFailure: (because: string) => void): Promise<T> {
   for (;;) {
     try {
-      return await act();
+      return await action();
     } catch (error) {
       if (wf.CancellationScope.current().consideredCancelled) throw error;
       const { message, remedy } = complaintOfFailure(error);
       if (remedy === 'never') throw error;
-      say(message);
-      await wf.sleep(pauseSeconds * 1000, { summary: 'it can’t begin yet' });
+      reportFailure(message);
+      await wf.sleep(pauseSeconds * 1000, { summary: 'the rotation can’t begin yet' });
     }
   }
 }

@@ -7,14 +7,15 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
 /** Number of checks before the workflow continues as new, which keeps its history short. */
-const looksPerRun = 200;
+const checksPerRun = 200;
 
 export type RotateCertificatesInput = RotateCertificates & { carried?: RenewalProgress };
 
 /**
- * Campaign that renews certificates early. It records the wanted generation, and waits until every node has that generation, even a node
- * that is unreachable for now. Reconcile renews the certificates as usual. Started by `cke-client certificates rotate`, id
- * `cluster/<name>/certificates/<kind or all>[@node]`. Cancelling it after the record was written only ends the waiting.
+ * Renews certificates before they are due. This workflow records a new generation number for the certificates, and the reconcile workflow
+ * renews them as usual. This workflow waits until every node has certificates of that generation, including nodes that are currently
+ * unreachable. Started by `cke-client certificates rotate`, with the workflow id `cluster/<name>/certificates/<kind or all>[@node]`. Once
+ * the generation is recorded, cancelling the workflow does not stop the renewal.
  */
 export async function rotateCertificates({ carried, ...input }: RotateCertificatesInput): Promise<RenewalProgress> {
   const { cluster, by, kind, node } = input;
@@ -22,24 +23,24 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
   const what = `${kind ?? 'all'} certificates${node === undefined ? '' : ` of ${node}`}`;
   const state: RenewalProgress = carried ?? { stage: 'asking', because: `${by} asked` };
   wf.setHandler(renewalProgress, () => state);
-  const tell = (next: RenewalProgress) => {
+  const reportProgress = (next: RenewalProgress) => {
     Object.assign(state, next);
     showDetails(inMarkdown`**${cluster}**: rotate ${what} · ${state.stage}: ${state.because}`);
   };
-  tell(state);
+  reportProgress(state);
   if (state.generation === undefined) {
     const { firstExecutionRunId: id } = wf.workflowInfo();
     const { generation } = await lookingActivities.askForRenewal({ cluster, by, id, ...scope });
-    tell({ stage: 'reconciling', because: 'the request is recorded', generation });
+    reportProgress({ stage: 'reconciling', because: 'the request is recorded', generation });
     await wakeEntity(cluster, `${by} rotates ${what}`);
   }
   const { generation = 1 } = state;
-  for (let look = 0; look < looksPerRun; look += 1) {
+  for (let look = 0; look < checksPerRun; look += 1) {
     const began = Date.now();
     const seen = await lookingActivities.lookAtRenewal({ cluster, generation, ...scope });
-    tell({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
+    reportProgress({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
     if (seen.state === 'done') return state;
-    await wf.sleep(pauseAfterCheck(Date.now() - began) * 1000, { summary: 'reconcile is at work' });
+    await wf.sleep(pauseAfterCheck(Date.now() - began) * 1000, { summary: 'waiting for reconciliation' });
   }
   return wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state });
 }

@@ -16,18 +16,18 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
  * A step with up to this many nodes runs in the operation's own workflow. Larger steps run in batches, which are child workflows with
  * short histories.
  */
-const largestInline = 50;
+const maxInlineNodes = 50;
 
 export interface UnitFailure {
   title: string;
   complaint: Complaint;
-  /** Failed units, which the rest of the operation leaves alone. */
+  /** The units that failed. A unit is one step's work on one node. The operation does not run these units again. */
   aside: SetAside[];
 }
 
 export interface UnitDone {
   title: string;
-  /** Identifies the unit, which is set aside if it is done too often. */
+  /** Identifies the unit, so that the operation can stop running it if it repeats too often. */
   aside: Pick<SetAside, 'step' | 'node' | 'component'>;
 }
 
@@ -43,7 +43,10 @@ interface RoundInput {
   show: () => void;
 }
 
-/** Runs the steps of a plan at the same time, and waits for all. A failure only stops its own unit. */
+/**
+ * Runs the steps of a plan in parallel, and waits for all of them. If a unit (one step's work on one node) fails, the other units
+ * continue.
+ */
 export async function runRound({ cluster, decision, seen, show }: RoundInput): Promise<RoundResult> {
   const mandate: Mandate = { cluster, epoch: decision.epoch, revision: decision.revision };
   const { steps } = decision.plan;
@@ -63,7 +66,7 @@ export async function runRound({ cluster, decision, seen, show }: RoundInput): P
           show();
         },
       });
-      seen.done.push(...result.done.filter((unit) => isNews(unit, seen.done)).map(({ title }) => title));
+      seen.done.push(...result.done.filter((unit) => shouldReport(unit, seen.done)).map(({ title }) => title));
       return result;
     }),
   );
@@ -72,8 +75,8 @@ export async function runRound({ cluster, decision, seen, show }: RoundInput): P
 }
 
 /** Steps that repeat on purpose are reported only once. */
-function isNews({ title, aside }: UnitDone, told: string[]): boolean {
-  return !asksAgain.has(aside.step) || !told.includes(title);
+function shouldReport({ title, aside }: UnitDone, reportedTitles: string[]): boolean {
+  return !asksAgain.has(aside.step) || !reportedTitles.includes(title);
 }
 
 interface StepInput {
@@ -87,10 +90,10 @@ interface StepInput {
 
 async function runStep(input: StepInput): Promise<RoundResult> {
   const count = nodesOf(input.step).length;
-  return count > largestInline ? runBatches(input) : runUnits(input);
+  return count > maxInlineNodes ? runBatches(input) : runUnits(input);
 }
 
-/** Runs the units of a step, a limited number at the same time. Used by the operation and by its batches. */
+/** Runs the units of a step, at most `lanes` at a time. Both the operation's workflow and its batch workflows call this function. */
 export async function runUnits({
   step,
   mandate,
@@ -129,7 +132,7 @@ function failureOf(step: Step, unit: Unit, complaint: Complaint): UnitFailure {
 
 async function runBatches({ step, mandate, lanes, round, index, advance }: StepInput): Promise<RoundResult> {
   if (!('targets' in step)) return { done: [], failed: [] };
-  const parts = chunks(step.targets as never[], largestInline).map((targets) => ({ ...step, targets }));
+  const parts = chunks(step.targets as never[], maxInlineNodes).map((targets) => ({ ...step, targets }));
   const atOnce = Math.min(parts.length, lanes);
   let finished = 0;
   const results = await mapBounded(parts, atOnce, async (part) => {
@@ -144,15 +147,15 @@ async function runBatches({ step, mandate, lanes, round, index, advance }: StepI
     advance(finished);
     return result;
   });
-  return collect(parts, results);
+  return mergeBatchResults(parts, results);
 }
 
 function asideForAll(step: Step, { code, message }: Complaint): SetAside[] {
   return nodesOf(step).map((node) => ({ step: step.kind, node, code, because: message }));
 }
 
-/** A batch that fails as a whole only sets its own nodes aside. */
-function collect(parts: Step[], results: PromiseSettledResult<RoundResult>[]): RoundResult {
+/** Merges the results of the batches. If a whole batch fails, the operation skips the step only on the nodes of that batch. */
+function mergeBatchResults(parts: Step[], results: PromiseSettledResult<RoundResult>[]): RoundResult {
   const all = results.map((result, index): RoundResult => {
     if (result.status === 'fulfilled') return result.value;
     const [part, complaint] = [parts[index], complaintOfFailure(result.reason)];

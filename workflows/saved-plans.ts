@@ -3,7 +3,8 @@ import type { ReconcileRequest } from './contracts.ts';
 import { refusal } from './refusal.ts';
 
 /**
- * Only one saved plan can wait: the first one will change the cluster, and so make the second one stale.
+ * Refuses a saved plan if another saved plan is already waiting. The first plan will change the cluster, which makes the second plan
+ * stale.
  * @throws ApplicationFailure StoreConflict
  */
 export function demandNoOtherPlan(

@@ -8,7 +8,7 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
 /** Number of checks before the workflow continues as new, which keeps its history short. */
-const looksPerRun = 150;
+const checksPerRun = 150;
 
 /** Seconds between checks: `busySeconds` while API servers are being replaced, `idleSeconds` while waiting for people or servers. */
 const [busySeconds, idleSeconds] = [2, 10];
@@ -20,52 +20,54 @@ export interface ChangeSecretsKey {
 }
 
 /**
- * Campaign that changes the key, or the provider, for Secrets. Whenever a stage is complete, the campaign writes the next stage to the
- * encryption record. In the stage `rewriting` it rewrites the stored Secrets. Reconcile replaces the API servers. Started by
- * `cke-client secrets rotate-key`, id `cluster/<name>/secrets-key`; ends when the old key is dropped. If the workflow is terminated, the
- * same command continues at the recorded stage.
+ * Changes the key or the provider that encrypts Secrets. Whenever a stage is complete, this workflow writes the next stage to the
+ * encryption record, and the reconcile workflow replaces the API servers. In the stage `rewriting`, this workflow rewrites the stored
+ * Secrets. It ends when the old key has been dropped.
+ *
+ * Started by `cke-client secrets rotate-key`, with the workflow id `cluster/<name>/secrets-key`. If the workflow is terminated, running
+ * that command again resumes at the recorded stage.
  */
 export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKey): Promise<KeyChangeProgress> {
   const state: KeyChangeProgress = carried ?? { stage: 'beginning', because: `${by} asked` };
   wf.setHandler(keyChangeProgress, () => state);
-  const tell = (next: Partial<KeyChangeProgress>) => {
+  const reportProgress = (next: Partial<KeyChangeProgress>) => {
     Object.assign(state, next);
     showDetails(inMarkdown`**${cluster}**: ${state.change ?? 'key of Secrets'} · ${state.stage}: ${state.because}`);
   };
-  while (state.stage === 'beginning') await begin({ cluster, by }, tell);
-  for (let look = 0; look < looksPerRun; look += 1) {
-    const seconds = await oneLook(cluster, tell);
+  while (state.stage === 'beginning') await begin({ cluster, by }, reportProgress);
+  for (let look = 0; look < checksPerRun; look += 1) {
+    const seconds = await checkAndAdvance(cluster, reportProgress);
     if (state.stage === 'done') return state;
     await wf.sleep(seconds * 1000);
   }
   return wf.continueAsNew<typeof changeSecretsKey>({ cluster, by, carried: state });
 }
 
-type Tell = (next: Partial<KeyChangeProgress>) => void;
+type ReportProgress = (next: Partial<KeyChangeProgress>) => void;
 
 /** @throws ActivityFailure if a person has to act first; the key change has not begun in that case */
-async function begin({ cluster, by }: ChangeSecretsKey, tell: Tell): Promise<void> {
+async function begin({ cluster, by }: ChangeSecretsKey, reportProgress: ReportProgress): Promise<void> {
   try {
     const { change } = await rotationActivities.beginKeyChange({ cluster, by });
-    tell({ change, stage: 'adding', because: 'the key is made' });
+    reportProgress({ change, stage: 'adding', because: 'the key change has begun' });
     await wakeEntity(cluster, `${by} changes the key of Secrets`);
   } catch (error) {
     const { message, remedy } = complaintOfFailure(error);
     if (wf.isCancellation(error) || remedy === 'never') throw error;
-    tell({ because: message });
+    reportProgress({ because: message });
     await wf.sleep(idleSeconds * 1000);
   }
 }
 
 /** Checks once, and enters the next stage if possible. Returns the seconds until the next check. */
-async function oneLook(cluster: string, tell: Tell): Promise<number> {
+async function checkAndAdvance(cluster: string, reportProgress: ReportProgress): Promise<number> {
   const wake = (because: string) => wakeEntity(cluster, because);
   try {
-    const pace = await lookAtKeyChange(cluster, { activities: rotationActivities, tell, wake });
+    const pace = await lookAtKeyChange(cluster, { activities: rotationActivities, tell: reportProgress, wake });
     return pace === 'busy' ? busySeconds : idleSeconds;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
-    tell({ because: complaintOfFailure(error).message });
+    reportProgress({ because: complaintOfFailure(error).message });
     return idleSeconds;
   }
 }

@@ -1,20 +1,23 @@
 import { defaultPayloadConverter, type Headers } from '@temporalio/common';
 
-/** Names the person who sent a request. Set by the gateway in front of Temporal (`worker/temporal-gateway.ts`), from the certificate. */
+/**
+ * The header that names the person who sent a request. The gateway in front of Temporal (`worker/temporal-gateway.ts`) takes the name from
+ * the person's certificate.
+ */
 const senderHeader = 'cke-sender';
 
 /** Fields of inputs that name a person. */
 const nameFields = ['by', 'requestedBy'];
 
-/** The headers of a request with the name of its sender, which replaces any name that the client has written. */
+/** Returns the headers with the sender's name added. Any name that the client put in that header is overwritten. */
 export function headersWithSender(headers: Headers, person: string): Headers {
   return { ...headers, [senderHeader]: defaultPayloadConverter.toPayload(person) };
 }
 
 /**
- * Writes the sender's name into `by` of each input, and into the `nameFields` that the input or its direct parts have. This overwrites
- * what the client wrote. `carried` is dropped, because only a run may pass it to its next run. Without a gateway no header names the
- * sender, so the client's value is kept.
+ * Writes the sender's name into the `by` field of each input. Also overwrites any of the `nameFields` in the input and in the objects
+ * directly inside it. Drops the `carried` field, which only a workflow may set when it continues as new. If Temporal has no gateway in
+ * front of it, the sender header is missing, and the inputs are returned unchanged.
  */
 export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
   const payload = headers[senderHeader];
@@ -23,12 +26,15 @@ export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
   return args.map((input) => {
     if (!isRecord(input)) return input;
     const { carried: _carried, ...sent } = input;
-    const parts = Object.entries(sent).map(([key, part]) => [key, isRecord(part) ? named(part, person) : part]);
-    return { ...named(Object.fromEntries(parts), person), by: person };
+    const parts = Object.entries(sent).map(([key, part]) => [
+      key,
+      isRecord(part) ? withSenderName(part, person) : part,
+    ]);
+    return { ...withSenderName(Object.fromEntries(parts), person), by: person };
   });
 }
 
-function named(part: Record<string, unknown>, person: string): Record<string, unknown> {
+function withSenderName(part: Record<string, unknown>, person: string): Record<string, unknown> {
   const names = nameFields.filter((field) => field in part).map((field) => [field, person]);
   return { ...part, ...Object.fromEntries(names) };
 }

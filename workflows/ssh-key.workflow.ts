@@ -5,16 +5,17 @@ import { complaintOfFailure } from './failures.ts';
 import { sshKeyActivities } from './proxies.ts';
 
 /** Number of servers that are changed at the same time. */
-const lanes = 20;
+const parallelServers = 20;
 
 /**
- * Rotates the SSH key on all servers: adds and tests the new key, or removes the old one. Started by `cke-client ssh rotate-key`, once to
- * add and once to remove. Returns the result of each server; a server that does not answer does not delay the others.
+ * Runs one half of an SSH key rotation on all servers: either adds and tests the new key, or removes the old key.
+ * `cke-client ssh rotate-key` starts this workflow once for each half. Returns one result for each server. An unresponsive server does not
+ * delay the other servers.
  */
 export async function sshKeyWorkflow({ cluster, change }: ChangeSshKey): Promise<ServerOutcome[]> {
   const { servers, own } = await sshKeyActivities.serversOfSshKey({ cluster });
   const outcomes: ServerOutcome[] = own.map((server) => ({ server, state: 'has a key of its own' }));
-  await mapBounded(servers, lanes, async (server) => {
+  await mapBounded(servers, parallelServers, async (server) => {
     try {
       if (change === 'authorise') await sshKeyActivities.authoriseNextKey({ cluster, node: server });
       else await sshKeyActivities.withdrawPreviousKey({ cluster, node: server });

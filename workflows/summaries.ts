@@ -1,6 +1,6 @@
 import { visibleLine } from '../cluster/foreign-text.ts';
 
-/** Fields of an activity's input from which the summary of its event is made. */
+/** The fields of an activity's input that appear in the activity's summary. */
 export interface ActivityPlace {
   readonly cluster: string;
   readonly node?: string;
@@ -13,7 +13,7 @@ export interface ActivityPlace {
   readonly names?: readonly string[];
   /** Absent when the component does not run yet. */
   readonly containerId?: string;
-  /** What is rotated, and the stage of the rotation. */
+  /** `of` names the CA or signing key that is being rotated, and `stage` is the stage of that rotation. */
   readonly of?: string;
   readonly stage?: string;
   readonly share?: number;
@@ -24,62 +24,62 @@ type Phrase = (place: ActivityPlace) => string;
 
 const component = ({ component: name = 'the component', node }: ActivityPlace): string => `${name} on ${node}`;
 
-/** Summaries for people who know Kubernetes, but not the names of our functions. */
+/** The summary of each activity, written for people who know Kubernetes but not this code. */
 const phrases: Readonly<Record<string, Phrase>> = {
-  observeAndDecide: () => 'look at nodes, etcd and Kubernetes, and decide what comes next',
-  lookAtShare: ({ share = 0, shares }) => `look at share ${share + 1} of ${shares} of the nodes`,
+  observeAndDecide: () => 'observe nodes, etcd and Kubernetes, and plan the next steps',
+  lookAtShare: ({ share = 0, shares }) => `observe the nodes in group ${share + 1} of ${shares}`,
   finishOperation: () => 'write the result into the history',
-  beginRotation: ({ of }) => `make a second issuer of ${of}, and have both trusted`,
+  beginRotation: ({ of }) => `create a second issuer for ${of}, and trust both issuers`,
   directRotation: ({ of }) => `apply a person’s instructions to the rotation of ${of}`,
-  lookAtRotation: ({ of }) => `look whether this stage of ${of} is complete everywhere`,
-  advanceRotation: ({ of, stage }) => `${of}: ${stage} is complete, go on`,
+  lookAtRotation: ({ of }) => `check whether this stage of the ${of} rotation is complete everywhere`,
+  advanceRotation: ({ of, stage }) => `${of}: ${stage} is complete, begin the next stage`,
   settleHolders: ({ of }) => `update pods and extension servers to the current CAs of ${of}`,
 
-  view: () => 'look at the cluster for a person',
-  certificates: () => 'look at certificates for a person',
-  checkFiles: () => 'compare the files on the nodes with what was installed',
-  askForRenewal: ({ cluster }) => `record that new certificates of ${cluster} are wanted`,
-  lookAtRenewal: () => 'look how far the rotation has come',
+  view: () => 'observe the cluster for a cke-client command',
+  certificates: () => 'list the certificates on the nodes',
+  checkFiles: () => 'check whether the installed files on the nodes have changed',
+  askForRenewal: ({ cluster }) => `record the request to renew certificates of ${cluster}`,
+  lookAtRenewal: () => 'check the progress of the rotation',
   preview: () => 'preview the plan, without changing anything',
 
   tidyAuthority: ({ authority = 'every' }) => `have Vault drop expired certificates of the ${authority} CA`,
-  planFromInventory: () => 'see what the inventory would change',
-  planFromTemplate: () => 'see what the inventory would change with another template',
-  applyInventory: () => 'ask the inventory for machines, and accept the declaration that they lead to',
+  planFromInventory: () => 'preview the inventory’s changes',
+  planFromTemplate: () => 'preview the inventory’s changes with another template',
+  applyInventory: () => 'read the machines from the inventory, and accept the resulting declaration',
   recordFailedInventory: () => 'record that the inventory could not be read',
   backUpEtcd: () => 'take a snapshot of etcd, verify it, and keep it on this machine',
   copyBackup: () => 'copy the snapshot to the bucket',
   recordFailedBackup: () => 'record that etcd was not backed up',
   restoreForTest: () => 'restore the newest snapshot into a temporary etcd, and compare its keys',
   recordFailedDrill: () => 'record that the restore drill failed',
-  beginRestore: () => 'see whether the quorum is lost, and order a restore of etcd from a snapshot',
-  lookAtSurvivors: () => 'see whether the quorum of etcd is lost, and which members have their data',
-  beginRecovery: () => 'copy the data of the member that is left, and order a restore of etcd from them',
+  beginRestore: () => 'check whether quorum is lost, and request a restore of etcd from a snapshot',
+  lookAtSurvivors: () => 'check whether etcd has lost quorum, and which members still have their data',
+  beginRecovery: () => 'copy the data of the surviving member, and request a restore of etcd from the copy',
   stopForRestore: ({ node }) => `stop the API server and the old etcd member on ${node}`,
-  restoreDirectory: ({ node }) => `bring the snapshot to ${node}, and restore the data directory from it`,
+  restoreDirectory: ({ node }) => `copy the snapshot to ${node}, and restore the data directory from it`,
   renewSecretId: () => 'replace the secret-id of this machine, if it expires soon',
   beginKeyChange: () => 'create a new key for Secrets in Vault, and record the key change',
-  advanceKeyChange: () => 'see whether all API servers have the keys of this stage, and enter the next one',
-  rewriteSecrets: () => 'look at Secrets in etcd, and rewrite those with the old key',
+  advanceKeyChange: () => 'check whether all API servers have the keys of this stage, and enter the next one',
+  rewriteSecrets: () => 'rewrite the Secrets in etcd that are still encrypted with the old key',
 
-  ensureEtcdUser: () => 'make a user of etcd for an application',
+  ensureEtcdUser: () => 'create an etcd user for an application',
   serversOfSshKey: () => 'list the servers that use the common SSH key',
-  authoriseNextKey: ({ node }) => `add the new SSH key on ${node}, and try it`,
+  authoriseNextKey: ({ node }) => `add the new SSH key on ${node}, and test it`,
   withdrawPreviousKey: ({ node }) => `remove the old SSH key from ${node}`,
 
-  checkNode: ({ node }) => `check that ${node} has what it needs`,
+  checkNode: ({ node }) => `check that ${node} meets the requirements`,
   uncordonNode: ({ node }) => `uncordon ${node}`,
   pullImages: ({ node }) => `pull images on ${node}`,
   bringImages: ({ node }) => `pull images on ${node} ahead of time`,
-  createFileContainer: ({ node }) => `create the container through which files reach ${node}`,
+  createFileContainer: ({ node }) => `create the file transfer container on ${node}`,
   installFiles: (place) => `install certificates and configuration of ${component(place)}`,
   replaceContainer: (place) => `${place.containerId === undefined ? 'start' : 'replace'} ${component(place)}`,
   startContainer: (place) => `start ${component(place)} again`,
   stopContainer: (place) => `stop and remove ${component(place)}`,
   awaitHealthy: (place) => `wait until ${component(place)} is healthy`,
-  awaitCertificates: (place) => `wait until ${component(place)} serves with its new certificates`,
+  awaitCertificates: (place) => `wait until ${component(place)} uses its new certificates`,
   installCniConfiguration: ({ node }) => `install the CNI configuration on ${node}`,
-  enrolNode: ({ node }) => `record how ${node} is reached`,
+  enrolNode: ({ node }) => `record how to connect to ${node}`,
 
   recordBootstrap: () => 'record the new etcd cluster: its token and members',
   createDataDirectory: ({ node }) => `create an empty etcd data directory on ${node}`,
@@ -98,7 +98,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   recordRemoval: ({ node }) => `record that ${node} is no longer an etcd member`,
   stopRemovedMember: ({ node }) => `stop the removed etcd member on ${node}`,
   trashDirectory: ({ node }) => `move the etcd data of ${node} to the trash`,
-  dropMembership: ({ node }) => `forget the etcd membership of ${node}`,
+  dropMembership: ({ node }) => `delete the etcd membership record of ${node}`,
 
   applyObjects: ({ keys = [] }) => `apply ${keys.join(', ')}`,
   applyResources: ({ keys = [] }) => `apply ${keys.length} resources`,
@@ -110,45 +110,45 @@ const phrases: Readonly<Record<string, Phrase>> = {
 
   taintBootedNode: ({ node }) => `put boot taints back on Node ${node}, if it has booted`,
   askForReboot: ({ node }) => `record that ${node} is to be rebooted`,
-  lookAtReboot: ({ node }) => `look how far the reboot of ${node} is`,
+  lookAtReboot: ({ node }) => `check the progress of the reboot of ${node}`,
   cancelReboot: ({ node }) => `cancel the reboot of ${node}`,
   rebootMachine: ({ node }) => `reboot ${node}`,
-  checkBoot: ({ node }) => `see whether ${node} has booted`,
+  checkBoot: ({ node }) => `check whether ${node} has booted`,
   postponeReboot: ({ node }) => `postpone the reboot of ${node}`,
   askForRepair: ({ machine }) => `record that ${machine} is to be repaired`,
-  lookAtRepair: ({ machine }) => `look how far the repair of ${machine} is`,
+  lookAtRepair: ({ machine }) => `check the progress of the repair of ${machine}`,
   cancelRepair: ({ machine }) => `cancel the repair of ${machine}`,
-  checkRepair: ({ node }) => `see whether the machine ${node} is healthy`,
+  checkRepair: ({ node }) => `check whether the machine ${node} is healthy`,
   repairMachine: ({ node }) => `run the next repair command for ${node}`,
   postponeRepair: ({ node }) => `postpone the repair of ${node}`,
   evictPods: ({ node }) => `cordon ${node} and evict its pods`,
   removeContainer: (place) => `remove ${component(place)}`,
   deleteNodeObject: ({ node }) => `delete Node ${node} from Kubernetes`,
   removeFiles: ({ node }) => `remove our files from ${node}`,
-  removeFileContainer: ({ node }) => `remove the container through which files reached ${node}`,
-  forgetNode: ({ node }) => `forget the records of ${node}`,
+  removeFileContainer: ({ node }) => `remove the file transfer container from ${node}`,
+  forgetNode: ({ node }) => `delete the records of ${node}`,
 
   acceptDeclaration: () => 'accept a declaration',
-  answerApproval: () => 'record the answer of a person',
-  missingForRotation: ({ of }) => `see whether another person has to approve the rotation of ${of}`,
+  answerApproval: () => 'record a person’s answer to an approval request',
+  missingForRotation: ({ of }) => `check whether another person has to approve the rotation of ${of}`,
   setInventoryTemplate: () => 'record the template of an inventory',
   deleteDefinitions: ({ keys = [] }) => `delete the definitions of ${keys.length} resources`,
-  deleteRepair: () => 'delete the entry of a repair that is over',
+  deleteRepair: () => 'delete a finished repair from the queue',
 
-  beginDestruction: ({ cluster }) => `record the order to destroy ${cluster}, and lock out everything else`,
-  stopCondemnedMember: ({ node }) => `stop etcd on ${node} for good`,
-  giveUpData: ({ node }) => `give up the etcd data of ${node}`,
-  confirmClean: ({ node }) => `look whether ${node} is clean`,
+  beginDestruction: ({ cluster }) => `record the request to destroy ${cluster}, and lock out all other operations`,
+  stopCondemnedMember: ({ node }) => `stop etcd on ${node} permanently`,
+  giveUpData: ({ node }) => `dispose of the etcd data of ${node}`,
+  confirmClean: ({ node }) => `check that none of our containers is left on ${node}`,
   concludeDestruction: () => 'clear the records, and write the result into the history',
 };
 
-/** Summary of an activity in the Web UI's timeline: what it does, and where. */
+/** Returns an activity's summary for the Web UI's timeline: what the activity does, and where. */
 export function summaryOf(activity: string, place: ActivityPlace): string {
-  return visibleLine((phrases[activity] ?? inWords(activity))(place));
+  return visibleLine((phrases[activity] ?? phraseFromName(activity))(place));
 }
 
-/** An activity without a summary is shown by its name. */
-function inWords(activity: string): Phrase {
+/** Builds a summary from the activity's name, for activities that are not listed in `phrases`. */
+function phraseFromName(activity: string): Phrase {
   const words = activity.replace(/([A-Z])/g, (letter) => ` ${letter.toLowerCase()}`);
   return ({ component: name, node }) => [words, ...(name ? [name] : []), ...(node ? [`on ${node}`] : [])].join(' ');
 }

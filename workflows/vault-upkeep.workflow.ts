@@ -2,8 +2,9 @@ import { authorities, pluginAuthority } from '../cluster/certificates/certificat
 import { lookingActivities } from './proxies.ts';
 
 /**
- * Daily maintenance of Vault for one cluster. Started by the Temporal Schedule `cluster/<name>/vault`, which init and apply create; ends
- * when it is done. Authorities are tidied one after the other, since Vault tidies in the background.
+ * Runs the daily Vault maintenance for one cluster, and then ends. Started by the Temporal Schedule `cluster/<name>/vault`, which
+ * `cke-client init` and `cke-client apply` create. The CAs are tidied one at a time: each request only starts a job that Vault runs in the
+ * background.
  */
 export async function vaultUpkeep({ cluster }: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }> {
   const renewal = await lookingActivities.renewSecretId({ cluster });

@@ -4,22 +4,22 @@ import type { ClusterView } from '../cluster/view.ts';
 import type { PlanPreview } from '../cluster/saved-plan.ts';
 import { lookingActivities } from './proxies.ts';
 
-/** Plans for `text`, or for the accepted declaration. Started by `cke-client plan`; changes nothing. */
+/** Computes a plan for the declaration in `text`, or else for the accepted declaration. Changes nothing. Started by `cke-client plan`. */
 export async function planWorkflow(input: { cluster: string; text?: string }): Promise<PlanPreview> {
   return lookingActivities.preview(input);
 }
 
-/** Observes everything once. Started by `cke-client status`, `why`, `nodes` and `doctor`. */
+/** Observes the whole cluster once. Started by the cke-client commands `status`, `why`, `nodes` and `doctor`. */
 export async function observeWorkflow(input: { cluster: string }): Promise<ClusterView> {
   return lookingActivities.view(input);
 }
 
-/** The certificates that nodes hold: started by `cke-client certificates list`. */
+/** Lists the certificates on the nodes. Started by `cke-client certificates list`. */
 export async function certificatesWorkflow(input: { cluster: string } & Scope): Promise<CertificatesView> {
   return lookingActivities.certificates(input);
 }
 
-/** Compares files on the nodes with what was installed: started by `cke-client certificates check`. */
+/** Checks whether the files on the nodes have changed since they were installed. Started by `cke-client certificates check`. */
 export async function checkFilesWorkflow(input: { cluster: string; node?: string }): Promise<FileCheck[]> {
   return lookingActivities.checkFiles(input);
 }

@@ -1,7 +1,10 @@
 import * as wf from '@temporalio/workflow';
 import { clusterWorkflowId, wake } from './contracts.ts';
 
-/** Wakes the entity because the wanted state has changed. An entity that is not running notices the change when it starts. */
+/**
+ * Signals the cluster's main workflow that the desired state has changed. If that workflow is not running, it detects the change when it
+ * starts.
+ */
 export async function wakeEntity(cluster: string, because: string): Promise<void> {
   try {
     await wf.getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(wake, { because });

@@ -3,7 +3,7 @@ import type { WatchActivities, WatchBegun } from '../activities/contracts/operat
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
-/** One activity attempt watches for a day at most. After a crash of its worker another worker continues within the heartbeat timeout. */
+/** One activity attempt watches for at most a day. If its worker crashes, another worker takes over after the heartbeat timeout. */
 const { watchCluster } = wf.proxyActivities<WatchActivities>({
   startToCloseTimeout: '24 hours',
   heartbeatTimeout: '10 seconds',
@@ -11,10 +11,11 @@ const { watchCluster } = wf.proxyActivities<WatchActivities>({
 });
 
 /**
- * Keeps one activity running, which watches the cluster's events and wakes its entity. Id `cluster/<name>/watch`; never ends by itself.
+ * Keeps an activity running that watches the cluster's events and wakes the cluster's main workflow. The workflow id is
+ * `cluster/<name>/watch`. This workflow runs until it is cancelled or terminated.
  */
 export async function watch({ cluster, begun = 'at first' }: { cluster: string; begun?: WatchBegun }): Promise<void> {
-  showDetails(inMarkdown`follows the Docker events of every node of **${cluster}**, and its records`);
+  showDetails(inMarkdown`Watches the records of **${cluster}** and the Docker events of all its nodes`);
   await watchCluster({ cluster, begun });
   await wf.continueAsNew<typeof watch>({ cluster, begun: 'again' });
 }

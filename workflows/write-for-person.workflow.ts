@@ -2,8 +2,8 @@ import type { PersonalWrite } from './contracts.ts';
 import { lookingActivities } from './proxies.ts';
 
 /**
- * Makes one write to the management etcd on behalf of a logged-in person, under that person's name. Started by cke-client, id
- * `cluster/<name>/write/<id>`. For a declaration, returns its revision.
+ * Performs one write to the management etcd on behalf of a logged-in person, under that person's name. Started by cke-client, with the
+ * workflow id `cluster/<name>/write/<id>`. If the write stores a declaration, the workflow returns the declaration's revision.
  */
 export async function writeForPerson(order: PersonalWrite): Promise<{ revision: number } | void> {
   switch (order.write) {
