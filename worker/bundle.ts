@@ -14,25 +14,26 @@ export const failureConverterPath = modulePath('../workflows/failure-converter',
 
 export interface WorkflowBundle {
   code: string;
-  /** Digest that changes with the workflow code: the build id of a worker deployment. */
+  /** A digest that changes with the workflow code. It is the build id of a worker deployment. */
   digest: string;
 }
 
-/** Packages contain a prebuilt bundle; a checkout has none. */
+/** Path of the prebuilt bundle. A released package contains this file, but a git checkout does not. */
 const packaged = join(import.meta.dirname, 'workflow-bundle.js');
 
 /**
- * The workflow code as one file. Uses the prebuilt bundle that CKE_WORKFLOW_BUNDLE names (as in the Docker image), or else the package's
- * bundle, or else bundles the code now. It is an error if the named file is missing: falling back would hide a broken image.
+ * Loads the workflow code as one file. Uses the prebuilt bundle that CKE_WORKFLOW_BUNDLE names, as in the Docker image. Without that
+ * variable, uses the package's bundle. If the package has no bundle, builds a bundle now. Throws if the named file is missing, because a
+ * fallback would hide a broken image.
  */
 export async function loadWorkflowBundle(): Promise<WorkflowBundle> {
   const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packaged) && packaged);
-  const code = prebuilt ? await readFile(prebuilt, 'utf8') : await bundleApart();
+  const code = prebuilt ? await readFile(prebuilt, 'utf8') : await bundleInChildProcess();
   return { code, digest: createHash('sha256').update(withoutSourceMap(code)).digest('hex').slice(0, 12) };
 }
 
 /** Bundles in a child process, since the bundler's memory (about 80 MB) would otherwise never be released. */
-async function bundleApart(): Promise<string> {
+async function bundleInChildProcess(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'cke-bundle-'));
   try {
     const target = join(directory, 'workflow-bundle.js');
@@ -50,13 +51,14 @@ export async function bundle(): Promise<string> {
     payloadConverterPath: modulePath('../workflows/payload-converter', import.meta.url),
     workflowInterceptorModules: [modulePath('../workflows/interceptors', import.meta.url)],
     logger: new DefaultLogger('WARN'),
-    // Leaves sources out of the source map: a worker keeps several copies of the bundle in memory. Stack traces still name files and lines.
+    // Leaves sources out of the source map, because a worker keeps several copies of the bundle in memory. Stack traces still name files
+    // and lines.
     webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
   });
   return code;
 }
 
-/** Removes the inline source map, which has paths of the machine that built it. */
+/** Removes the inline source map, which contains file paths from the build machine. */
 function withoutSourceMap(code: string): string {
   return code.replace(/\n\/\/# sourceMappingURL=.*\s*$/, '');
 }

@@ -6,21 +6,25 @@ import { allHeld } from '../cluster/certificates/held.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Observation } from '../cluster/observation.ts';
 
-type Held = ReturnType<typeof allHeld>[number];
+type HeldCertificate = ReturnType<typeof allHeld>[number];
 
-/** The data that the gauges need about a cluster. The rest of an observation is large, and not kept. */
-interface Shown {
+/** The data that the gauges need about a cluster. The rest of an observation is large, so it is not kept. */
+interface ClusterCertificates {
   renewBeforeHours: number;
-  held: Held[];
+  held: HeldCertificate[];
 }
 
 /**
- * Gauges of the certificates on nodes, based on this worker's latest observation of each cluster. Times are Unix seconds. The gauges are
- * computed at each scrape, because scrapes are less frequent than looks.
+ * Registers gauges for the certificates on nodes, and returns a function that records this worker's latest observation of a cluster. Times
+ * are Unix seconds. The values are computed at each scrape, because scrapes are less frequent than observations.
  */
 export function certificateGauges(registry: Registry) {
-  const latest = new Map<string, Shown>();
-  const gauge = (name: string, help: string, valueOf: (certificate: Held['certificate'], shown: Shown) => number) =>
+  const latest = new Map<string, ClusterCertificates>();
+  const gauge = (
+    name: string,
+    help: string,
+    valueOf: (certificate: HeldCertificate['certificate'], certificates: ClusterCertificates) => number,
+  ) =>
     new Gauge({
       name,
       help,
@@ -28,14 +32,14 @@ export function certificateGauges(registry: Registry) {
       registers: [registry],
       collect() {
         this.reset();
-        for (const [cluster, shown] of latest)
-          for (const { node, component, certificate } of shown.held)
-            this.set({ cluster, node, component, kind: certificate.kind }, valueOf(certificate, shown));
+        for (const [cluster, certificates] of latest)
+          for (const { node, component, certificate } of certificates.held)
+            this.set({ cluster, node, component, kind: certificate.kind }, valueOf(certificate, certificates));
       },
     });
   gauge(
     'cke_certificate_expiry_timestamp_seconds',
-    'When a certificate on a node ends',
+    'When a certificate on a node expires',
     ({ notAfter }) => Date.parse(notAfter) / 1000,
   );
   gauge(
@@ -48,9 +52,9 @@ export function certificateGauges(registry: Registry) {
     'Generation of a certificate: 1 plus the number of rotations requested before it was issued',
     ({ generation }) => generation ?? 1,
   );
-  const looked = new Gauge({
+  const observedAt = new Gauge({
     name: 'cke_look_timestamp_seconds',
-    help: 'When this worker last observed a cluster; with several workers, use the metrics of the one with the latest time',
+    help: 'When this worker last observed a cluster. With several workers, use the metrics of the worker with the latest time',
     labelNames: ['cluster'],
     registers: [registry],
   });
@@ -58,23 +62,26 @@ export function certificateGauges(registry: Registry) {
   return ({ declaration, observation }: { declaration: Declaration; observation: Observation }): void => {
     const { renewBeforeHours } = lifetimesOf(declaration);
     latest.set(declaration.name, { renewBeforeHours, held: allHeld({ declaration, observation }) });
-    looked.set({ cluster: declaration.name }, Date.parse(observation.at) / 1000);
+    observedAt.set({ cluster: declaration.name }, Date.parse(observation.at) / 1000);
   };
 }
 
 const hour = 3_600_000;
 
-/** A gauge of the manager's own certificates: this worker's, and those that the manager's servers present. They are read once an hour. */
+/**
+ * Registers a gauge for the certificates of the manager, which is the installation that manages the clusters. The gauge covers this
+ * worker's certificates and the certificates that the manager's servers present. The certificates are read once an hour.
+ */
 export function managerCertificateGauge(registry: Registry, settings: Settings): void {
-  let looked = 0;
+  let lastReadAt = 0;
   const gauge = new Gauge({
     name: 'cke_manager_certificate_expiry_timestamp_seconds',
-    help: 'When a certificate of the manager itself ends',
+    help: 'When a certificate of the manager itself expires',
     labelNames: ['owner'],
     registers: [registry],
     async collect() {
-      if (Date.now() - looked < hour) return;
-      looked = Date.now();
+      if (Date.now() - lastReadAt < hour) return;
+      lastReadAt = Date.now();
       // A failure here must not fail the scrape of the other metrics.
       const found = await managerCertificates(settings, 'the worker').catch(() => []);
       for (const { owner, notAfter } of found) gauge.set({ owner }, notAfter.getTime() / 1000);

@@ -13,7 +13,10 @@ export interface ClientPort {
   close: () => void;
 }
 
-/** Opens a port for clients whose certificate is signed by the CA in `shown`. `address` is host:port; port 0 picks a free port. */
+/**
+ * Opens a port with mutual TLS. `shown` holds the certificate that the server presents, and the CA that must have signed each client's
+ * certificate. `address` is host:port; port 0 picks a free port.
+ */
 export async function openClientPort(
   server: Server,
   { address, shown }: { address: string; shown: Certificate },

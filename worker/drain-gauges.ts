@@ -3,14 +3,14 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { machineName } from '../cluster/repair.ts';
 
-interface Look {
+interface ObservedCluster {
   declaration: Declaration;
   observation: Observation;
 }
 
 /**
- * Gauges of drains, based on this worker's latest observation of each cluster. A stuck drain is old, has pods whose eviction was refused,
- * or was given up before.
+ * Registers gauges for node drains, and returns a function that updates the gauges from this worker's latest observation of a cluster. The
+ * gauges setSeries three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
  */
 export function drainGauges(registry: Registry) {
   const gauge = (name: string, help: string, ...more: string[]) =>
@@ -22,29 +22,32 @@ export function drainGauges(registry: Registry) {
     'Names the first pod of a node that could not be evicted; always 1',
     'pod',
   );
-  const postponed = gauge('cke_drain_postponements', 'Drains before a reboot or a repair that were given up');
-  /** By cluster: one function per exported series, which removes that series. */
-  const shown = new Map<string, (() => void)[]>();
+  const postponed = gauge(
+    'cke_drain_postponements',
+    'Number of abandoned attempts to drain a node for a reboot or a repair',
+  );
+  /** For each cluster, the functions that remove its exported series. Each function removes metric series. */
+  const seriesRemovers = new Map<string, (() => void)[]>();
 
-  return ({ declaration, observation: { records } }: Look): void => {
+  return ({ declaration, observation: { records } }: ObservedCluster): void => {
     const cluster = declaration.name;
-    for (const takeAway of shown.get(cluster) ?? []) takeAway();
-    const show = (one: Gauge, value: number, where: { node: string; pod?: string }) => {
+    for (const removeSeries of seriesRemovers.get(cluster) ?? []) removeSeries();
+    const setSeries = (metric: Gauge, value: number, where: { node: string; pod?: string }) => {
       const labels = { cluster, ...where };
-      one.set(labels, value);
-      return () => one.remove(labels);
+      metric.set(labels, value);
+      return () => metric.remove(labels);
     };
     const drains = Object.entries(records.drains ?? {}).flatMap(([node, drain]) => [
-      show(start, Date.parse(drain.since) / 1000, { node }),
-      show(refused, drain.refused.length, { node }),
-      ...drain.refused.slice(0, 1).map(({ pod }) => show(firstRefused, 1, { node, pod })),
+      setSeries(start, Date.parse(drain.since) / 1000, { node }),
+      setSeries(refused, drain.refused.length, { node }),
+      ...drain.refused.slice(0, 1).map(({ pod }) => setSeries(firstRefused, 1, { node, pod })),
     ]);
     const repairs = Object.values(records.repairs ?? {})
       .filter(({ over }) => over === undefined)
       .map((record) => [machineName(declaration, record.address), record] as const);
-    const givenUp = [...Object.entries(records.reboots ?? {}), ...repairs].flatMap(([node, wish]) =>
-      wish.postponed === undefined ? [] : [show(postponed, wish.postponed.times, { node })],
+    const abandoned = [...Object.entries(records.reboots ?? {}), ...repairs].flatMap(([node, record]) =>
+      record.postponed === undefined ? [] : [setSeries(postponed, record.postponed.times, { node })],
     );
-    shown.set(cluster, [...drains, ...givenUp]);
+    seriesRemovers.set(cluster, [...drains, ...abandoned]);
   };
 }

@@ -14,22 +14,22 @@ import type { StoreConnection } from '../activities/store/connection.ts';
 import { callerOf, type Certificate, type ClientPort, openClientPort } from './client-port.ts';
 
 export interface EtcdGatewayOptions {
-  /** Where people's clients connect, host:port; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
+  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   shown: Certificate;
   /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
-  /** A person's permissions in the management etcd; none if the manager does not know the person, or the login was ended. */
+  /** Returns a user's permissions in the management etcd. The list is empty if the user is unknown, or if the login was revoked. */
   rightsOf: (person: string) => Promise<IPermission[]>;
 }
 
 /**
- * Lets people's clients read and write only those keys of the management etcd for which they have permission. Meant for an etcd whose own
- * authentication is off, and which would therefore give every client all rights.
+ * Starts a proxy for the management etcd that lets each user read and write only the permitted keys. The proxy is meant for an etcd whose
+ * own authentication is off, because such an etcd gives every client all rights.
  */
 export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGatewayOptions): Promise<ClientPort> {
-  const passing =
-    <Request, Answer>(usesOf: (request: Request) => Use[], pass: (request: Request) => Promise<Answer>) =>
+  const authorizedHandler =
+    <Request, Answer>(usesOf: (request: Request) => KeyAccess[], pass: (request: Request) => Promise<Answer>) =>
     (call: ServerUnaryCall<Request, Answer>, answer: sendUnaryData<Answer>): void => {
       rightsOf(callerOf(call))
         .then(async (rights) => {
@@ -42,38 +42,42 @@ export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGateway
     };
 
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
-  server.addService(serviceOfKeys(), {
-    Range: passing(
+  server.addService(loadKvService(), {
+    Range: authorizedHandler(
       (request: IRangeRequest) => [use('Read', request)],
       (request) => etcd.read(({ kv }) => kv.range(request)),
     ),
-    Put: passing(
+    Put: authorizedHandler(
       (request: IPutRequest) => [use('Write', request)],
       (request) => etcd.write(({ kv }) => kv.put(request)),
     ),
-    DeleteRange: passing(
+    DeleteRange: authorizedHandler(
       (request: IDeleteRangeRequest) => [use('Write', request)],
       (request) => etcd.write(({ kv }) => kv.deleteRange(request)),
     ),
-    Txn: passing(usesOfTransaction, (request) => etcd.write(({ kv }) => kv.txn(request))),
+    Txn: authorizedHandler(usesOfTransaction, (request) => etcd.write(({ kv }) => kv.txn(request))),
   });
   return openClientPort(server, { address, shown });
 }
 
-/** Keys that a part of a request reads or writes. */
-interface Use extends Range {
+/** A key range that one part of a request reads or writes. */
+interface KeyAccess extends Range {
   may: 'Read' | 'Write';
 }
 
 const none = Buffer.alloc(0);
 
-const use = (may: Use['may'], { key = none, range_end = none }: Partial<Range>): Use => ({ may, key, range_end });
+const use = (may: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
+  may,
+  key,
+  range_end,
+});
 
-function usesOfTransaction({ compare = [], success = [], failure = [] }: ITxnRequest): Use[] {
+function usesOfTransaction({ compare = [], success = [], failure = [] }: ITxnRequest): KeyAccess[] {
   return [...compare.map((one) => use('Read', one)), ...[...success, ...failure].flatMap(usesOfPart)];
 }
 
-function usesOfPart({ request_range, request_put, request_delete_range, request_txn }: IRequestOp): Use[] {
+function usesOfPart({ request_range, request_put, request_delete_range, request_txn }: IRequestOp): KeyAccess[] {
   return [
     ...(request_range ? [use('Read', request_range)] : []),
     ...(request_put ? [use('Write', request_put)] : []),
@@ -82,11 +86,11 @@ function usesOfPart({ request_range, request_put, request_delete_range, request_
   ];
 }
 
-const covers = (right: IPermission, { may, ...keys }: Use): boolean =>
+const covers = (right: IPermission, { may, ...keys }: KeyAccess): boolean =>
   ['Readwrite', may].includes(right.permType) && isWithin(keys, right);
 
-/** etcd's KV service, from the rpc.proto that the package etcd3 ships, loaded with the same options as that package uses. */
-function serviceOfKeys(): ServiceClientConstructor['service'] {
+/** Loads etcd's KV service from the rpc.proto in the etcd3 package, with the same loader options that etcd3 uses. */
+function loadKvService(): ServiceClientConstructor['service'] {
   const file = new URL('../proto/rpc.proto', import.meta.resolve('etcd3'));
   const description = loadSync(file.pathname, {
     keepCase: true,

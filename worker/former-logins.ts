@@ -8,17 +8,19 @@ const minute = 60_000;
 const day = 1_440 * minute;
 
 /**
- * The time by which all login files of release 0.1.0 have expired, in milliseconds since 1970; 0 if there are no such files. `begun` is
- * when the manager's CA was created, and `renewed` is when the manager's own certificate was issued. A new manager gets both within a
- * minute. The upgrade from release 0.1.0 renews the certificate. Login files are valid for 30 days at most.
+ * Returns the time by which all login files of release 0.1.0 have expired, in milliseconds since 1970. Returns 0 if no such files exist.
+ *
+ * `begun` is when the manager's CA was created, and `renewed` is when the manager's own certificate was issued. In a new installation, the
+ * two times are less than a minute apart. A larger gap indicates an upgrade from release 0.1.0, because that upgrade renews the
+ * certificate. Login files are valid for at most 30 days.
  */
 export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Date }): number {
   return renewed.getTime() - begun.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
 }
 
 /**
- * Forwards connections without TLS to Temporal, using the manager's certificate. Login files of release 0.1.0 point to a port without TLS.
- * Listens on `port` at all addresses of this machine.
+ * Accepts plaintext connections, and forwards them to Temporal over TLS with the manager's certificate. Login files of release 0.1.0 need
+ * this proxy, because they point to a port without TLS. Listens on `port` at all addresses of this machine.
  */
 export function admitFormerLogins({ address, tls }: TemporalSettings, port: number): Server {
   const [host = '', temporalPort] = address.split(/:(?=\d+$)/u);
@@ -33,7 +35,7 @@ export function admitFormerLogins({ address, tls }: TemporalSettings, port: numb
     ...(isIP(host) === 0 && { servername: host }),
   };
   return createServer((client) => {
-    // Either end may go away at any time: then the other one is closed.
+    // Either side may disconnect at any time. The pipeline then closes the other side.
     pipeline(client, connect(secured), client, () => undefined);
   }).listen(port);
 }

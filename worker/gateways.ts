@@ -10,10 +10,10 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// deploy/three/docker-compose.yml runs this on each machine. People's certificates come from a separate CA, which the servers do not
-// trust. So people can only connect to these gateways, which limit each person to the rights of a role. The users of the management etcd
-// record who has which role. etcd's own authentication stays off: with it on, each time a token expired, Patroni would lose its lease and
-// thus the leadership of PostgreSQL.
+// deploy/three/docker-compose.yml runs this program on each machine. Users' certificates come from a separate CA, which etcd and Temporal
+// do not trust. So users can connect only to these gateways, which limit each user to the rights of a role. The roles are recorded in the
+// user accounts of the management etcd. etcd's own authentication stays off. If it were on, Patroni would lose its lease each time an etcd
+// token expired, and with the lease it would lose the leadership of PostgreSQL.
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
@@ -23,8 +23,8 @@ async function main(): Promise<void> {
     console.error(renewedText(file));
     process.exit(1);
   });
-  const reach = { endpoints: etcd.endpoints, files: etcd, credentials: own };
-  const { access } = createStore(reach);
+  const etcdOptions = { endpoints: etcd.endpoints, files: etcd, credentials: own };
+  const { access } = createStore(etcdOptions);
   await access.setUp(nameIn(own.certificate));
   await serveTemporalGateway({
     address: '127.0.0.1:7232',
@@ -35,7 +35,7 @@ async function main(): Promise<void> {
   await serveEtcdGateway({
     address: '127.0.0.1:7231',
     shown,
-    etcd: connectStore(reach),
+    etcd: connectStore(etcdOptions),
     rightsOf: (person) => access.rightsOf(person),
   });
 }

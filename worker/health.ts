@@ -5,7 +5,7 @@ import { listenAt } from '../activities/listen.ts';
 /** Milliseconds between two samples of the event loop's delay. Each sample wakes the worker, which is idle most of the time. */
 const eventLoopMonitoringPrecision = 20;
 
-/** Metrics for Prometheus: the process's own, and all registered ones. */
+/** Creates the Prometheus registry with the default process metrics. Callers register further metrics in it. */
 export function createRegistry(): Registry {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision });

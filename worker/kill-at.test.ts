@@ -90,10 +90,10 @@ describe('a worker that is to die at a boundary, for a test', () => {
     'addLearner:after:0',
     'a b:after:1',
   ])('%s is no such place', (text) => {
-    expect(() => readKillAt(text)).toThrow('has to be like');
+    expect(() => readKillAt(text)).toThrow('must look like');
   });
 
   test('an unknown activity is an error', () => {
-    expect(() => withKillAt({}, readKillAt('nothing:after:1'))).toThrow('no activity');
+    expect(() => withKillAt({}, readKillAt('nothing:after:1'))).toThrow('not an activity');
   });
 });

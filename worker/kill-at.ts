@@ -2,11 +2,11 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import process from 'node:process';
 
 /**
- * Where a worker kills itself, in a test.
- * - `one`: just before the nth call of an activity, or after its nth success but before Temporal gets the result. A frozen worker
- *   continues from there on SIGCONT.
- * - `each`: at every activity boundary (before or after a call) that `file` does not list yet. The boundary is added to the file, so that
- *   a series of workers is killed once at each boundary.
+ * The point at which a worker kills or freezes itself in a test.
+ * - `one`: the worker stops just before the nth call of an activity, or after the nth successful call but before Temporal gets the result.
+ *   A worker that was frozen with SIGSTOP continues from that point on SIGCONT.
+ * - `each`: the worker dies at the first activity boundary (before or after a call) that `file` does not list yet. The worker first adds
+ *   the boundary to the file, so a series of workers is killed once at each boundary.
  */
 export type KillAt =
   | { at: 'one'; activity: string; when: 'before' | 'after'; nth: number; signal: 'SIGKILL' | 'SIGSTOP' }
@@ -23,33 +23,35 @@ export function readKillAt(text: string): KillAt {
   if (file !== undefined) return { at: 'each', file };
   const [, activity, when, nth, frozen] = /^(\w+):(before|after):([1-9]\d*)(:frozen)?$/u.exec(text) ?? [];
   if (activity === undefined || (when !== 'before' && when !== 'after'))
-    throw new Error(`CKE_TEST_KILL_AT is ${text}, and has to be like addLearner:after:1`);
+    throw new Error(`CKE_TEST_KILL_AT is ${text}, but must look like addLearner:after:1`);
   return { at: 'one', activity, when, nth: Number(nth), signal: frozen === undefined ? 'SIGKILL' : 'SIGSTOP' };
 }
 
 type AnyActivity = (input: never) => Promise<unknown>;
 
-/** Wraps activities so that some kill or freeze this process, for tests of what crashes leave behind. */
-export function withKillAt<T extends object>(activities: T, killAt: KillAt, die = signalOurselves): T {
-  return killAt.at === 'one' ? withOne(activities, killAt, die) : withEach(activities, killAt.file, die);
+/** Wraps activities so that they kill or freeze this process at `killAt`. Tests use this to check the state that a crash leaves behind. */
+export function withKillAt<T extends object>(activities: T, killAt: KillAt, die = signalOwnProcess): T {
+  return killAt.at === 'one'
+    ? withKillAtOneCall(activities, killAt, die)
+    : withKillAtEachBoundary(activities, killAt.file, die);
 }
 
-function withOne<T extends object>(activities: T, killAt: KillAtOne, die: typeof signalOurselves): T {
+function withKillAtOneCall<T extends object>(activities: T, killAt: KillAtOne, die: typeof signalOwnProcess): T {
   const { activity, when, nth, signal } = killAt;
   const entry = Object.entries(activities).find(([name]) => name === activity);
-  if (entry === undefined) throw new Error(`CKE_TEST_KILL_AT names ${activity}, which is no activity`);
+  if (entry === undefined) throw new Error(`CKE_TEST_KILL_AT names ${activity}, which is not an activity`);
   const call = entry[1] as AnyActivity;
   let calls = 0;
-  const deadly: AnyActivity = async (input) => {
+  const wrapped: AnyActivity = async (input) => {
     if (when === 'before' && ++calls === nth) await die(signal);
     const result = await call(input);
     if (when === 'after' && ++calls === nth) await die(signal);
     return result;
   };
-  return { ...activities, [activity]: deadly };
+  return { ...activities, [activity]: wrapped };
 }
 
-function withEach<T extends object>(activities: T, file: string, die: typeof signalOurselves): T {
+function withKillAtEachBoundary<T extends object>(activities: T, file: string, die: typeof signalOwnProcess): T {
   const tried = new Set(readFileSync(file, 'utf8').split('\n'));
   const reach = async (boundary: string): Promise<void> => {
     if (tried.has(boundary)) return;
@@ -57,7 +59,7 @@ function withEach<T extends object>(activities: T, file: string, die: typeof sig
     appendFileSync(file, `${boundary}\n`);
     await die('SIGKILL');
   };
-  const deadly = Object.entries(activities as Record<string, AnyActivity>).map(
+  const wrapped = Object.entries(activities as Record<string, AnyActivity>).map(
     ([name, call]): [string, AnyActivity] => [
       name,
       async (input) => {
@@ -68,11 +70,11 @@ function withEach<T extends object>(activities: T, file: string, die: typeof sig
       },
     ],
   );
-  return Object.fromEntries(deadly) as T;
+  return Object.fromEntries(wrapped) as T;
 }
 
-/** Stops this process: for good, or until it gets SIGCONT. */
-async function signalOurselves(signal: KillAtOne['signal']): Promise<void> {
+/** Kills this process (SIGKILL), or freezes it until it gets SIGCONT (SIGSTOP). */
+async function signalOwnProcess(signal: KillAtOne['signal']): Promise<void> {
   process.kill(process.pid, signal);
   if (signal === 'SIGKILL') await new Promise(() => undefined);
 }

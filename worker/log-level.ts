@@ -7,8 +7,9 @@ const levels = ['ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE'] as const satisfies re
 type Level = (typeof levels)[number];
 
 /**
- * The worker's log level: `CKE_LOG_LEVEL`, in upper or lower case, or `WARN`. No level logs secrets (`test/long/canaries.test.ts`).
- * @throws CkeError SettingsInvalid for another word
+ * Returns the worker's log level from `CKE_LOG_LEVEL`, in upper or lower case. The default is `WARN`. Secrets are not logged at any level,
+ * which `test/long/canaries.test.ts` checks.
+ * @throws CkeError SettingsInvalid if the value is not a log level
  */
 export function logLevel(text: string = env['CKE_LOG_LEVEL'] || 'WARN'): Level {
   const found = levels.find((level) => level === text.toUpperCase());
@@ -18,7 +19,7 @@ export function logLevel(text: string = env['CKE_LOG_LEVEL'] || 'WARN'): Level {
     message: 'CKE_LOG_LEVEL is not a log level',
     got: JSON.stringify(text.slice(0, 40)),
     want: levels.join(', ').toLowerCase(),
-    fix: 'set it to one of these, or unset it for the default, warn',
+    fix: 'set CKE_LOG_LEVEL to one of these levels, or unset it to use the default (warn)',
     remedy: 'never',
   });
 }

@@ -3,10 +3,10 @@ import { inspect } from 'node:util';
 import { DefaultLogger, type LogLevel } from '@temporalio/worker';
 import { visibleText } from '../cluster/foreign-text.ts';
 
-/** The SDK warns about each task queue that has only activities, such as the queue for a large cluster's looks. */
+/** The Temporal SDK logs this warning for each task queue that has only activities, such as the queue for observing a large cluster. */
 const aboutQueueWithoutWorkflows = 'No workflows registered';
 
-/** The worker's log on standard error. Errors may quote output of nodes and log lines, so control characters are escaped. */
+/** Creates a logger that writes to standard error. It escapes control characters, because errors may quote node output and log lines. */
 export function createLogger(level: LogLevel): DefaultLogger {
   return new DefaultLogger(level, ({ level: severity, timestampNanos, message, meta }) => {
     if (message.startsWith(aboutQueueWithoutWorkflows)) return;

@@ -10,10 +10,10 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// docker-compose.yml runs this. It creates the roles and users of the management etcd, switches its authentication on, and lets people's
-// clients use Temporal within their roles. If the manager was first set up by release 0.1.0, people may have login files without an etcd
-// user and without TLS for Temporal. Until these files have expired, etcd's authentication stays off, and Temporal stays reachable without
-// TLS.
+// docker-compose.yml runs this program. The program creates the roles and users of the management etcd, and enables etcd's authentication.
+// It also runs the gateway that limits each user's Temporal requests to the user's role. If release 0.1.0 first set up this installation,
+// people may still have login files from that release. Those files have no etcd user, and use no TLS for Temporal. Until they have
+// expired, etcd's authentication stays off, and Temporal stays reachable without TLS.
 
 /** The port at which people's clients reach Temporal. */
 const gatewayPort = 7232;
@@ -50,14 +50,14 @@ async function main(): Promise<void> {
     while (Date.now() < end && (await isOff())) await sleep(10_000);
   }
   if (await isOff()) await store.access.switchOn();
-  console.log('each login has the rights of its role');
-  // Ends the connections of former logins. Docker starts the process again.
+  console.log('each login is limited to the rights of its role');
+  // Exiting closes the connections that use login files of release 0.1.0. Docker then restarts the process.
   if (isForFormerLogins) process.exit();
 }
 
 const waitingText = (end: Date): string =>
-  `login files of release 0.1.0 may be in use. Until ${end.toISOString()} the management etcd gives each login all rights, and Temporal accepts clients without a certificate at port ${formerPort}.
-When everybody has a new login file: docker compose exec etcd etcdctl auth enable`;
+  `login files of release 0.1.0 may be in use. Until ${end.toISOString()}, the management etcd gives each login all rights, and Temporal accepts clients without a certificate at port ${formerPort}.
+When everybody has a new login file, run: docker compose exec etcd etcdctl auth enable`;
 
 main().catch((error: unknown) => {
   console.error(visibleText(error instanceof CkeError ? describeComplaint(error.complaint) : String(error)));

@@ -2,6 +2,6 @@
 import '../activities/demand-node.ts';
 import '../activities/compile-cache.ts';
 
-// The shebang line saves 50 MB of memory at no cost in speed: it limits V8's young generation and the number of malloc arenas. Both
-// settings are read only when a process starts. `Dockerfile` and `lab/workers.ts` start workers the same way.
+// The shebang line limits V8's young generation and the number of malloc arenas, which saves 50 MB of memory at no cost in speed. Both
+// settings are read only when a process starts. `Dockerfile` and `lab/workers.ts` start workers with the same settings.
 await import('./run.ts');

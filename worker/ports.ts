@@ -10,7 +10,9 @@ import { vaultServers } from '../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import { createVault } from '../activities/vault/vault.ts';
 
-/** The worker's connections to the outside world, according to the settings. */
+/**
+ * Creates the worker's clients for external systems: the management etcd, Vault, the nodes, and each cluster's etcd and Kubernetes API.
+ */
 export function openPorts({
   etcd,
   vault,

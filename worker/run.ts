@@ -26,14 +26,14 @@ import { markUnencrypted } from './unencrypted.ts';
 /** grpc-js, which etcd3 uses, sets a TLS option that Node.js will remove. Operators can't do anything about the warning. */
 process.noDeprecation = true;
 
-/** By default the heap may grow to four times its live size before it is collected: 300 MB more at 1,000 nodes. */
+/** By default, V8 lets the heap grow to four times its live size before a collection. That costs an extra 300 MB at 1,000 nodes. */
 setFlagsFromString('--heap-growing-percent=30');
 
 /** Runs the worker: reads the settings, connects to the servers, and works until it gets a signal to stop. */
 async function main(): Promise<void> {
   const level = logLevel();
-  // Node.js throws and catches two errors inside each `createCipheriv`, which runs for each SSH packet. Capturing their stack traces takes
-  // a tenth of a look's time.
+  // Node.js throws and catches two errors inside each `createCipheriv`, which runs for each SSH packet. Capturing the stack traces of
+  // those errors takes a tenth of the time of a cluster observation.
   if (level !== 'DEBUG' && level !== 'TRACE') Error.stackTraceLimit = 0;
   Runtime.install({
     logger: createLogger(level),
@@ -101,6 +101,6 @@ main().catch((error: unknown) => {
   console.error(
     visibleText(error instanceof CkeError ? describeComplaint(error.complaint) : `worker: ${String(error)}`),
   );
-  // Ends the process although connections are open: otherwise it would hang, and no restart policy would replace it.
+  // Exit explicitly. Otherwise open connections would keep the failed process alive, and no restart policy would replace it.
   process.exit(1);
 });

@@ -13,20 +13,20 @@ import { callerOf, type Certificate, type ClientPort, nameIn, openClientPort } f
 import { inNameOf, mayAsk, methods } from './temporal-rights.ts';
 
 export interface GatewayOptions {
-  /** Where people's clients connect, host:port; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
+  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   shown: Certificate;
   /** Temporal's address, and the manager's own client certificate for Temporal. */
   temporal: { address: string } & Certificate;
-  /** The role for the common name of a certificate. Undefined when the manager does not know the name, or has ended the login. */
+  /** Returns the role for a certificate's common name. Returns undefined if the name is unknown, or if the login was revoked. */
   roleOf: (user: string) => Promise<PersonRole | undefined>;
 }
 
 type Call = ServerUnaryCall<Buffer, Buffer>;
 
 /**
- * Forwards to Temporal the requests that a person's role allows, and adds the name from the person's certificate. Temporal itself allows
- * everything to anybody with a certificate.
+ * Starts a proxy that forwards a request to Temporal only if the user's role allows the request. The proxy adds the user's name, taken
+ * from the client certificate. Temporal itself grants all rights to every client with a certificate.
  */
 export async function serveTemporalGateway({ address, shown, temporal, roleOf }: GatewayOptions): Promise<ClientPort> {
   const own = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
@@ -44,12 +44,13 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
         const person = personOf(user);
         roleOf(user)
           .then((role) => {
-            if (role === undefined) return answer(refused(`the manager does not know ${person}: the login was ended`));
-            const asked = read(call.request);
-            if (!mayAsk(role, asked))
+            if (role === undefined)
+              return answer(refused(`the manager does not know ${person}: the login was revoked`));
+            const decoded = read(call.request);
+            if (!mayAsk(role, decoded))
               return answer(refused(`${person} has the role ${role}, which does not allow this`));
             // The manager's own certificate names no person, so the request keeps the name that the client took from CKE_OPERATOR.
-            passOn({ upstream, call, request: user === manager ? call.request : inNameOf(person, asked) }, answer);
+            forward({ upstream, call, request: user === manager ? call.request : inNameOf(person, decoded) }, answer);
           })
           // The management etcd does not answer, or the request can't be read.
           .catch((error: unknown) => answer({ code: status.UNAVAILABLE, details: String(error) }));
@@ -78,16 +79,16 @@ function definitionOf(path: string): MethodDefinition<Buffer, Buffer> {
   return { path, requestStream: false, responseStream: false, ...conversions, ...back };
 }
 
-interface Passed {
+interface ForwardedCall {
   upstream: Client;
   call: Call;
   request: Buffer;
 }
 
 /** Forwards a request to Temporal with the client's deadline, and cancels it when the client cancels. */
-function passOn({ upstream, call, request }: Passed, answer: sendUnaryData<Buffer>): void {
+function forward({ upstream, call, request }: ForwardedCall, answer: sendUnaryData<Buffer>): void {
   const options = { deadline: call.getDeadline() };
-  const passed = upstream.makeUnaryRequest(
+  const forwarded = upstream.makeUnaryRequest(
     call.getPath(),
     unchanged,
     unchanged,
@@ -96,5 +97,5 @@ function passOn({ upstream, call, request }: Passed, answer: sendUnaryData<Buffe
     options,
     (error, bytes) => answer(error, bytes),
   );
-  call.on('cancelled', () => passed.cancel());
+  call.on('cancelled', () => forwarded.cancel());
 }

@@ -4,27 +4,27 @@ import { headersWithSender } from '../workflows/sender.ts';
 
 const api = proto.temporal.api.workflowservice.v1;
 
-/** The part of a request that brings an input to a workflow. Its headers name the sender. */
-interface Carrier {
+/** The part of a request that carries an input to a workflow. Its headers name the sender. */
+interface InputCarrier {
   header?: temporal.api.common.v1.IHeader | null;
 }
 
 /** What a request does in Temporal. `end` cancels or terminates a workflow. */
 type Act =
-  | { kind: 'start'; workflow: string; id: string; carrier: Carrier }
-  | { kind: 'update'; update: string; carrier: Carrier }
-  | { kind: 'signal'; carrier: Carrier }
+  | { kind: 'start'; workflow: string; id: string; carrier: InputCarrier }
+  | { kind: 'update'; update: string; carrier: InputCarrier }
+  | { kind: 'signal'; carrier: InputCarrier }
   | { kind: 'end'; id: string }
   | { kind: 'other' };
 
 /** A decoded request: `acts` are checked against the role, and `encode` returns the bytes to forward. */
-interface Asked {
+interface DecodedRequest {
   acts: readonly Act[];
   encode: () => Buffer;
 }
 
-/** Read-only workflows: `status`, `plan`, `inventory plan` and `certificates list` start them. */
-const looks = [
+/** The read-only workflows. Commands such as `status`, `plan`, `inventory plan` and `certificates list` start them. */
+const readOnlyWorkflows = [
   'planWorkflow',
   'observeWorkflow',
   'certificatesWorkflow',
@@ -34,18 +34,20 @@ const looks = [
 ];
 
 /**
- * Ids of read-only workflows. All other ids are locks: a read-only workflow started under such an id would block the worker's own
- * workflow.
+ * Matches the ids of read-only workflows. Every other workflow id acts as a lock. A read-only workflow that was started under such an id
+ * would block the workflow that the id belongs to.
  */
-const lookId =
+const readOnlyWorkflowId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;
 
 /**
- * Workflows by which operators change a cluster, or make the worker run a command that they supply (`planFromTemplate`). Only
- * administrators may start the other workflows. Those destroy a cluster, replace its data, change who can log in to its nodes, or run
- * steps of an operation without asking for approval themselves.
+ * The additional workflows that operators may start. These workflows change a cluster, or make the worker run a command that the operator
+ * supplies (`planFromTemplate`).
+ *
+ * Only administrators may start a workflow that is neither listed here nor read-only. Such workflows destroy a cluster, replace its data,
+ * change who can log in to its nodes, or run steps of an operation without asking for approval themselves.
  */
-const changes = [
+const operatorWorkflows = [
   'applyInventory',
   'backUpEtcd',
   'changeSecretsKey',
@@ -63,29 +65,31 @@ const changes = [
   'writeForPerson',
 ];
 
-/** Whether a role allows this. Reading needs no permission. */
+/** Whether the role allows the act. A request that only reads has no acts, so it needs no permission. */
 function mayDo(role: PersonRole, act: Act): boolean {
   switch (role) {
     case 'viewer':
-      return isLook(act);
+      return isReadOnly(act);
     case 'approver':
-      return isLook(act) || (act.kind === 'update' && ['approve', 'reject'].includes(act.update));
+      return isReadOnly(act) || (act.kind === 'update' && ['approve', 'reject'].includes(act.update));
     case 'operator':
-      return act.kind !== 'start' || looks.includes(act.workflow) || changes.includes(act.workflow);
+      return (
+        act.kind !== 'start' || readOnlyWorkflows.includes(act.workflow) || operatorWorkflows.includes(act.workflow)
+      );
     case 'administrator':
       return true;
   }
 }
 
-function isLook(act: Act): boolean {
-  if (act.kind === 'start') return looks.includes(act.workflow) && lookId.test(act.id);
-  return act.kind === 'end' && lookId.test(act.id);
+function isReadOnly(act: Act): boolean {
+  if (act.kind === 'start') return readOnlyWorkflows.includes(act.workflow) && readOnlyWorkflowId.test(act.id);
+  return act.kind === 'end' && readOnlyWorkflowId.test(act.id);
 }
 
-/** Methods of Temporal's API that people's clients use, with what each request does. All other methods are refused. */
-export const methods: Record<string, Record<string, (request: Buffer) => Asked>> = {
+/** The Temporal API methods that users may call, each with a function that decodes its requests. All other methods are refused. */
+export const methods: Record<string, Record<string, (request: Buffer) => DecodedRequest>> = {
   'temporal.api.workflowservice.v1.WorkflowService': {
-    ...reading([
+    ...readOnlyMethods([
       'GetSystemInfo',
       'GetClusterInfo',
       'DescribeNamespace',
@@ -100,35 +104,35 @@ export const methods: Record<string, Record<string, (request: Buffer) => Asked>>
       'DescribeSchedule',
       'ListSchedules',
     ]),
-    StartWorkflowExecution: asking(api.StartWorkflowExecutionRequest, (request) => [start(request)]),
-    UpdateWorkflowExecution: asking(api.UpdateWorkflowExecutionRequest, (request) => [update(request)]),
-    ExecuteMultiOperation: asking(api.ExecuteMultiOperationRequest, ({ operations }) =>
+    StartWorkflowExecution: decodedAs(api.StartWorkflowExecutionRequest, (request) => [start(request)]),
+    UpdateWorkflowExecution: decodedAs(api.UpdateWorkflowExecutionRequest, (request) => [update(request)]),
+    ExecuteMultiOperation: decodedAs(api.ExecuteMultiOperationRequest, ({ operations }) =>
       (operations ?? []).flatMap(({ startWorkflow, updateWorkflow }) => [
         ...(startWorkflow ? [start(startWorkflow)] : []),
         ...(updateWorkflow ? [update(updateWorkflow)] : []),
       ]),
     ),
-    TerminateWorkflowExecution: asking(api.TerminateWorkflowExecutionRequest, (request) => [end(request)]),
-    RequestCancelWorkflowExecution: asking(api.RequestCancelWorkflowExecutionRequest, (request) => [end(request)]),
-    SignalWorkflowExecution: asking(api.SignalWorkflowExecutionRequest, (carrier) => [{ kind: 'signal', carrier }]),
-    CreateSchedule: asking(api.CreateScheduleRequest, (request) => [scheduled(request)]),
-    UpdateSchedule: asking(api.UpdateScheduleRequest, (request) => [scheduled(request)]),
-    PatchSchedule: unnamed({ kind: 'other' }),
-    DeleteSchedule: unnamed({ kind: 'other' }),
+    TerminateWorkflowExecution: decodedAs(api.TerminateWorkflowExecutionRequest, (request) => [end(request)]),
+    RequestCancelWorkflowExecution: decodedAs(api.RequestCancelWorkflowExecutionRequest, (request) => [end(request)]),
+    SignalWorkflowExecution: decodedAs(api.SignalWorkflowExecutionRequest, (carrier) => [{ kind: 'signal', carrier }]),
+    CreateSchedule: decodedAs(api.CreateScheduleRequest, (request) => [scheduled(request)]),
+    UpdateSchedule: decodedAs(api.UpdateScheduleRequest, (request) => [scheduled(request)]),
+    PatchSchedule: forwardedUnchanged({ kind: 'other' }),
+    DeleteSchedule: forwardedUnchanged({ kind: 'other' }),
   },
   'temporal.api.operatorservice.v1.OperatorService': {
-    ...reading(['ListSearchAttributes']),
-    AddSearchAttributes: unnamed({ kind: 'other' }),
+    ...readOnlyMethods(['ListSearchAttributes']),
+    AddSearchAttributes: forwardedUnchanged({ kind: 'other' }),
   },
 };
 
 /** Whether a role allows this request. */
-export function mayAsk(role: PersonRole, { acts }: Asked): boolean {
+export function mayAsk(role: PersonRole, { acts }: DecodedRequest): boolean {
   return acts.every((act) => mayDo(role, act));
 }
 
-/** The request as Temporal gets it: each workflow input in it has a header that names the sender. */
-export function inNameOf(person: string, { acts, encode }: Asked): Buffer {
+/** Encodes the request for Temporal, after adding to each workflow input a header that names `person` as the sender. */
+export function inNameOf(person: string, { acts, encode }: DecodedRequest): Buffer {
   for (const act of acts)
     if ('carrier' in act) act.carrier.header = { fields: headersWithSender(act.carrier.header?.fields ?? {}, person) };
   return encode();
@@ -139,20 +143,20 @@ interface Message<T> {
   encode(message: T): { finish(): Uint8Array };
 }
 
-function asking<T>(message: Message<T>, actsOf: (request: T) => Act[]): (request: Buffer) => Asked {
+function decodedAs<T>(message: Message<T>, actsOf: (request: T) => Act[]): (request: Buffer) => DecodedRequest {
   return (bytes) => {
     const request = message.decode(bytes);
     return { acts: actsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
   };
 }
 
-/** Allowed requests without an input for a workflow; they are passed on unchanged. */
-function unnamed(...acts: Act[]): (request: Buffer) => Asked {
+/** Handles a method whose requests carry no workflow input. An allowed request is forwarded unchanged. */
+function forwardedUnchanged(...acts: Act[]): (request: Buffer) => DecodedRequest {
   return (bytes) => ({ acts, encode: () => bytes });
 }
 
-function reading(names: string[]): Record<string, (request: Buffer) => Asked> {
-  return Object.fromEntries(names.map((name) => [name, unnamed()]));
+function readOnlyMethods(names: string[]): Record<string, (request: Buffer) => DecodedRequest> {
+  return Object.fromEntries(names.map((name) => [name, forwardedUnchanged()]));
 }
 
 function start(carrier: temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest): Act {

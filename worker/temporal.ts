@@ -10,7 +10,7 @@ import type { TemporalSettings } from '../activities/settings.ts';
 import { workerIdentity } from '../activities/version.ts';
 import type { WorkflowBundle } from './bundle.ts';
 
-/** Activities that may run at the same time: most of them wait for machines. */
+/** Maximum number of concurrent activities. The limit is high because most activities only wait for remote machines. */
 const concurrentActivities = 200;
 
 /** How long activities may continue after SIGTERM, before they are cancelled and another worker repeats them. */
@@ -32,8 +32,9 @@ export async function connectTemporal({ address, tls }: TemporalSettings): Promi
 }
 
 /**
- * An operation keeps no state that a new observation would not find. If new code can't continue an operation of older code, the operation
- * fails, and its entity starts a new operation with a newer epoch. The entity itself must stay replayable.
+ * An operation keeps no state that a new observation would not find. So if new code can't replay an operation that older code started, the
+ * operation may safely fail. The cluster's long-running workflow (`clusterWorkflow`) then starts a new operation with a higher fencing
+ * epoch. `clusterWorkflow` itself must stay replayable.
  */
 const replaceable = ['NondeterminismError'];
 const workflowFailureErrorTypes = {
@@ -72,7 +73,8 @@ export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<W
 }
 
 /**
- * Milliseconds until a task queue is tried again. The SDK refuses a queue whose previous worker in this process is still shutting down.
+ * Milliseconds to wait before polling a task queue again after an error. The SDK refuses to create a worker for a queue while this
+ * process's previous worker for that queue is still shutting down.
  */
 const queueRetryMilliseconds = 5_000;
 

@@ -2,7 +2,7 @@ import type { Payload, PayloadCodec } from '@temporalio/common';
 import { keyIdOf } from '../activities/payloads/sealed.ts';
 import { unencryptedMark } from '../workflows/payload-converter.ts';
 
-/** The payload codec, which also marks unencrypted payloads, so that `workflows/interceptors.ts` can refuse them as inputs. */
+/** Wraps a payload codec so that decoding marks unencrypted payloads. `workflows/interceptors.ts` refuses inputs that have this mark. */
 export function markUnencrypted(codec: PayloadCodec): PayloadCodec {
   return {
     encode: (payloads) => codec.encode(payloads),

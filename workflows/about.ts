@@ -1,31 +1,37 @@
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
-/** Markdown for the section "Details" of a workflow's page in the Web UI: explains the workflow to somebody who has never seen it. */
+/** Markdown for the "Details" section of a workflow's page in the Temporal Web UI. Each text explains a workflow to a newcomer. */
 export const about = {
-  cluster: inMarkdown`Keeps this cluster as its declaration says, for ever. It touches no server itself: it starts an \`…/operation\` when a person
-asks, when something happens on a node, and at an interval. The same on a terminal: \`cke-client status\`.`,
+  cluster: inMarkdown`Keeps this cluster in line with its declaration, and runs indefinitely. This workflow contacts no server itself. It
+starts an \`…/operation\` workflow on request, after an event on a node, and at a regular interval. To see the status in a terminal, run
+\`cke-client status\`.`,
 
-  operation: inMarkdown`Looks at everything, decides, runs the steps, and looks again, until nothing safe is left to do. Each line of the timeline is one
-outside call. Cancelling it ends this operation only; to keep hands off the cluster: \`cke-client pause --reason TEXT\`.`,
+  operation: inMarkdown`Observes the cluster, plans steps and runs them. Repeats this until no safe step is left. Each line of the
+timeline is one call to an external system. Cancelling this workflow ends only this operation. To stop further changes to the cluster, run
+\`cke-client pause --reason TEXT\`.`,
 
-  vault: inMarkdown`Once a day: Vault drops expired certificates, and what the worker logs in to Vault with is exchanged before it expires. Nothing of
-the cluster is touched.`,
+  vault: inMarkdown`Runs once a day. Removes expired certificates from Vault, and replaces the worker's AppRole secret ID before it
+expires. The cluster is not changed.`,
 
-  backup: inMarkdown`Takes a snapshot of etcd by the schedule of the declaration, verifies it, and keeps it. Nothing of the cluster is changed. The same at
-once: \`cke-client etcd backup\`; what there is: \`cke-client etcd backups\`.`,
+  backup: inMarkdown`Takes an etcd snapshot on the declared schedule, verifies it, and stores it. The cluster is not changed. To take a
+backup now, run \`cke-client etcd backup\`. To list the backups, run \`cke-client etcd backups\`.`,
 
-  drill: inMarkdown`Restores the newest snapshot of etcd into a temporary etcd on the manager, and compares its keys with those that the cluster had.
-Nothing of the cluster is changed. The same at once: \`cke-client etcd drill\`.`,
+  drill: inMarkdown`Restores the newest etcd snapshot into a temporary etcd on the manager, and compares the restored keys with the keys
+that the cluster had. The cluster is not changed. To start a drill now, run \`cke-client etcd drill\`.`,
 
-  inventory: inMarkdown`Asks the inventory for machines, and accepts the declaration that they lead to as the next revision. No server is touched
-here: the cluster's own workflow carries the declaration out. The same on a terminal: \`cke-client inventory run\`.`,
+  inventory: inMarkdown`Fetches the machines from the inventory, generates a declaration from them, and accepts that declaration as the
+next revision. This workflow changes no server: the cluster's own workflow applies the declaration. To start this workflow from a
+terminal, run \`cke-client inventory run\`.`,
 
-  rotation: inMarkdown`Puts a new CA in the place of an old one without an outage: first both are trusted everywhere, then everything gets certificates of
-the new one, then the old one is dropped. Each stage waits until it is seen complete on every node. Cancelling it leaves the cluster in
-its stage, in which everything works; \`cke-client certificates rotate-ca NAME\` continues the rotation or rolls it back.`,
+  rotation: inMarkdown`Replaces a CA without an outage, in three stages. First, both CAs become trusted everywhere. Then the new CA
+reissues all certificates. Finally, the old CA is removed. Each stage must be observed as complete on every node before the next stage
+begins. Cancelling this workflow leaves the cluster fully working in the current stage. To continue the rotation or roll it back, run
+\`cke-client certificates rotate-ca NAME\`.`,
 
-  watch: inMarkdown`Follows the Docker events of all nodes and the cluster's records, and wakes the cluster's workflow. Nothing is decided here.`,
+  watch: inMarkdown`Watches the Docker events of all nodes and the cluster's records in the management etcd. Wakes the cluster's workflow
+when something changes. This workflow makes no decisions.`,
 
-  destroy: inMarkdown`Destroys the whole cluster, on a person's order: workers first, then control planes. Its entity has been ended. Cancelling it
-undoes nothing; the order stays recorded, and \`cke-client destroy\` continues the destruction.`,
+  destroy: inMarkdown`Destroys the whole cluster at a user's request: first the workers, then the control planes. The cluster's own
+workflow has been stopped. Cancelling the destruction undoes nothing. The request stays recorded, and \`cke-client destroy\` continues the
+destruction.`,
 } as const;

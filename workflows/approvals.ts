@@ -4,10 +4,10 @@ import type { ClusterStatus, Judgement } from './contracts.ts';
 import { lookingActivities } from './proxies.ts';
 import { refusal } from './refusal.ts';
 
-/** The part of the entity's state that an answer changes. */
-type Questioned = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: Woken };
+/** The part of the cluster workflow's state that is read or changed when a user answers an approval request. */
+type ApprovalState = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: Woken };
 
-/** An event or an answer that has woken the entity, and that no observation covers yet. */
+/** An event or an approval answer that has woken the cluster's workflow. It is kept until the cluster has been observed again. */
 export interface Woken {
   /** Milliseconds since 1970. */
   at: number;
@@ -17,26 +17,30 @@ export interface Woken {
 }
 
 /**
- * A running operation may have asked questions that are not in the last report. So while an operation runs, an unknown fingerprint passes
- * here, and is checked against the recorded questions when the answer is stored.
- * @throws ApplicationFailure ApprovalRefused unless the last report has this question, and it has not expired
+ * Validates an answer to a question, which is a pending request for approval. A running operation may have asked questions that are not in
+ * the last report yet. So while an operation runs, this function accepts an unknown fingerprint. That fingerprint is checked against the
+ * recorded questions later, when the answer is stored.
+ * @throws ApplicationFailure ApprovalRefused if the question is not in the last report, or has expired
  */
-export function demandQuestion({ cluster, state, lastReport }: Questioned, { fingerprint, by }: Judgement): void {
+export function demandQuestion({ cluster, state, lastReport }: ApprovalState, { fingerprint, by }: Judgement): void {
   if (by === '' || fingerprint === '') throw refused(cluster, 'an answer needs a fingerprint and the person’s name');
   const pending = lastReport?.pending ?? [];
   const question = pending.find((one) => one.fingerprint === fingerprint);
   if (question === undefined && state === 'reconciling') return;
   if (question === undefined) {
-    const others = pending.length === 0 ? 'nothing waits for one' : pending.map((one) => one.fingerprint).join(', ');
-    throw refused(cluster, `${fingerprint} does not wait for an answer`, `what does: ${others}`);
+    const others = pending.length === 0 ? 'none' : pending.map((one) => one.fingerprint).join(', ');
+    throw refused(cluster, `${fingerprint} does not wait for an answer`, `pending approvals: ${others}`);
   }
   if (question.expiresAt !== undefined && Date.parse(question.expiresAt) <= Date.now())
-    throw refused(cluster, `the question ${fingerprint} expired at ${question.expiresAt}; it is asked again`);
+    throw refused(
+      cluster,
+      `the question ${fingerprint} expired at ${question.expiresAt}; approval will be requested again`,
+    );
 }
 
-/** Records the answer, and reconciles at once. The record accepts only the first answer. */
+/** Records the answer, and triggers an immediate reconciliation. Only the first answer to a question is accepted. */
 export async function answerQuestion(
-  state: Questioned,
+  state: ApprovalState,
   answer: 'approved' | 'rejected',
   { fingerprint, by, reason }: Judgement,
 ): Promise<PendingApproval> {
@@ -54,7 +58,7 @@ function refused(cluster: string, because: string, got?: string): ApplicationFai
     code: 'ApprovalRefused',
     message: `${cluster}: ${because}`,
     ...(got !== undefined && { got }),
-    fix: 'cke-client status lists what waits',
+    fix: 'run cke-client status to list the pending approvals',
     remedy: 'never',
   });
 }

@@ -6,23 +6,24 @@ import { tell } from './tell.ts';
 
 /**
  * Takes a snapshot of a cluster's etcd, verifies it and stores it at the declared location. Started by the Temporal Schedule
- * `cluster/<name>/backup`, which apply creates, and by `cke-client etcd backup`. A failed backup is recorded and reported.
+ * `cluster/<name>/backup`, which `cke-client apply` creates, and by `cke-client etcd backup`. A failed backup is recorded, and reported
+ * to the webhooks.
  */
 export async function backUpEtcd({ cluster }: { cluster: string }): Promise<BackupOutcome> {
   try {
     const taken = await backupActivities.backUpEtcd({ cluster });
     if (taken.outcome !== 'kept' || taken.copy === undefined) return taken;
-    // A separate activity, so that a failed copy is retried with the same snapshot.
+    // Copying is a separate activity, so that a failed copy is retried with the same snapshot.
     return { outcome: 'kept', backup: await backupActivities.copyBackup({ cluster, backup: taken.backup }) };
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
     const { message, got } = complaintOfFailure(error);
-    await tellFailure(cluster, got === undefined ? message : `${message}: ${got}`);
+    await reportFailure(cluster, got === undefined ? message : `${message}: ${got}`);
     throw error;
   }
 }
 
-async function tellFailure(cluster: string, because: string): Promise<void> {
+async function reportFailure(cluster: string, because: string): Promise<void> {
   const webhooks = await backupActivities.recordFailedBackup({ cluster, because });
   const title = `${cluster}: etcd was not backed up`;
   await tell({ cluster, stories: [{ event: 'failed', keys: ['backup'], title, lines: [because] }], webhooks });

@@ -8,7 +8,7 @@ export interface BatchInput {
   lanes: number;
 }
 
-/** Runs one step on at most 50 nodes, as a child of the operation with its own history and page in the Web UI. */
+/** Runs one step on at most 50 nodes. A batch is a child workflow of the operation, so it has its own history and Web UI page. */
 export async function batch({ step, mandate, lanes }: BatchInput): Promise<RoundResult> {
   return runUnits({ step, mandate, lanes });
 }

@@ -1,8 +1,8 @@
 import { isCancellation } from '@temporalio/workflow';
 
 /**
- * Runs `visit` on every item, at most `lanes` at the same time, and waits for all. After a cancellation no more visits start, and the
- * cancellation is thrown once the running visits have ended. All other failures are returned with the results.
+ * Calls `visit` for every item, with at most `lanes` calls running at the same time, and waits for all calls. After a cancellation, no new
+ * call starts, and the cancellation is thrown once the running calls have ended. All other failures are returned with the results.
  */
 export async function mapBounded<T, R>(
   items: readonly T[],

@@ -28,12 +28,15 @@ import { inMarkdown } from '../cluster/foreign-text.ts';
 /** Seconds between operations, used until the first operation has read the declared interval. */
 const firstIntervalSeconds = 60;
 
-/** Seconds to pause after an operation that did not converge. Doubles with each further such operation, up to the interval. */
+/**
+ * Seconds to wait after an operation that did not converge. The wait doubles each time another operation fails to converge, up to the
+ * regular interval between operations.
+ */
 const firstRetrySeconds = 5;
 
 export interface ClusterInput {
   cluster: string;
-  /** Carried over continue-as-new. */
+  /** The state that the previous run passed on through continue-as-new. */
   carried?: ClusterState;
 }
 
@@ -44,17 +47,18 @@ interface ClusterState extends ClusterStatus {
   woken?: Woken;
   /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;
-  /** Webhooks with the events they want, as of the latest operation. */
+  /** The webhooks and the events that they subscribe to, as of the latest operation. */
   webhooks?: ReconcileResult['webhooks'];
+  /** Keys of the notifications that were already sent. */
   told?: Told;
-  /** Number of shares for the next look at all nodes, as of the latest operation. */
+  /** Number of groups into which the nodes of a large cluster are split for the next full observation. Each operation updates it. */
   shares?: ReconcileResult['shares'];
 }
 
 /**
- * The entity of a cluster, which runs for ever. It decides when to reconcile (on request, on an event, after an interval) and runs one
- * operation at a time as its child. It never contacts a host. Id `cluster/<name>`; started by cke-client; continues as new when its history
- * is long.
+ * The long-running workflow of a cluster, also called the cluster's entity. It decides when to reconcile: on request, on an event, or
+ * after an interval. It runs one operation at a time as a child workflow, and never contacts a host itself. cke-client starts it with the
+ * id `cluster/<name>`. It continues as new when its history grows long.
  */
 export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promise<void> {
   const state = carried ?? newState(cluster);
@@ -84,7 +88,7 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
   await startWatch(cluster);
   while (!wf.workflowInfo().continueAsNewSuggested) {
     showDetails(describeCluster(state));
-    await wf.condition(() => isWanted(state), restSeconds(state) * 1000, {
+    await wf.condition(() => isReconcileWanted(state), secondsUntilNextOperation(state) * 1000, {
       summary: 'next look at the cluster',
     });
     Object.assign(state, causeOf(state));
@@ -109,21 +113,21 @@ function newState(cluster: string): ClusterState {
   };
 }
 
-/** Whether the last operation found that the cluster is being destroyed or is gone. Then there is nothing to reconcile. */
+/** Whether the last operation found that the cluster is being destroyed or is gone. Such a cluster needs no reconciliation. */
 const isDestroyed = ({ lastReport }: ClusterState): boolean =>
   lastReport?.failed.some(({ code }) => code === 'ClusterDestroyed') ?? false;
 
-const isWanted = (state: ClusterState): boolean =>
+const isReconcileWanted = (state: ClusterState): boolean =>
   state.requestedTicket > state.completedTicket || state.woken !== undefined;
 
-/** Why the next operation runs. A person's request takes precedence over an event, and an event over the interval. */
+/** Why the next operation runs. A user's request takes precedence over an event, and an event takes precedence over the interval. */
 function causeOf({ requestedTicket, completedTicket, woken }: ClusterState): Partial<ClusterState> {
   if (requestedTicket > completedTicket) return {};
   if (woken) return { because: woken.because, requestedBy: woken.by };
   return { because: 'the interval has passed', requestedBy: 'timer' };
 }
 
-function restSeconds({ lastReport, intervalSeconds, setbacks }: ClusterState): number {
+function secondsUntilNextOperation({ lastReport, intervalSeconds, setbacks }: ClusterState): number {
   if (lastReport === undefined || lastReport.outcome === 'converged' || lastReport.outcome === 'paused')
     return intervalSeconds;
   return Math.min(intervalSeconds, firstRetrySeconds * 2 ** Math.min(setbacks - 1, 10));
@@ -162,11 +166,11 @@ async function operate(state: ClusterState): Promise<void> {
   delete state.runningSince;
   const { lastFinishedAt: finishedAt = '', lastReport: { done = [] } = {} } = state;
   if (done.length > 0) state.lastWork = { finishedAt, done };
-  await tellNews(state);
+  await notifyWebhooks(state);
 }
 
 /** Notifies the webhooks about changes since the last report. */
-async function tellNews(state: ClusterState): Promise<void> {
+async function notifyWebhooks(state: ClusterState): Promise<void> {
   const { cluster, lastReport, webhooks = [] } = state;
   if (webhooks.length === 0 || lastReport === undefined) return;
   if (lastReport.outcome === 'paused' || lastReport.outcome === 'cancelled') return;
@@ -175,7 +179,7 @@ async function tellNews(state: ClusterState): Promise<void> {
   await tell({ cluster, stories, webhooks });
 }
 
-/** The operation itself failed, or a person cancelled it. The entity records that, and continues. */
+/** Builds the report for an operation whose workflow failed or was cancelled. The cluster's workflow records the report and continues. */
 function failedReport(error: unknown, last: OperationReport | undefined): OperationReport {
   const outcome = wf.isCancellation(error) ? 'cancelled' : 'failed';
   const { code, message } = complaintOfFailure(error);
@@ -212,7 +216,7 @@ async function endWatch(cluster: string): Promise<void> {
     .catch(() => undefined);
 }
 
-/** The watch survives continue-as-new of the entity on purpose. A running watch is left alone. */
+/** Starts the watch workflow, unless it is already running. By design, the watch keeps running when this workflow continues as new. */
 async function startWatch(cluster: string): Promise<void> {
   try {
     await wf.startChild(watch, {

@@ -13,10 +13,10 @@ import type { RepairStage } from '../cluster/repair.ts';
 import type { ResourceKey } from '../cluster/resources/user/resource-key.ts';
 import type { PlannedChange } from '../cluster/saved-plan.ts';
 
-/** Names that are part of histories, and that people type: they must not change. */
+/** The names in this file must not change, because workflow histories record them and people type them. */
 export const taskQueue = 'cke';
 
-/** Task queue of the one worker that runs the watch of a large cluster. */
+/** The task queue of the single worker that runs the watch workflow's activity for a large cluster. */
 export const watchQueue = (cluster: string): string => `cke/watch/${cluster}`;
 
 export const clusterWorkflowId = (cluster: string): string => `cluster/${cluster}`;
@@ -28,13 +28,13 @@ export const repairWorkflowId = (cluster: string, machine: string): string => `c
 export const vaultWorkflowId = (cluster: string): string => `cluster/${cluster}/vault`;
 export const backupWorkflowId = (cluster: string): string => `cluster/${cluster}/backup`;
 export const drillWorkflowId = (cluster: string): string => `cluster/${cluster}/restore-drill`;
-/** `place` is the snapshot's location, so a restore from a different snapshot is a different request. */
+/** `place` is the snapshot's location. It is part of the id, so that a restore from a different snapshot counts as a different request. */
 export const restoreWorkflowId = (cluster: string, place: string): string => `cluster/${cluster}/restore/${place}`;
 export const recoverWorkflowId = (cluster: string): string => `cluster/${cluster}/recover`;
 export const inventoryWorkflowId = (cluster: string): string => `cluster/${cluster}/inventory`;
 export const rotationWorkflowId = (cluster: string, of: string): string => `cluster/${cluster}/rotate/${of}`;
 export const destroyWorkflowId = (cluster: string): string => `cluster/${cluster}/destroy`;
-/** Only one rotation with the same kind and node can run at a time. */
+/** This id ensures that only one rotation runs at a time for the same certificate kind and node. */
 export const rotateWorkflowId = (cluster: string, { kind, node }: Scope): string =>
   `cluster/${cluster}/certificates/${kind ?? 'all'}${node === undefined ? '' : `@${node}`}`;
 export const imagesWorkflowId = (cluster: string, digest: string): string => `cluster/${cluster}/images/${digest}`;
@@ -53,7 +53,7 @@ export const batchWorkflowId = (part: {
 }): string =>
   `cluster/${part.cluster}/operation/${part.epoch}/round-${part.round}/step-${part.step}/batch-${part.number}`;
 
-/** Registered by `cke-client init`. Their values are never secret, because the server stores them unencrypted. */
+/** `cke-client init` registers these search attributes. Their values must never be secret, because Temporal stores them unencrypted. */
 export const searchAttributes = {
   cluster: defineSearchAttributeKey('Cluster', 'KEYWORD'),
   phase: defineSearchAttributeKey('Phase', 'KEYWORD'),
@@ -64,7 +64,7 @@ export interface ReconcileRequest {
   /** Who asked, e.g. `alice@bastion`. */
   requestedBy: string;
   because: string;
-  /** A saved plan, which the next operation compares with its own, and then accepts or refuses. */
+  /** A saved plan. The next operation compares the saved plan with its own plan, and then accepts or refuses the saved plan. */
   planned?: PlannedChange;
 }
 
@@ -73,10 +73,10 @@ export interface Ticket {
   ticket: number;
 }
 
-/** A person's request to reconcile now. Refused if it brings a saved plan while another saved plan is waiting. */
+/** A person's request to reconcile now. Refused if it includes a saved plan while another saved plan is waiting. */
 export const requestReconcile = defineUpdate<Ticket, [ReconcileRequest]>('requestReconcile');
 
-/** A person's answer to a question that `status` lists. */
+/** A person's answer to a pending approval request, which `status` lists. */
 export interface Judgement {
   fingerprint: string;
   /** Who answers, e.g. `alice@bastion`. */
@@ -84,18 +84,18 @@ export interface Judgement {
   reason?: string;
 }
 
-/** Approves a step. Refused when the last report does not ask for this approval, or when the question has expired. */
+/** Approves a step. The update is refused if the last report does not request this approval, or if the request has expired. */
 export const approve = defineUpdate<PendingApproval, [Judgement]>('approve');
 
-/** Rejects a step: it is not done under this revision of the declaration. */
+/** Rejects a step. The step then does not run under this revision of the declaration. */
 export const reject = defineUpdate<PendingApproval, [Judgement]>('reject');
 
-/** An event that makes an observation worthwhile: a container ended, or a record changed. */
+/** Signals that the cluster should be observed again, because a container exited or a record in the management etcd changed. */
 export const wake = defineSignal<[{ because: string }]>('wake');
 
 export const status = defineQuery<ClusterStatus>('status');
 
-/** Answered by the operation while it runs. */
+/** Queries the progress of a running operation. */
 export const progress = defineQuery<OperationProgress>('progress');
 
 export interface ClusterStatus {
@@ -111,7 +111,10 @@ export interface ClusterStatus {
   /** Start and end of the last operation, RFC 3339. */
   lastStartedAt?: string;
   lastFinishedAt?: string;
-  /** The last operation that did anything. A quick operation after it may replace `lastReport` before a client has read that. */
+  /**
+   * The last operation that did any work. It is kept separately, because a quick later operation may overwrite `lastReport` before a
+   * client has read the report.
+   */
   lastWork?: { finishedAt: string; done: string[] };
   intervalSeconds: number;
 }
@@ -121,9 +124,9 @@ export interface OperationProgress {
   phase: Phase;
   /** The running steps, each with the number of finished nodes. */
   running: { step: string; done: number; of: number }[];
-  /** Titles of the last 1,000 finished units. */
+  /** Titles of the last 1,000 finished units. A unit is a step's work on one node, or a whole step. */
   done: string[];
-  /** Number of all finished units; absent for older workers, which list them all. */
+  /** Total number of finished units. Older workers omit this field, and list all finished units in `done`. */
   doneCount?: number;
   blockers: Blocker[];
   waits: Wait[];
@@ -131,7 +134,10 @@ export interface OperationProgress {
   pending?: PendingApproval[];
 }
 
-/** A write that the worker makes in the management etcd on behalf of a logged-in person, since approvals depend on the writer's name. */
+/**
+ * A write that the worker makes in the management etcd on behalf of a logged-in person. These writes go through the worker because
+ * approvals depend on the writer's name.
+ */
 export type PersonalWrite = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }
   | { write: 'inventory template'; text: string; replaces: number }
@@ -141,7 +147,7 @@ export type PersonalWrite = { cluster: string; by: string } & (
   | { write: 'deletion of a repair'; address: string }
 );
 
-/** Replacement of a node by another machine: the changed declaration, and the revision that it was made from. */
+/** A request to replace a node with another machine. `text` is the changed declaration, which is based on revision `baseRevision`. */
 export interface ReplaceNode {
   cluster: string;
   old: string;
@@ -170,7 +176,7 @@ export interface RebootProgress {
   because: string;
 }
 
-/** Answered by the campaign of a reboot. */
+/** Queries the progress of the workflow that reboots a node. */
 export const rebootProgress = defineQuery<RebootProgress>('rebootProgress');
 
 export interface RepairProgress {
@@ -178,7 +184,7 @@ export interface RepairProgress {
   because: string;
 }
 
-/** Answered by the campaign of a repair. */
+/** Queries the progress of the workflow that repairs a machine. */
 export const repairProgress = defineQuery<RepairProgress>('repairProgress');
 
 export interface RotateCertificates extends Scope {
@@ -189,17 +195,17 @@ export interface RotateCertificates extends Scope {
 export interface RenewalProgress {
   stage: 'asking' | 'reconciling' | 'done';
   because: string;
-  /** Generation of the new certificates, once the order is recorded. */
+  /** Generation of the new certificates, once the request is recorded. */
   generation?: number;
 }
 
-/** Answered by the campaign of a rotation of leaf certificates. */
+/** Queries the progress of the workflow that rotates leaf certificates. */
 export const renewalProgress = defineQuery<RenewalProgress>('renewalProgress');
 
-/** Answered by the campaign of a replacement. */
+/** Queries the progress of the workflow that replaces a node. */
 export const replacementProgress = defineQuery<ReplacementProgress>('replacementProgress');
 
-/** A person's order to rotate a CA, or instructions for a running rotation. */
+/** A person's request to rotate a CA, or instructions for a running rotation. */
 export interface RotateAuthority {
   cluster: string;
   of: Rotatable;
@@ -208,7 +214,7 @@ export interface RotateAuthority {
 
 export interface RotationProgress {
   stage: RotationStage | 'beginning' | 'done';
-  /** What the rotation waits for, as sentences. */
+  /** The first few reasons why the rotation is waiting, as sentences. `more` is the number of omitted reasons. */
   missing: string[];
   more: number;
   from?: string;
@@ -216,12 +222,13 @@ export interface RotationProgress {
   direction?: 'forward' | 'back';
 }
 
-/** Answered by the campaign of a rotation. */
+/** Queries the progress of the workflow that rotates a CA. */
 export const rotationProgress = defineQuery<RotationProgress>('rotationProgress');
 
-/** Instructions for a running rotation: nodes to exclude, what to do with pods, or a rollback. */
+/** Sends instructions to a running CA rotation: which nodes to exclude, how to treat pods, or whether to roll back. */
 export const directRotation = defineUpdate<RotationProgress, [RotationWish]>('directRotation');
-/** A person's order to destroy a whole cluster. */
+
+/** A person's request to destroy a whole cluster. */
 export interface DestroyCluster {
   cluster: string;
   by: string;
@@ -237,8 +244,9 @@ export interface DestructionProgress {
   left: LeftNode[];
 }
 
-/** Answered by the workflow that destroys a cluster. */
+/** Queries the progress of the workflow that destroys a cluster. */
 export const destructionProgress = defineQuery<DestructionProgress>('destructionProgress');
+
 /** Images to pull before an upgrade needs them. */
 export interface PullImages {
   cluster: string;
@@ -257,16 +265,17 @@ export interface ImagesProgress {
   failed: { node: string; because: string }[];
 }
 
-/** Answered while images are pulled, and after that. */
+/** Queries the progress of the workflow that pulls images. The query also works after that workflow has finished. */
 export const imagesProgress = defineQuery<ImagesProgress>('imagesProgress');
-/** State of a change of the key for Secrets. */
+
+/** Progress of a change of the encryption key for Secrets. */
 export interface KeyChangeProgress {
-  /** `secretbox key-1 → secretbox key-2`; absent until it is recorded. */
+  /** The old key and the new key, e.g. `secretbox key-1 → secretbox key-2`. Absent until the change is recorded. */
   change?: string;
   stage: KeyChangeStage | 'beginning' | 'done';
-  /** What the campaign does, or waits for. */
+  /** What the workflow is doing or waiting for. */
   because: string;
 }
 
-/** Answered by the campaign that changes the key of Secrets. */
+/** Queries the progress of the workflow that changes the encryption key for Secrets. */
 export const keyChangeProgress = defineQuery<KeyChangeProgress>('keyChangeProgress');

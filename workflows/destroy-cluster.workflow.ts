@@ -19,14 +19,15 @@ import { dismantle } from './dismantle.ts';
 const lanes = 20;
 
 /** Nodes are cleaned in groups of this size. After each group the workflow may continue as new, to keep its history short. */
-const nodesAtOnce = 50;
+const nodesPerGroup = 50;
 
 export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionProgress, 'cleaned' | 'left'> };
 
 /**
- * Destroys a whole cluster: ends its reconciliation, then cleans the workers, then the control planes. A node that does not answer does
- * not delay the others: it is reported at the end, and its record is kept. Started by `cke-client destroy`, id `cluster/<name>/destroy`.
- * The request is recorded in the management etcd, so that another run can continue where this run was stopped.
+ * Destroys a whole cluster: stops its reconciliation, then cleans the workers, then cleans the control planes. An unreachable node does
+ * not delay the other nodes. Such a node is reported at the end, and its record is kept. `cke-client destroy` starts this workflow with
+ * the id `cluster/<name>/destroy`. The request is recorded in the management etcd, so that another run can continue where this run was
+ * stopped.
  */
 export async function destroyCluster({ carried, ...input }: DestroyClusterInput): Promise<DestructionProgress> {
   const { cluster, by, data } = input;
@@ -35,31 +36,35 @@ export async function destroyCluster({ carried, ...input }: DestroyClusterInput)
   const order = await lookingActivities.beginDestruction({ cluster, by, data });
   const mandate: Mandate = { cluster, epoch: order.epoch, revision: order.revision };
   const seen = new Set([...state.cleaned, ...state.left.map(({ node }) => node)]);
-  const isOpen = (node: string) => !seen.has(node);
-  const [workers, controlPlanes] = [order.workers.filter(isOpen), order.controlPlanes.filter(isOpen)];
+  const isPending = (node: string) => !seen.has(node);
+  const [workers, controlPlanes] = [order.workers.filter(isPending), order.controlPlanes.filter(isPending)];
   Object.assign(state, { data: order.data, waiting: [...workers, ...controlPlanes] });
   await cancelWorkflows(cluster);
   await cleanNodes(state, mandate, { stage: 'workers', nodes: workers, input });
   await cleanNodes(state, mandate, { stage: 'control planes', nodes: controlPlanes, input });
   const done = state.cleaned.map((node) => `clean ${node}`);
   await lookingActivities.concludeDestruction({ ...mandate, by, done, left: state.left });
-  // Somebody may have started the entity again meanwhile.
+  // Somebody may have restarted the cluster's workflow while the nodes were being cleaned.
   await cancelWorkflows(cluster);
   state.stage = 'done';
-  show(mandate, state);
+  showProgress(mandate, state);
   return state;
 }
 
-interface Stage {
+interface CleaningStage {
   stage: 'workers' | 'control planes';
   nodes: string[];
   input: DestroyCluster;
 }
 
-async function cleanNodes(state: DestructionProgress, mandate: Mandate, { stage, nodes, input }: Stage): Promise<void> {
+async function cleanNodes(
+  state: DestructionProgress,
+  mandate: Mandate,
+  { stage, nodes, input }: CleaningStage,
+): Promise<void> {
   state.stage = stage;
-  for (let first = 0; first < nodes.length; first += nodesAtOnce) {
-    await mapBounded(nodes.slice(first, first + nodesAtOnce), lanes, (node) => cleanNode(state, mandate, node));
+  for (let first = 0; first < nodes.length; first += nodesPerGroup) {
+    await mapBounded(nodes.slice(first, first + nodesPerGroup), lanes, (node) => cleanNode(state, mandate, node));
     const { cleaned, left } = state;
     if (wf.workflowInfo().continueAsNewSuggested)
       await wf.continueAsNew<typeof destroyCluster>({ ...input, carried: { cleaned, left } });
@@ -67,7 +72,7 @@ async function cleanNodes(state: DestructionProgress, mandate: Mandate, { stage,
 }
 
 async function cleanNode(state: DestructionProgress, mandate: Mandate, node: string): Promise<void> {
-  show(mandate, state);
+  showProgress(mandate, state);
   try {
     await dismantle({ ...mandate, node }, state.data, dismantlingActivities);
     state.cleaned.push(node);
@@ -76,10 +81,13 @@ async function cleanNode(state: DestructionProgress, mandate: Mandate, node: str
     state.left.push({ node, because: complaintOfFailure(error).message });
   }
   state.waiting = state.waiting.filter((name) => name !== node);
-  show(mandate, state);
+  showProgress(mandate, state);
 }
 
-/** Ends the entity, its operation and its watch, if they run. Whatever they have begun is fenced off. */
+/**
+ * Cancels the cluster's workflow, its operation and its watch, if they are running. The destruction holds a newer fencing epoch, so any
+ * activity that they have already started can no longer change the cluster.
+ */
 async function cancelWorkflows(cluster: string): Promise<void> {
   for (const id of [clusterWorkflowId, operationWorkflowId, watchWorkflowId])
     await wf
@@ -90,7 +98,7 @@ async function cancelWorkflows(cluster: string): Promise<void> {
       });
 }
 
-function show({ cluster }: Mandate, { stage, waiting, cleaned, left }: DestructionProgress): void {
+function showProgress({ cluster }: Mandate, { stage, waiting, cleaned, left }: DestructionProgress): void {
   const state = inMarkdown`**${cluster}** is being destroyed · ${stage}: ${cleaned.length} nodes are clean, ${waiting.length} to go`;
   const lines = left.map(({ node, because }) => inMarkdown`- ${node} was not cleaned: ${because}`);
   showDetails(joinMarkdown([state, ...lines], '\n'));

@@ -1,22 +1,22 @@
 import type { EncryptionActivities, KeyChangeLook } from '../../activities/contracts/campaigns.ts';
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 
-/** Ports of the campaign that changes the key for Secrets. The simulator replaces them. */
+/** The external calls of the workflow that changes the encryption key for Secrets. The simulator replaces these calls. */
 export interface KeyChangeCampaign {
   activities: EncryptionActivities;
   /** Reports the progress. */
   tell: (next: { stage?: KeyChangeStage | 'done'; because: string }) => void;
-  /** Wakes the cluster's entity workflow, because the wanted state has changed. */
+  /** Wakes the cluster's workflow after the desired state has changed. */
   wake: (because: string) => Promise<void>;
 }
 
 /**
- * How soon to check again. The pace is `busy` while API servers are being replaced, and `idle` while the campaign waits for people or
+ * How soon to check again. The pace is `busy` while API servers are being replaced, and `idle` while the key change waits for people or
  * servers.
  */
 export type Pace = 'busy' | 'idle';
 
-/** Checks the present stage, and enters the next one if possible. Never gives up when servers are down. */
+/** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while servers are down. */
 export async function lookAtKeyChange(cluster: string, campaign: KeyChangeCampaign): Promise<Pace> {
   const { activities, tell, wake } = campaign;
   const seen = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
@@ -26,23 +26,29 @@ export async function lookAtKeyChange(cluster: string, campaign: KeyChangeCampai
   return seen.stage === 'rewriting' ? rewriteAll({ cluster, look: seen }, campaign) : 'busy';
 }
 
-interface Rewriting {
+interface RewritePassInput {
   cluster: string;
   /** Result of the check that ran right before the rewrite. */
   look: KeyChangeLook;
 }
 
-/** Goes through all Secrets once. If none has the old key, the API servers are checked once more, and the old key can be dropped. */
-async function rewriteAll({ cluster, look }: Rewriting, { activities, tell, wake }: KeyChangeCampaign): Promise<Pace> {
+/**
+ * Makes one pass over all Secrets, and rewrites each Secret that is encrypted with the old key. If the pass finds no such Secret, checks
+ * the API servers once more, so that the old key can be dropped.
+ */
+async function rewriteAll(
+  { cluster, look }: RewritePassInput,
+  { activities, tell, wake }: KeyChangeCampaign,
+): Promise<Pace> {
   let pass = { cluster, looked: 0, rewritten: 0, after: undefined as string | undefined };
   do {
     const { after, ...input } = pass;
     const next = await activities.rewriteSecrets({ ...input, ...(after !== undefined && { after }) });
     pass = { ...next, after: next.after };
   } while (pass.after !== undefined);
-  tell({ because: `${pass.looked} Secrets were looked at, ${pass.rewritten} were rewritten` });
-  // An API server that came back meanwhile may have written with the old key. So the pass only counts if, right before it, every API
-  // server was seen with the keys of this stage.
+  tell({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
+  // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
+  // had the keys of this stage right before the pass began.
   if (pass.rewritten > 0) return 'busy';
   if (look.servers === 'open') {
     tell({ because: look.because });

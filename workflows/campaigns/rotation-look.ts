@@ -2,10 +2,10 @@ import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable, Rotation } from '../../cluster/certificates/trust.ts';
 import type { RotationActivities, RotationLook, RotationPlace } from '../../activities/contracts/campaigns.ts';
 
-/** The outside calls that a CA rotation makes. The simulator replaces them. */
+/** The external calls that a CA rotation makes. The simulator replaces these calls. */
 export interface RotationCampaign {
   activities: RotationActivities;
-  /** Wakes the cluster's workflow, because the wanted state has changed. */
+  /** Wakes the cluster's workflow after the desired state has changed. */
   wake: (because: string) => Promise<void>;
 }
 
@@ -27,6 +27,9 @@ export async function lookAtRotation(
   return seen;
 }
 
-/** Whether this stage needs `settleHolders` before it can be complete: pods have to be restarted, or Vault has to trust other CAs. */
+/**
+ * Whether the stage can complete only after `settleHolders` has updated the copies of the CA that reconciliation does not manage. That is
+ * the case if pods must be restarted, or if Vault must trust different CAs for the logins of the KMS plugins.
+ */
 const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === pluginAuthority || (pods === 'restart' && stage === 'trust-both');
