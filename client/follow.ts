@@ -16,12 +16,12 @@ const EVERY_MS = 500;
 export type Following =
   { ended: 'done'; report: FollowedReport; took: number } | { ended: 'detached' } | { ended: 'lost' };
 
-/** `durationMs` is how long the last operation ran, without its wait to start. Workers of older releases don't report it. */
+/** `durationMs` is the run time of the last operation, excluding time in the queue. Workers of older releases don't report it. */
 export type FollowedReport = OperationReport & { durationMs?: number };
 
 /**
- * Shows progress until the ticket is done. Ctrl-C only detaches. Waits up to two minutes for servers that don't answer; the work continues
- * without this command.
+ * Shows progress until the reconcile request with the number `ticket` is complete. Stops watching on Ctrl-C, or when Temporal or the
+ * worker has not answered for two minutes. In both cases the operation continues without this command.
  */
 export async function follow(client: Client, cluster: string, ticket: number): Promise<Following> {
   return untilDone({ client, cluster, ticket, view: new ProgressView(), signal: interruption() });
@@ -36,18 +36,18 @@ interface FollowInput {
 }
 
 async function untilDone({ client, cluster, ticket, view, signal }: FollowInput): Promise<Following> {
-  let account: Account = {};
+  let history: StepsByOperation = {};
   const silence = createSilence();
-  let look: Look = { sample: { seen: 'queued' } };
+  let poll: Poll = { sample: { seen: 'queued' } };
   while (!signal.aborted) {
-    look = await lookAgain(client, cluster, look);
-    const { sample, status } = look;
-    account = noted(account, status);
+    poll = await pollAgain(client, cluster, poll);
+    const { sample, status } = poll;
+    history = noted(history, status);
     if (status?.lastReport !== undefined && status.completedTicket >= ticket) {
       view.end();
       return {
         ended: 'done',
-        report: { ...withEarlier(account, status.lastReport), ...durationOf(status) },
+        report: { ...withEarlier(history, status.lastReport), ...durationOf(status) },
         took: view.elapsed(),
       };
     }
@@ -68,47 +68,50 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
   return { durationMs: Date.parse(lastFinishedAt) - Date.parse(lastStartedAt) };
 }
 
-/** The steps of each operation that ended while this command watched, by end time. `old` marks the operation that had ended earlier. */
-type Account = Record<string, 'old' | string[]>;
+/** The steps of each finished operation, keyed by its end time. `old` marks an operation that ended before this command began to watch. */
+type StepsByOperation = Record<string, 'old' | string[]>;
 
 /**
- * Adds the steps of a newly finished operation. An event may have started an operation before the one for our ticket, and its steps also
- * count as work that the person asked for. Pure.
+ * Records the steps of a newly finished operation. An event may trigger another operation just before the requested operation. That
+ * earlier operation may do the work that the user asked for, so its steps are reported too. Pure.
  */
 export function noted(
-  account: Account,
+  history: StepsByOperation,
   status: Pick<ClusterStatus, 'lastFinishedAt' | 'lastReport' | 'lastWork'> | undefined,
-): Account {
-  if (status === undefined) return account;
+): StepsByOperation {
+  if (status === undefined) return history;
   const last = { finishedAt: status.lastFinishedAt ?? 'never', done: status.lastReport?.done ?? [] };
-  const isFirst = Object.keys(account).length === 0;
-  const fresh = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in account));
+  const isFirst = Object.keys(history).length === 0;
+  const fresh = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in history));
   return {
-    ...account,
+    ...history,
     ...Object.fromEntries(fresh.map(({ finishedAt, done }) => [finishedAt, isFirst ? 'old' : done])),
   };
 }
 
 /** The last report, with the steps of all operations that ended while this command watched. Pure. */
-export function withEarlier(account: Account, last: OperationReport): OperationReport {
-  const told = Object.values(account).filter((done) => done !== 'old');
-  return told.length === 0 ? last : { ...last, done: told.flat() };
+export function withEarlier(history: StepsByOperation, last: OperationReport): OperationReport {
+  const watched = Object.values(history).filter((done) => done !== 'old');
+  return watched.length === 0 ? last : { ...last, done: watched.flat() };
 }
 
-interface Look {
+interface Poll {
   sample: Sample;
   status?: ClusterStatus;
-  /** Run id of the operation that was running at this look. */
+  /** Run id of the operation that was running at the time of this poll. */
   run?: string;
 }
 
-/** Every query takes time on a worker. The entity's status stays the same while an operation runs, so it is queried once per operation. */
-async function lookAgain(client: Client, cluster: string, last: Look): Promise<Look> {
+/**
+ * Polls the progress. The status of the cluster's workflow does not change while an operation runs, so the status is queried only once per
+ * operation. This reduces the load on the worker.
+ */
+async function pollAgain(client: Client, cluster: string, last: Poll): Promise<Poll> {
   try {
     const { run, retries } = await askOperation(client, cluster);
     const known = run !== undefined && run === last.run ? last.status : undefined;
     const [status, progress] = await Promise.all([known ?? askStatus(client, cluster), askProgress(client, cluster)]);
-    if (status === undefined) throw ended(cluster);
+    if (status === undefined) throw workflowEnded(cluster);
     const begun = status.state === 'reconciling' && progress !== undefined;
     const sample: Sample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };
     return { sample, status, ...(run !== undefined && { run }) };
@@ -118,11 +121,11 @@ async function lookAgain(client: Client, cluster: string, last: Look): Promise<L
   }
 }
 
-function ended(cluster: string): CkeError {
+function workflowEnded(cluster: string): CkeError {
   return new CkeError({
     code: 'TemporalUnavailable',
-    message: `${cluster}: its workflow does not run any longer; a person ended it in Temporal`,
-    fix: `cke-client reconcile --wait --cluster ${cluster} (it starts a new one)`,
+    message: `${cluster}: the cluster's workflow is no longer running; someone ended it in Temporal`,
+    fix: `cke-client reconcile --wait --cluster ${cluster} (this starts a new workflow)`,
     remedy: 'never',
   });
 }

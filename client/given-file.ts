@@ -5,9 +5,9 @@ export interface FileOptions {
   file?: string;
 }
 
-/** `-f FILE` as an alternative to the argument `[file]`, as in kubectl. */
+/** Adds `-f FILE` as an alternative to the argument `[file]`, as in kubectl. */
 export function withFile(command: Command): Command {
-  return command.option('-f, --file <file>', 'the same as the argument');
+  return command.option('-f, --file <file>', 'alternative to giving the file as an argument');
 }
 
 /** The file given as the argument or with `-f`; undefined when neither is given. @throws CkeError InvalidRequest when both are given */
@@ -16,7 +16,10 @@ export function givenFile(argument: string | undefined, { file }: FileOptions): 
   throw refused(`two files are named: ${argument} and ${file}`, `leave out one of them`);
 }
 
-/** The file of a command that needs one; the error suggests `example`. @throws CkeError InvalidRequest unless exactly one is given */
+/**
+ * Returns the file for a command that requires a file. If no file is given, the error suggests `example` as a file name.
+ * @throws CkeError InvalidRequest unless exactly one file is given
+ */
 export function demandFile(argument: string | undefined, options: FileOptions, example?: string): string {
   return givenFile(argument, options) ?? missingFile(example);
 }
@@ -33,9 +36,9 @@ export interface SourceOptions {
   file?: string[];
 }
 
-/** `-f FILE...` as an alternative to the arguments, for commands that take several files. */
+/** Adds `-f FILE...` as an alternative to the arguments, for commands that take several files. */
 export function withSources(command: Command): Command {
-  return command.option('-f, --file <source...>', 'the same as the arguments');
+  return command.option('-f, --file <source...>', 'alternative to giving the sources as arguments');
 }
 
 /** @throws CkeError InvalidRequest when no source is given */

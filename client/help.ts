@@ -7,7 +7,7 @@ const narrowest = 34;
 export function withReadableHelp(command: Command): Command {
   return command.configureHelp({
     minWidthToWrap: 20,
-    // Arguments are listed in the command's own help.
+    // List subcommands by name only. Each subcommand's own help shows its arguments.
     subcommandTerm: (sub) => sub.name(),
     formatItem(term, termWidth, description, helper) {
       const width = helper.helpWidth ?? 80;

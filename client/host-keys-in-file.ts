@@ -6,21 +6,22 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import type { GivenDeclaration } from './judged-file.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
-/** Shows the host keys that a file lacks, asks for confirmation, and writes them into the file. Returns whether the file has them now. */
+/** Shows the host keys that a declaration file lacks. If the user confirms the keys, writes them into the file. */
 export async function offerHostKeys(
   { file, text }: GivenDeclaration,
   keys: ReadonlyMap<string, string>,
 ): Promise<'written' | 'not written'> {
   // Cloned machines share a host key, but a declaration may contain each key only once.
-  const areOwn = new Set(keys.values()).size === keys.size;
-  const changed = keys.size > 0 && areOwn && canAsk() && isInFile(file, text) ? declareHostKeys(text, keys) : undefined;
+  const areUnique = new Set(keys.values()).size === keys.size;
+  const changed =
+    keys.size > 0 && areUnique && canAsk() && isInFile(file, text) ? declareHostKeys(text, keys) : undefined;
   if (changed === undefined) return 'not written';
   const answer = await askPerson(hostKeysQuestion(keys, file));
   if (answer?.toLowerCase() !== 'yes' || !isInFile(file, text)) return 'not written';
   return replaceText(file, changed);
 }
 
-/** Whether the file still holds exactly `text`. False for standard input, for a text that was converted on reading, and after an edit. */
+/** Whether the file still holds exactly `text`. False for standard input, for text converted on reading, and for a file edited since. */
 const isInFile = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
 
 /** `keys` maps server names or addresses to host keys. */
@@ -31,22 +32,22 @@ Compare them on the console of each server: ${fingerprintCommand}
 Are they right? Type yes to write them into ${file}: `;
 }
 
-/** A line for each server. */
+/** Formats the host keys, one line per server. */
 export const hostKeysText = (keys: ReadonlyMap<string, string>): string =>
   [...keys].map(([server, key]) => `  ${server}  ${key}`).join('\n');
 
-/** Writes a new file and renames it, so that a full disk can't destroy the declaration. */
+/** Writes a temporary file and renames it over the original, so that a full disk can't destroy the declaration. */
 function replaceText(file: string, text: string): 'written' | 'not written' {
-  const place = realpathSync(file);
-  const fresh = `${place}.${pid}`;
+  const realPath = realpathSync(file);
+  const temporaryPath = `${realPath}.${pid}`;
   try {
-    writeFileSync(fresh, text, { mode: statSync(place).mode });
-    renameSync(fresh, place);
+    writeFileSync(temporaryPath, text, { mode: statSync(realPath).mode });
+    renameSync(temporaryPath, realPath);
     stderr.write(`${file} has the host keys now.\n`);
     return 'written';
   } catch (error) {
-    rmSync(fresh, { force: true });
-    stderr.write(`${file} stays as it is: ${fileTrouble(error, 'written')}\n`);
+    rmSync(temporaryPath, { force: true });
+    stderr.write(`${file} was not changed: ${fileTrouble(error, 'written')}\n`);
     return 'not written';
   }
 }

@@ -45,7 +45,7 @@ test('tags get the digest that the registry has for them; pinned images stay', a
 
 test.each([
   ['that it does not have', 'open/two:1.0', 'HTTP status 404'],
-  ['that only accounts get', 'closed/one:1.0', 'it wants a login'],
+  ['that only accounts get', 'closed/one:1.0', 'the registry requires a login'],
 ])('an image %s is named, with a command that helps', async (_, path, got) => {
   const image = `${host()}/${path}`;
   await expect(withDigests({ etcd: image })).rejects.toMatchObject({

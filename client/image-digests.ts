@@ -3,7 +3,7 @@ import { parseImageReference } from '../cluster/declaration/image-reference.ts';
 import type { Images } from '../cluster/declaration/images.ts';
 import { CkeError } from '../cluster/errors.ts';
 
-const patienceMilliseconds = 30_000;
+const timeoutMilliseconds = 30_000;
 
 /** Accepted manifest types: a multi-platform index if the registry has one, otherwise the manifest of a single image. */
 const manifestTypes = [
@@ -14,8 +14,8 @@ const manifestTypes = [
 ].join(', ');
 
 /**
- * Adds the current digest of its tag to each image reference. References that have a digest are unchanged. Queries the registries
- * anonymously.
+ * Pins each image reference to the digest that its tag currently points to. References that already have a digest are unchanged. Queries
+ * the registries anonymously.
  * @throws CkeError ImageMissing
  */
 export async function withDigests(images: Partial<Images>): Promise<Partial<Images>> {
@@ -27,7 +27,7 @@ async function withDigest(image: string): Promise<string> {
   const { digest } = parseImageReference(image) ?? {};
   if (digest !== undefined) return image;
   try {
-    // Computed from the manifest, as Docker does, instead of trusting the registry's header.
+    // Compute the digest from the manifest, as Docker does, instead of trusting the registry's header.
     return `${image}@sha256:${createHash('sha256')
       .update(await manifestOf(image))
       .digest('hex')}`;
@@ -47,13 +47,14 @@ async function manifestOf(image: string): Promise<Buffer> {
   const url = manifestUrl(image);
   const headers = { accept: manifestTypes };
   const first = await ask(url, headers);
-  const answer = first.status === 401 ? await ask(url, { ...headers, ...(await guest(first)) }) : first;
+  const answer =
+    first.status === 401 ? await ask(url, { ...headers, ...(await anonymousAuthorization(first)) }) : first;
   if (!answer.ok) throw new Error(`HTTP status ${answer.status}`);
   return Buffer.from(await answer.arrayBuffer());
 }
 
 const ask = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
-  fetch(url, { headers, signal: AbortSignal.timeout(patienceMilliseconds) });
+  fetch(url, { headers, signal: AbortSignal.timeout(timeoutMilliseconds) });
 
 /** URL of a tag's manifest. As in Docker, short names refer to Docker Hub, and a registry on this machine is reached without TLS. */
 function manifestUrl(image: string): string {
@@ -64,14 +65,14 @@ function manifestUrl(image: string): string {
   return `${scheme}://${isHub ? 'registry-1.docker.io' : registry}/v2/${path}/manifests/${tag}`;
 }
 
-/** An anonymous token. A public registry names the token server in its 401 answer. */
-async function guest({ headers }: Response): Promise<{ authorization: string }> {
+/** Fetches an anonymous token from the token server that a public registry names in its 401 response. */
+async function anonymousAuthorization({ headers }: Response): Promise<{ authorization: string }> {
   const challenge = headers.get('www-authenticate') ?? '';
   const fields = [...challenge.matchAll(/(\w+)="([^"]*)"/gu)].map(([, name = '', value = '']) => [name, value]);
   const { realm, ...query } = Object.fromEntries(fields) as Record<string, string>;
-  if (realm === undefined || !/^bearer /iu.test(challenge)) throw new Error('it wants a login');
+  if (realm === undefined || !/^bearer /iu.test(challenge)) throw new Error('the registry requires a login');
   const answer = await ask(`${realm}?${new URLSearchParams(query).toString()}`);
-  if (!answer.ok) throw new Error(`it wants a login: HTTP status ${answer.status}`);
+  if (!answer.ok) throw new Error(`the registry requires a login: HTTP status ${answer.status}`);
   const { token, access_token } = (await answer.json()) as { token?: string; access_token?: string };
   return { authorization: `Bearer ${token ?? access_token ?? ''}` };
 }

@@ -4,9 +4,9 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
 /**
- * Warns before the first declaration of a cluster for which `init` has not run here. That alone is not an error: the worker's machine may
- * have the credentials.
- * @throws CkeError NotInitialised when this machine has no payload key, so it can't even ask the worker to build the cluster
+ * Called before a cluster's first declaration is applied. Warns if `cke-client init` has not run for the cluster on this machine. This is
+ * only a warning, because the worker's machine may have the cluster's credentials.
+ * @throws CkeError NotInitialised if this machine has no key to encrypt Temporal payloads, and so can't send any request to the worker
  */
 export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {
   const { settings } = session;

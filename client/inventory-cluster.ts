@@ -4,7 +4,7 @@ import { type ClusterOptions, namedCluster } from './options.ts';
 import type { Session } from './session.ts';
 
 /**
- * The cluster of a command, and its template. A named cluster may have no declaration yet.
+ * Returns the cluster that a command applies to, and its inventory template. If the user names the cluster, it needs no declaration yet.
  * @throws CkeError InvalidRequest for a cluster without an inventory
  */
 export async function inventoryCluster(

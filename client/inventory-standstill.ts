@@ -2,7 +2,7 @@ import { isGenerated } from '../activities/inventory/generated-declaration.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** Warns that a declaration written by hand stops updates from the inventory until the template is set again. */
+/** Warns that applying a hand-written declaration suspends updates from the inventory until the inventory template is set again. */
 export async function warnOfStandstill(session: Session, cluster: string, text: string): Promise<void> {
   if (isGenerated(text) || (await session.store().inventory.template(cluster)) === undefined) return;
   stderr.write(

@@ -9,7 +9,7 @@ export function inventoryExitCode(run: InventoryRun): ExitCode {
   return isCalm(run) ? exitCodes.ok : exitCodes.attention;
 }
 
-/** The result of an inventory run, for people. */
+/** Formats the result of an inventory run as human-readable text. */
 export function inventoryRunText(run: InventoryRun, cluster: string): string {
   if (run.outcome === 'failed') return `the inventory was not read: ${run.because}`;
   if (run.outcome === 'refused') {
@@ -32,7 +32,9 @@ export function inventoryRunText(run: InventoryRun, cluster: string): string {
 
 function repairTexts({ added, tooMany }: { added: string[]; tooMany: number }): string[] {
   if (tooMany === 0) return [`Added to the repair queue: ${added.join(', ')}`];
-  return [`No machine is added to the repair queue: ${tooMany} more than constraints.maximum_repair_queue_entries`];
+  return [
+    `No machine is added to the repair queue: the queue would exceed constraints.maximum_repair_queue_entries by ${tooMany}`,
+  ];
 }
 
 function withheldText(

@@ -17,8 +17,9 @@ export interface GivenDeclaration {
 }
 
 /**
- * Reads a file and reports its problems before any server is contacted. A text that breaks a rule may still be the accepted declaration,
- * which is not validated again. Only the management etcd knows whether it is.
+ * Reads a declaration file and reports its problems before any server is contacted. A problem is not always fatal: the file may be
+ * identical to the accepted declaration, which stays valid even if it breaks a newer rule. `judgeFile` checks for this case later, because
+ * the accepted declaration is stored in the management etcd.
  * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, if the text can't be an accepted declaration
  */
 export async function readGiven(file: string): Promise<GivenDeclaration> {
@@ -40,7 +41,8 @@ export interface JudgedFile {
 }
 
 /**
- * Judges a file as the next declaration of its cluster; warnings go to standard error. The accepted text itself is not judged again.
+ * Validates a file as the next declaration of its cluster, and prints warnings to standard error. A file that is identical to the accepted
+ * declaration is never refused.
  * @throws CkeError DeclarationRefused with every problem that was not printed yet
  */
 export async function judgeFile(
@@ -68,7 +70,7 @@ export async function judgeFile(
 export function refusedFile(
   message: string,
   problems: string[],
-  fix = 'correct the file; nothing was changed. cke-client validate needs no server',
+  fix = 'correct the file; nothing was changed. To check the file offline, run: cke-client validate',
 ): CkeError {
   return new CkeError({
     code: 'DeclarationRefused',

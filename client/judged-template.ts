@@ -16,7 +16,7 @@ export interface JudgedTemplate {
 }
 
 /**
- * Reads and judges the template of an inventory; warnings go to standard error.
+ * Reads and validates an inventory template, and prints warnings to standard error.
  * @throws CkeError DeclarationMissing; DeclarationRefused with every problem
  */
 export async function judgeTemplate(session: Session, file: string): Promise<JudgedTemplate> {

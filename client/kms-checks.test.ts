@@ -48,7 +48,7 @@ const cures = (results: CheckResult[]) => results.flatMap((one) => (one.state ==
 describe('what the provider kms needs of Vault', () => {
   test('all is well: which versions there are, and which Secrets need', async () => {
     expect(await examine({})).toEqual([
-      { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 unwrap; Secrets need 2' },
+      { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 can decrypt; Secrets need version 2' },
       { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by their CA' },
     ]);
   });
@@ -66,7 +66,7 @@ describe('what the provider kms needs of Vault', () => {
 
   test('declared, and nothing written yet', async () => {
     const [first] = await examine({ record: undefined });
-    expect(first).toMatchObject({ state: 'ok', detail: expect.stringContaining('no Secret needs it yet') });
+    expect(first).toMatchObject({ state: 'ok', detail: expect.stringContaining('no Secret needs the key yet') });
   });
 
   test.each(['VaultSealed', 'VaultUnreachable', 'NotInitialised'] as const)('%s: said, with its cure', async (code) => {
@@ -77,7 +77,7 @@ describe('what the provider kms needs of Vault', () => {
 
   test('the version that Secrets need is given up', async () => {
     const results = await examine({ key: { latest: 3, oldest: 3 } });
-    expect(complaints(results)[0]).toMatch(/does not unwrap what version 2 of the transit key has wrapped/);
+    expect(complaints(results)[0]).toMatch(/Secrets need version 2 of the transit key, but Vault refuses to decrypt/);
     expect(cures(results)).toEqual(['vault write cke/prod/transit/keys/secrets/config min_decryption_version=2']);
   });
 

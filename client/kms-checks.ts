@@ -12,7 +12,7 @@ import { checked, type CheckResult } from './checks.ts';
 export interface KmsFacts {
   cluster: string;
   declaration: Pick<Declaration, 'secrets_encryption' | 'trust'>;
-  /** How Secrets are encrypted, if that is on record. */
+  /** The stored record of how Secrets are encrypted; undefined if there is no record. */
   record: EncryptionRecord | undefined;
   /** Reads Vault with the worker's AppRole. */
   vault: Pick<Vault, 'transitKey' | 'kmsLoginDrift'>;
@@ -35,8 +35,9 @@ async function checkTransitKey({ cluster, record, vault }: KmsFacts): Promise<st
   const key = await vault.transitKey({ cluster });
   const needed = versionsNeeded(record);
   demandVersions(cluster, { key, needed });
-  const uses = needed.length === 0 ? 'no Secret needs it yet' : `Secrets need ${needed.map(String).join(' and ')}`;
-  return `versions ${key.oldest} to ${key.latest} unwrap; ${uses}`;
+  const uses =
+    needed.length === 0 ? 'no Secret needs the key yet' : `Secrets need version ${needed.map(String).join(' and ')}`;
+  return `versions ${key.oldest} to ${key.latest} can decrypt; ${uses}`;
 }
 
 function demandVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
@@ -45,15 +46,15 @@ function demandVersions(cluster: string, { key, needed }: { key: TransitKey; nee
     throw new CkeError({
       code: 'VaultFailed',
       message: `${cluster}: Secrets were written with a different transit key`,
-      got: `its newest version is ${key.latest}`,
-      want: `version ${most}, which Secrets name`,
-      fix: 'restore Vault from a backup that has this version: no other key can decrypt what this version has wrapped',
+      got: `the key's newest version is ${key.latest}`,
+      want: `version ${most}, which the Secrets refer to`,
+      fix: 'restore Vault from a backup that has this version: no other key can decrypt the data that was encrypted with it',
       remedy: 'never',
     });
   if (key.oldest > least)
     throw new CkeError({
       code: 'VaultFailed',
-      message: `${cluster}: Vault does not unwrap what version ${least} of the transit key has wrapped, and Secrets need it`,
+      message: `${cluster}: Secrets need version ${least} of the transit key, but Vault refuses to decrypt with that version`,
       got: `min_decryption_version ${key.oldest}`,
       want: `${least} or lower`,
       fix: `vault write cke/${cluster}/transit/keys/secrets/config min_decryption_version=${least}`,
@@ -77,7 +78,7 @@ async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts):
   });
 }
 
-/** Whether vault-kms is logged in to Vault on every node that should run it. */
+/** Checks that vault-kms is logged in to Vault on every node that should run it. */
 export async function pluginChecks(nodes: readonly NodeView[]): Promise<CheckResult[]> {
   const plugins = nodes.flatMap(({ name, components }) =>
     components.filter(({ component }) => component === 'vault-kms').map((plugin) => ({ name, plugin })),
@@ -86,12 +87,12 @@ export async function pluginChecks(nodes: readonly NodeView[]): Promise<CheckRes
     plugins.map(({ name, plugin: { state, health, lastLog } }) =>
       checked(`vault-kms ${name}`, async () => {
         if (state === 'running' && health === 'healthy') return 'is logged in to Vault';
-        const said = lastLog?.at(-1);
+        const lastLogLine = lastLog?.at(-1);
         throw new CkeError({
           code: 'NotHealthy',
           node: name,
           message: `vault-kms on ${name} is not logged in to Vault: it is ${state}, ${health}`,
-          ...(said !== undefined && { got: said }),
+          ...(lastLogLine !== undefined && { got: lastLogLine }),
           fix: `cke-client why ${name}`,
           remedy: 'retry',
         });

@@ -7,24 +7,25 @@ import { stderr } from './terminal.ts';
 
 const EVERY_MS = 500;
 
-/** The running operation at one moment; undefined when none runs. */
+/** A snapshot of the running operation; undefined when no operation is running. */
 export type Moment = { since: string; round: number; running: string[] } | undefined;
 
 /** Whether all steps that were planned before the pause are known to be finished. */
 export type LastRound = 'over' | 'unseen';
 
 /**
- * Waits for all steps that were planned before the caller recorded a pause, so that "none is still running" is true when it is printed.
+ * Waits for all steps that were planned before the caller recorded a pause. Afterwards the caller can report that no step is running.
  * Ctrl-C only stops the waiting.
  */
 export async function untilLastRoundIsOver(connect: () => Promise<Client>, cluster: string): Promise<LastRound> {
   try {
     const client = await connect();
     const first = await momentOf(client, cluster);
-    for (let now = first, told = ''; mayRunStill(first, now); now = await momentOf(client, cluster)) {
-      const what = now?.running.join(', ') ?? '';
-      if (what !== '' && what !== told) stderr.write(`${cluster}: this is finished first: ${what}\n`);
-      told = what || told;
+    for (let now = first, printed = ''; mayRunStill(first, now); now = await momentOf(client, cluster)) {
+      const steps = now?.running.join(', ') ?? '';
+      if (steps !== '' && steps !== printed)
+        stderr.write(`${cluster}: waiting for running steps to finish: ${steps}\n`);
+      printed = steps || printed;
       await sleep(EVERY_MS);
     }
     return 'over';
@@ -35,8 +36,8 @@ export async function untilLastRoundIsOver(connect: () => Promise<Client>, clust
 }
 
 /**
- * Whether steps planned before the pause may still run. The round after `first` may have been planned before the pause was recorded; later
- * rounds and later operations were not. Pure.
+ * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. Its round and
+ * the next round may have been planned before the pause. All later rounds and operations were planned after the pause. Pure.
  */
 export function mayRunStill(first: Moment, now: Moment): boolean {
   if (first === undefined || now === undefined || now.since !== first.since) return false;

@@ -4,11 +4,14 @@ import { newLoginText } from '../activities/new-login-text.ts';
 import { isDnsLabel } from '../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../cluster/errors.ts';
 
-/** Everything that one person needs to use a manager, as one file. `cke-client login-file` writes it, `cke-client login` reads it. */
+/**
+ * A single file with everything that a user needs to connect to a manager (the machine that manages the clusters).
+ * `cke-client login-file` writes the file, and `cke-client login` reads it.
+ */
 export interface LoginFile {
   /** Name of the manager, a DNS label. */
   context: string;
-  /** Contents of the files by path. `cke.yaml` is among them, and refers to the others. */
+  /** File contents by path. Always includes `cke.yaml`, which refers to the other files. */
   files: Record<string, string>;
 }
 
@@ -42,7 +45,7 @@ function valueOf(text: string): unknown {
   }
 }
 
-/** The login file as YAML that survives a terminal's line wrapping: every string is quoted and on one line. */
+/** Formats the login file as YAML that survives a terminal's line wrapping: every string is quoted and on one line. */
 export function loginFileText(file: LoginFile, comment: string): string {
   return `# ${comment}\n${JSON.stringify(file, null, 2)}\n`;
 }

@@ -15,28 +15,28 @@ import { inClear } from './failures-in-clear.ts';
 import { type Retry, retriesOf } from './retries.ts';
 import { demandWorker, noWorker } from './temporal.ts';
 
-/** Milliseconds after which the client checks why an observation has not ended. */
-const PATIENCE_MS = 10_000;
-/** Timeout of an observation, in milliseconds. With many unreachable nodes, an observation lasts until their connections time out. */
-const LOOK_MS = 120_000;
+/** Milliseconds after which the client checks why a workflow has not finished yet. */
+const CHECK_AFTER_MS = 10_000;
+/** Timeout of each workflow started here, in milliseconds. An observation may have to wait for many node connections to time out. */
+const TIMEOUT_MS = 120_000;
 
-/** Plans for `text`, or for the accepted declaration. Changes nothing. */
+/** Computes the plan for the declaration `text`, or for the accepted declaration if `text` is absent. Changes nothing. */
 export async function askPlan(client: Client, input: { cluster: string; text?: string }): Promise<PlanPreview> {
-  return look<PlanPreview>(client, { type: 'planWorkflow', id: `cluster/${input.cluster}/plan`, input });
+  return runWorkflow<PlanPreview>(client, { type: 'planWorkflow', id: `cluster/${input.cluster}/plan`, input });
 }
 
-/** What an inventory run would change. Changes nothing. */
+/** Returns the changes that an inventory run would make. Changes nothing. */
 export async function askInventoryPlan(client: Client, input: InventoryOrder): Promise<InventoryRun> {
-  return look<InventoryRun>(client, {
+  return runWorkflow<InventoryRun>(client, {
     type: 'planFromInventory',
     id: `cluster/${input.cluster}/inventory/plan`,
     input,
   });
 }
 
-/** What an inventory run would change with a template that is not stored. Changes nothing. */
+/** Returns the changes that an inventory run would make with the given template instead of the stored template. Changes nothing. */
 export async function askTemplatePlan(client: Client, input: TemplateOrder): Promise<InventoryRun> {
-  return look<InventoryRun>(client, {
+  return runWorkflow<InventoryRun>(client, {
     type: 'planFromTemplate',
     id: `cluster/${input.cluster}/inventory/plan`,
     input,
@@ -45,77 +45,92 @@ export async function askTemplatePlan(client: Client, input: TemplateOrder): Pro
 
 /** Observes every node. Changes nothing. */
 export async function askView(client: Client, cluster: string): Promise<ClusterView> {
-  return look<ClusterView>(client, { type: 'observeWorkflow', id: `cluster/${cluster}/observe`, input: { cluster } });
+  return runWorkflow<ClusterView>(client, {
+    type: 'observeWorkflow',
+    id: `cluster/${cluster}/observe`,
+    input: { cluster },
+  });
 }
 
-/** The certificates on the nodes. Changes nothing. */
+/** Lists the certificates on the nodes. Changes nothing. */
 export async function askCertificates(client: Client, input: { cluster: string } & Scope): Promise<CertificatesView> {
-  return look<CertificatesView>(client, {
+  return runWorkflow<CertificatesView>(client, {
     type: 'certificatesWorkflow',
     id: `cluster/${input.cluster}/certificates/list`,
     input,
   });
 }
 
-/** Compares the files on the nodes with what was installed. */
+/** Compares the files on the nodes with the files that were installed there. */
 export async function askFileCheck(client: Client, input: { cluster: string; node?: string }): Promise<FileCheck[]> {
-  return look<FileCheck[]>(client, {
+  return runWorkflow<FileCheck[]>(client, {
     type: 'checkFilesWorkflow',
     id: `cluster/${input.cluster}/certificates/check`,
     input,
   });
 }
 
-/** Adds a new SSH key on every server, or removes the old one. Returns the result of each server. */
+/** Adds a new SSH key on every server, or removes the old key. Returns the result for each server. */
 export async function askSshKeyChange(
   client: Client,
   input: { cluster: string; change: 'authorise' | 'withdraw' },
 ): Promise<ServerOutcome[]> {
-  return look<ServerOutcome[]>(client, { type: 'sshKeyWorkflow', id: `cluster/${input.cluster}/ssh-key`, input });
+  return runWorkflow<ServerOutcome[]>(client, {
+    type: 'sshKeyWorkflow',
+    id: `cluster/${input.cluster}/ssh-key`,
+    input,
+  });
 }
 
 /** Creates a user of the cluster's etcd, or completes an interrupted attempt. */
 export async function askForEtcdUser(client: Client, input: { cluster: string } & EtcdUser): Promise<void> {
-  await look<void>(client, { type: 'etcdUserWorkflow', id: `cluster/${input.cluster}/etcd-user`, input });
+  await runWorkflow<void>(client, { type: 'etcdUserWorkflow', id: `cluster/${input.cluster}/etcd-user`, input });
 }
 
-/** The data of each member of a cluster without a quorum. Changes nothing. */
+/** Reports which data each etcd member still has after a loss of quorum. Changes nothing. */
 export async function askSurvivors(client: Client, input: SurvivorsOrder): Promise<Survivor[]> {
-  return look<Survivor[]>(client, { type: 'survivorsWorkflow', id: `cluster/${input.cluster}/survivors`, input });
+  return runWorkflow<Survivor[]>(client, {
+    type: 'survivorsWorkflow',
+    id: `cluster/${input.cluster}/survivors`,
+    input,
+  });
 }
 
 /** Asks the worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
 export async function askToWrite<Result = void>(client: Client, input: PersonalWrite): Promise<Result> {
-  return look<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
+  return runWorkflow<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
 }
 
-async function look<T>(client: Client, question: { type: string; id: string; input: { cluster: string } }): Promise<T> {
+async function runWorkflow<T>(
+  client: Client,
+  question: { type: string; id: string; input: { cluster: string } },
+): Promise<T> {
   await demandWorker(client);
   const handle = await client.workflow.start<(input: { cluster: string }) => Promise<T>>(question.type, {
     workflowId: `${question.id}/${randomUUID().slice(0, 8)}`,
     taskQueue,
     args: [question.input],
-    workflowExecutionTimeout: LOOK_MS,
+    workflowExecutionTimeout: TIMEOUT_MS,
     typedSearchAttributes: [{ key: searchAttributes.cluster, value: question.input.cluster }],
   });
-  const result = client.connection.withDeadline(Date.now() + LOOK_MS, () => handle.result());
-  await Promise.race([result.catch(() => undefined), sleep(PATIENCE_MS, undefined, { ref: false })]);
+  const result = client.connection.withDeadline(Date.now() + TIMEOUT_MS, () => handle.result());
+  await Promise.race([result.catch(() => undefined), sleep(CHECK_AFTER_MS, undefined, { ref: false })]);
   await demandProgress(client, handle);
   return result;
 }
 
-type Looking = Pick<WorkflowHandle, 'describe' | 'terminate'>;
+type RunningWorkflow = Pick<WorkflowHandle, 'describe' | 'terminate'>;
 
 /**
- * Terminates a slow observation and throws in two cases: no worker has started it (its history has only two events), or an activity is
- * being retried. In the second case, the activity's failure is thrown.
+ * Terminates the workflow and throws if the workflow is stuck. It is stuck if no worker has started it (its history has only two events),
+ * or if an activity is being retried. In the second case, the activity's failure is thrown.
  */
-async function demandProgress(client: Client, handle: Looking): Promise<void> {
+async function demandProgress(client: Client, handle: RunningWorkflow): Promise<void> {
   const { historyLength, status, raw } = await handle.describe();
   if (status.name !== 'RUNNING') return;
   const [retry] = retriesOf(await inClear(client, raw.pendingActivities ?? []));
   if (historyLength > 2 && retry === undefined) return;
-  await handle.terminate('nobody waits for it any longer');
+  await handle.terminate('the client is no longer waiting for the result');
   throw retry === undefined ? noWorker() : failureOf(retry);
 }
 

@@ -4,7 +4,7 @@ export interface LostOptions {
   lost?: string[];
 }
 
-/** `--lost NODE`: a person confirms that an unreachable machine is permanently out of service. */
+/** Adds `--lost NODE`, with which the user confirms that an unreachable machine is permanently out of service. */
 export function withLost(command: Command): Command {
   return command.option('--lost <node...>', 'former control planes whose machines are gone for good');
 }

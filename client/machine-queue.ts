@@ -8,33 +8,34 @@ import { print } from './output.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** Shared by `cke-client reboot` and `cke-client repair`: machines in a queue. */
+/** The two queues of machines. `cke-client reboot` and `cke-client repair` share the code in this file. */
 export type Queue = 'reboot' | 'repair';
 
 type Options = ClusterOptions & OutputOptions;
 
 const recordsOf = (session: Session, queue: Queue) => session.store()[queue === 'reboot' ? 'reboots' : 'repairs'];
 
-/** `cke-client reboot pause` and `repair pause`: nothing begins until `resume`; reboots and repairs in progress continue. */
+/** Implements `cke-client reboot pause` and `repair pause`. No new reboot or repair starts until `resume`; those in progress continue. */
 export const pauseQueue =
   (queue: Queue) =>
   async (session: Session, options: Options & { reason: string }): Promise<void> => {
     const cluster = await chosenCluster(session, options);
     const by = operatorName(session);
-    const standing = await recordsOf(session, queue).pause(cluster, { by, because: options.reason });
+    const pause = await recordsOf(session, queue).pause(cluster, { by, because: options.reason });
     await tellEntity(session, cluster, `${by} paused ${queue}s`);
-    const asText = () => `${cluster}: no ${queue} begins until: cke-client ${queue} resume --cluster ${cluster}`;
-    print({ data: { cluster, ...standing }, format: options.output, asText });
+    const asText = () =>
+      `${cluster}: no new ${queue} will start until you run: cke-client ${queue} resume --cluster ${cluster}`;
+    print({ data: { cluster, ...pause }, format: options.output, asText });
   };
 
-/** `cke-client reboot resume` and `repair resume`. */
+/** Implements `cke-client reboot resume` and `repair resume`. */
 export const resumeQueue =
   (queue: Queue) =>
   async (session: Session, options: Options): Promise<void> => {
     const cluster = await chosenCluster(session, options);
     await recordsOf(session, queue).resume(cluster);
     await tellEntity(session, cluster, `${operatorName(session)} resumed ${queue}s`);
-    print({ data: { cluster }, format: options.output, asText: () => `${cluster}: ${queue}s go on` });
+    print({ data: { cluster }, format: options.output, asText: () => `${cluster}: ${queue}s resumed` });
   };
 
 /** Warns on standard error that a queue is paused, because the listing of an empty queue would not show the pause. */
@@ -57,7 +58,7 @@ export interface QueuedMachine {
 
 const pollMilliseconds = 2_000;
 
-interface Awaited {
+interface QueueWait {
   session: Session;
   names: string[];
   look: () => Promise<QueuedMachine[]>;
@@ -70,29 +71,30 @@ interface Awaited {
 /**
  * Waits until each named machine has left the queue or its entry is finished. Prints each change of stage to standard error.
  * @returns the machines that a person took out of the queue
- * @throws the workflow's error, for a machine that is gone from the queue
+ * @throws the error of a machine's workflow, if the machine is not in the queue and that workflow has failed
  */
-export async function untilNoneIsLeft({ session, names, look, workflowId, fate }: Awaited): Promise<string[]> {
-  const said = new Map<string, string>();
-  const tell = (name: string, what: string, because?: string) => {
-    if (said.get(name) !== what) stderr.write(`${name}: ${what}${because === undefined ? '' : ` (${because})`}\n`);
-    said.set(name, what);
+export async function untilNoneIsLeft({ session, names, look, workflowId, fate }: QueueWait): Promise<string[]> {
+  const lastPrinted = new Map<string, string>();
+  const printStage = (name: string, stage: string, because?: string) => {
+    if (lastPrinted.get(name) !== stage)
+      stderr.write(`${name}: ${stage}${because === undefined ? '' : ` (${because})`}\n`);
+    lastPrinted.set(name, stage);
   };
   const left = new Set(names);
   const seen = new Set<string>();
   const cancelled: string[] = [];
-  /** Whether to stop waiting for a machine that is not in the queue. False if its request has yet to reach the queue. */
+  /** Whether to stop waiting for a machine that is not in the queue. False if the machine is still about to be added to the queue. */
   const isSettled = async (name: string): Promise<boolean> => {
     const client = await session.temporal();
     const state = await stateOfCampaign(client, workflowId(name));
     if (state === 'running' && !seen.has(name)) {
-      tell(name, 'asked', 'no worker has taken it up yet');
+      printStage(name, 'requested', 'no worker has picked up the request yet');
       return false;
     }
     if (state === 'cancelled') {
       cancelled.push(name);
-      tell(name, await sayWhoCancelled(client, workflowId(name)));
-    } else if (seen.has(name)) tell(name, await fate(name));
+      printStage(name, await sayWhoCancelled(client, workflowId(name)));
+    } else if (seen.has(name)) printStage(name, await fate(name));
     return true;
   };
   for (;;) {
@@ -101,7 +103,7 @@ export async function untilNoneIsLeft({ session, names, look, workflowId, fate }
       const machine = queued.get(name);
       if (machine) {
         seen.add(name);
-        tell(name, machine.stage, machine.because);
+        printStage(name, machine.stage, machine.because);
         if (machine.state === 'over') left.delete(name);
       } else if (await isSettled(name)) left.delete(name);
     }

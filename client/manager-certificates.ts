@@ -7,7 +7,7 @@ const check = 'certificates';
 
 const day = 86_400_000;
 
-/** deploy/prepare.sh renews a certificate this long before it expires. */
+/** deploy/prepare.sh renews a certificate 30 days before it expires. */
 const renewedBefore = 30 * day;
 
 /** The `cke-client doctor` check of the manager's own certificates, which are not renewed automatically. */
@@ -22,19 +22,19 @@ export async function checkManagerCertificates({ settings, person }: Session): P
     return {
       check,
       state: 'skipped',
-      because: 'the files that the settings name as etcd.cert_file and etcd.key_file can’t be used',
+      because: 'the files in the settings etcd.cert_file and etcd.key_file can’t be used',
     };
   }
 }
 
-/** Pure; `now` in milliseconds since 1970. */
+/** Warns if the earliest certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
 export function judgedCertificates(certificates: readonly ManagerCertificate[], now: number): CheckResult {
   const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
   if (first === undefined)
     return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
   const left = first.notAfter.getTime() - now;
   const end = `${left < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
-  const detail = `the manager's own are valid; the first one ${end}`;
+  const detail = `the manager's own certificates are valid; the earliest ${end}`;
   if (left > renewedBefore) return { check, state: 'ok', detail };
   const because = `the certificate of ${withManagersAddresses(first.owner)} ${end}`;
   const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';

@@ -5,7 +5,7 @@ import { type DeclarationParsing, parseDeclaration } from '../cluster/declaratio
 
 export interface NewCluster {
   name: string;
-  /** Addresses. */
+  /** `controlPlanes` and `workers` hold the addresses of the nodes. */
   controlPlanes: string[];
   workers: string[];
   /** The SSH user for the nodes. */
@@ -14,7 +14,7 @@ export interface NewCluster {
   hostKeys?: ReadonlyMap<string, string>;
 }
 
-/** Writes YAML 1.1, which quotes more words than YAML 1.2 does, so that every parser reads those words as strings. */
+/** Writes YAML 1.1, which quotes words such as `yes` and `no`, so that every parser reads them as strings. */
 const yaml = (value: object): string => stringify(value, { version: '1.1' });
 
 /** Default subnets. The first pair that contains no node's address is used. */
@@ -23,7 +23,7 @@ const subnets = [
   { service: '172.30.0.0/16', pod: '172.31.0.0/16' },
 ];
 
-/** A commented cluster.yaml for a new cluster, and the result of `validate` for it. Pure. */
+/** Generates a commented cluster.yaml for a new cluster. Returns the text and the result of validating it. Pure. */
 export function newDeclaration(cluster: NewCluster): { text: string; parsing: DeclarationParsing } {
   const drafts = subnets.map((pair) => {
     const text = declarationText(cluster, pair);
@@ -57,33 +57,33 @@ function declarationText(
       : `\n# host_key is the key that the server just presented. To verify it, run this on the server’s console:\n#   ${fingerprintCommand}`;
   return `# A cluster on servers of your own.
 #
-#   cke-client validate FILE    checks this file, without a server; --output yaml shows every default
-#   cke-client apply FILE       has the cluster be as it says, now and after each change
+#   cke-client validate FILE    checks this file offline; --output yaml shows every default
+#   cke-client apply FILE       makes the cluster match this file; run it again after each edit
 #
 # docs/declaration.md describes every field.
 
-# Becomes part of paths and certificates: it cannot be changed later.
+# The name becomes part of paths and certificates, so it cannot be changed later.
 ${yaml({ name })}
-# cke-client versions lists what can be had. Upgrades go one minor at a time.
+# cke-client versions lists the available versions. Upgrade one minor version at a time.
 ${yaml({ kubernetes_version: defaultKubernetesVersion })}
-# hostname is the name in Kubernetes. user logs in by SSH, and is root or in group docker.${compared}
+# hostname is the node's name in Kubernetes. user is the SSH user, who must be root or in the group docker.${compared}
 ${yaml({ nodes })}
-# Control planes get the cluster's keys: apply trusts a new control plane if its host_key is declared, or after you confirm its key.
+# Control planes receive the cluster's private keys. So apply trusts a new control plane only if you declare or confirm its host_key.
 ${yaml({ ssh: { require_host_keys: true } })}
-# Addresses of Services and of pods: they must not overlap other networks, and cannot be changed later.
+# The subnets for Services and pods must not overlap other networks, and cannot be changed later.
 ${yaml({ service_subnet: service, pod_subnet: pod })}
-# Pods reach each other by a network plug-in of your choice. Its manifest can be part of the cluster:
+# Pods reach each other through a network plug-in of your choice. You can declare its manifest as an add-on:
 #
 # addons:
 #   - name: flannel
 #     source: kube-flannel.yml
-#     sha256: what sha256sum kube-flannel.yml prints
+#     sha256: the output of sha256sum kube-flannel.yml
 
-# Names and addresses under which people and a load balancer reach the API servers, beside those of the control planes:
+# Extra names and addresses for the API servers' certificates, such as a load balancer's. The control planes are always included:
 #
 # certificates:
 #   sans: [k8s.example.com]
 
-# A snapshot of etcd every night at 02:30 UTC; thirty are kept, in this directory of the manager.
+# Takes a snapshot of etcd every night at 02:30 UTC, and keeps the last 30 snapshots in this directory on the manager.
 ${yaml({ etcd_backup: { schedule: '30 2 * * *', retention: 30, directory: '/var/lib/cke/snapshots' } })}`;
 }

@@ -9,16 +9,16 @@ export interface NewLogin {
   context: string;
   /** Settings of the manager itself. */
   settings: Settings;
-  /** How the other machine reaches the manager by ssh, if it has to. */
+  /** SSH destination of the manager. Set only if the user's machine has to connect through SSH. */
   ssh?: string;
-  /** Host name at which the other machine reaches the servers. If absent, each server keeps its host from the manager's settings. */
+  /** Host name at which the user's machine reaches Temporal, etcd and Vault. If absent, the hosts in the manager's settings are used. */
   address?: string;
   certificate: ClientCertificate;
-  /** Logins to Vault for this file, by cluster. */
+  /** Vault AppRole credentials to include in the login file, by cluster. */
   credentials: ReadonlyMap<string, AppRoleCredentials>;
 }
 
-/** The files that another machine needs for this manager: settings, a certificate, logins to Vault, and CAs. */
+/** Builds the files that a user's machine needs to connect to this manager: settings, a client certificate, Vault credentials and CAs. */
 export function newLogin({ context, certificate, credentials, ...how }: NewLogin): LoginFile {
   const { settings } = how;
   const { tls } = settings.temporal;
@@ -41,7 +41,7 @@ export function newLogin({ context, certificate, credentials, ...how }: NewLogin
   };
 }
 
-/** Paths are relative to the settings file. Settings that only a worker needs are left out. */
+/** Builds the settings for the user's machine. Paths are relative to the settings file. Settings that only a worker needs are left out. */
 function settingsFor({ settings, ssh, address }: Pick<NewLogin, 'settings' | 'ssh' | 'address'>): Settings {
   const { temporal, etcd, vault } = settings;
   const at = (text: string) =>

@@ -2,7 +2,7 @@ import { hostname, userInfo } from 'node:os';
 import { env } from 'node:process';
 import type { Session } from './session.ts';
 
-/** The person's name for the history: from the login, else CKE_OPERATOR, else user@host. */
+/** Returns the name that the history records for the user: the login's name if there is a login, else $CKE_OPERATOR, else user@host. */
 export function operatorName({ person }: Pick<Session, 'person'>): string {
   if (person !== undefined) return person.name;
   const given = env['CKE_OPERATOR'];

@@ -26,12 +26,14 @@ export function withConfig(command: Command): Command {
 
 export function withCluster(command: Command): Command {
   return withConfig(command).addOption(
-    new Option('-c, --cluster <name>', 'which cluster (default: $CKE_CLUSTER, or the only one)'),
+    new Option('-c, --cluster <name>', 'name of the cluster (default: $CKE_CLUSTER, or the only one)'),
   );
 }
 
 export function withOutput(command: Command): Command {
-  return command.addOption(new Option('-o, --output <format>', 'how to print').choices(outputFormats).default('table'));
+  return command.addOption(
+    new Option('-o, --output <format>', 'output format').choices(outputFormats).default('table'),
+  );
 }
 
 /** Name of the cluster from `--cluster` or `$CKE_CLUSTER`; undefined when neither is set. */
@@ -42,11 +44,11 @@ export function namedCluster({ cluster }: ClusterOptions): string | undefined {
 
 export function positiveWhole(text: string): number {
   const value = Number(text);
-  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('want a whole number from 1.');
+  if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('want a whole number of at least 1.');
   return value;
 }
 
-/** Hours in a `--ttl` value, such as `30m`, `2h`, `1h30m` or `30d`. */
+/** Converts a `--ttl` value, such as `30m`, `2h`, `1h30m` or `30d`, to hours. */
 export function durationHours(text: string): number {
   const [, days = 0, hours = 0, minutes = 0] = /^(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?$/u.exec(text) ?? [];
   const all = Number(days) * 24 + Number(hours) + Number(minutes) / 60;
@@ -54,10 +56,10 @@ export function durationHours(text: string): number {
   return all;
 }
 
-/** `durationHours` for kubeconfigs: 48 hours at most. */
+/** Converts the lifetime of a kubeconfig to hours, and refuses more than 48 hours. */
 export function lifetimeHours(text: string): number {
   const hours = durationHours(text);
-  if (hours > 48) throw new InvalidArgumentError('48h at most: a stolen kubeconfig must not last.');
+  if (hours > 48) throw new InvalidArgumentError('48h at most, so that a stolen kubeconfig expires soon.');
   return hours;
 }
 
@@ -81,7 +83,7 @@ export interface YesOptions {
   yes?: true;
 }
 
-/** Adds `--yes`, which answers the command's question in advance. */
+/** Adds `--yes`, which skips the command's confirmation prompt. */
 export function withYes(command: Command, help: string): Command {
   return command.option('-y, --yes', help);
 }
@@ -90,15 +92,16 @@ export interface DryRunOptions {
   dryRun?: true;
 }
 
-/** Adds `--dry-run`, for commands that otherwise ask before they begin. */
+/** Adds `--dry-run`, for commands that otherwise ask for confirmation before they begin. */
 export function withDryRun(command: Command): Command {
   return command.option('--dry-run', 'show what would be done; changes nothing');
 }
 
-/** For the help of commands that need more rights in Vault than the manager has. */
-export const tokenNote = "The command asks for an operator's token for Vault, uses it here only, and keeps it nowhere.";
+/** Help text for commands that need more permissions in Vault than the manager has. */
+export const tokenNote =
+  "The command asks for an operator's Vault token. The token is used only for this command and is not stored.";
 
-/** Examples below a command's help. */
+/** Adds examples below a command's help. */
 export function withExamples(command: Command, examples: string[]): Command {
   return command.addHelpText('after', `\nExamples:\n${examples.map((example) => `  ${example}`).join('\n')}\n`);
 }

@@ -10,7 +10,7 @@ export interface Rows {
   rows: string[][];
 }
 
-/** Prints data as JSON or YAML, or as text for people (table) with the same content. `asText` is only called for the table. */
+/** Prints data as JSON, YAML or human-readable text. `asText` produces the text, and is called only for the format `table`. */
 export function print<T>({
   data,
   format,
@@ -37,7 +37,7 @@ export function rendered<T>({
   return `${asText(data).trimEnd()}\n`;
 }
 
-/** YAML in which control characters are escaped, which needs double quotes. */
+/** Formats data as YAML with control characters escaped. Strings that contain them are double-quoted, as YAML escapes require. */
 export function yamlText(data: unknown): string {
   const document = new Document(data);
   visit(document, {
@@ -56,8 +56,8 @@ const NO_BORDERS = Object.fromEntries(
 );
 
 /**
- * A table in kubectl's style: capital headers, no lines. The last column is wrapped to the width of the terminal; if that is too narrow,
- * each row becomes a block.
+ * Formats a table in kubectl's style, with upper-case headers and no borders. The last column is wrapped to fit the terminal. If the
+ * terminal is too narrow, each row is printed as a block with one line per cell.
  */
 export function table({ columns, rows: given }: Rows, width: number = stdout.columns ?? 0): string {
   const rows = given.map((row) => row.map(measurableText));
@@ -73,10 +73,10 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
   return trimmedLines(parts.join('\n'));
 }
 
-/** Rows per call to the table library. It compares each row with all others, so a table with thousands of rows is drawn in parts. */
+/** Rows per call to the table library. The library takes quadratic time in the number of rows, so a large table is drawn in parts. */
 const rowsAtOnce = 50;
 
-/** Pads all cells except the last to the width of their columns, so that the parts are aligned. */
+/** Pads all cells except the last to the width of their columns, so that separately drawn parts of a table line up. */
 const aligned = (row: string[], widest: number[]): string[] =>
   row.map((cell, index) =>
     index === widest.length - 1 ? cell : cell + ' '.repeat((widest[index] ?? 0) - widthOf(cell)),
@@ -92,7 +92,7 @@ function drawn(rows: string[][], last: number | undefined): string {
   return part.toString();
 }
 
-/** One line for each non-empty cell. */
+/** Formats a row as one line per non-empty cell. */
 function block(columns: string[], row: string[]): string {
   const widest = Math.max(...columns.map((column) => column.length));
   const lines = columns.map((column, index) => `${column.toUpperCase().padEnd(widest)}  ${row[index] ?? ''}`);
@@ -119,7 +119,7 @@ function trimmedLines(text: string): string {
     .join('\n');
 }
 
-/** `3.4 s`, `2 min 5 s`, `3 h 12 min`, `4 d 2 h`. */
+/** Formats a duration, such as `3.4 s`, `2 min 5 s`, `3 h 12 min`, `4 d 2 h`. */
 export function duration(milliseconds: number): string {
   const seconds = milliseconds / 1000;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
@@ -134,12 +134,12 @@ function pair(amount: number, { unit, names }: { unit: number; names: [string, s
   return small === 0 ? `${large} ${names[0]}` : `${large} ${names[0]} ${small} ${names[1]}`;
 }
 
-/** `1 step`, `3 steps`. */
+/** Formats a number with its noun, such as `1 step` or `3 steps`. */
 export function count(amount: number, singular: string): string {
   return `${amount} ${singular}${amount === 1 ? '' : 's'}`;
 }
 
-/** `3 min ago`, from an RFC 3339 time. */
+/** Formats an RFC 3339 time relative to `now`, such as `3 min ago`. */
 export function ago(time: string, now: number): string {
   const elapsed = now - Date.parse(time);
   return elapsed < 1000 ? 'just now' : `${duration(elapsed).replace(/\.\d s$/u, ' s')} ago`;

@@ -3,24 +3,24 @@ import { env, stdout } from 'node:process';
 import { visibleText } from '../cluster/foreign-text.ts';
 
 /** The codes that begin and end each text style (ECMA-48, SGR). */
-const looks = { bold: [1, 22], dim: [2, 22], red: [31, 39], green: [32, 39], yellow: [33, 39] } as const;
+const styles = { bold: [1, 22], dim: [2, 22], red: [31, 39], green: [32, 39], yellow: [33, 39] } as const;
 
-export type Paint = Readonly<Record<keyof typeof looks, (text: string) => string>>;
+export type Paint = Readonly<Record<keyof typeof styles, (text: string) => string>>;
 
-const codes = [...new Set(Object.values(looks).flat())];
+const codes = [...new Set(Object.values(styles).flat())];
 
 /** The C1 control character with this index. C1 characters have no width in a column. */
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**
- * A colour is written as a mark with this random prefix, which only this process knows; `colouredText` later replaces the marks with the
- * terminal's codes. Untrusted text can't contain such a mark, so its escape codes are always shown escaped.
+ * A colour is first written as a mark that begins with this random prefix. `colouredText` later replaces the marks with terminal codes.
+ * Only this process knows the prefix, so untrusted text can't forge a mark. Terminal codes in untrusted text are always escaped.
  */
 const secret = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');
 const mark = (code: (typeof codes)[number]): string => `${secret}${c1(codes.indexOf(code))}`;
 const marks = new RegExp(`${secret}([\\x80-\\x9f])`, 'u');
 
-const paintWith = (paint: (text: string, look: keyof typeof looks) => string): Paint => ({
+const paintWith = (paint: (text: string, style: keyof typeof styles) => string): Paint => ({
   bold: (text) => paint(text, 'bold'),
   dim: (text) => paint(text, 'dim'),
   red: (text) => paint(text, 'red'),
@@ -32,14 +32,14 @@ const paintWith = (paint: (text: string, look: keyof typeof looks) => string): P
 export const plain: Paint = paintWith((text) => text);
 
 /** Always inserts colour marks, even if the output is not a colour terminal. */
-export const coloured: Paint = paintWith((text, look) => `${mark(looks[look][0])}${text}${mark(looks[look][1])}`);
+export const coloured: Paint = paintWith((text, style) => `${mark(styles[style][0])}${text}${mark(styles[style][1])}`);
 
 /** Uses colours only on a terminal, and only if NO_COLOR is not set. */
 export function paintFor(stream: { isTTY?: boolean | undefined } = stdout): Paint {
   return stream.isTTY === true && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb' ? coloured : plain;
 }
 
-/** Text for a terminal: our colours become codes, and all other control characters are escaped. */
+/** Prepares text for a terminal: our colour marks become terminal codes, and all other control characters are escaped. */
 export function colouredText(text: string): string {
   return pieces(text, (code) => `\u001b[${code}m`);
 }
@@ -49,7 +49,7 @@ export function measurableText(text: string): string {
   return pieces(text, mark);
 }
 
-/** How many columns the longest line of a measurable text takes. */
+/** Returns the width of the longest line, in terminal columns. `text` must come from `measurableText`. */
 export function widthOf(text: string): number {
   const lines = text.replaceAll(/[\x80-\x9f]/gu, '').split('\n');
   return Math.max(...lines.map((line) => line.length));

@@ -6,14 +6,14 @@ import { askToWrite } from './look.ts';
 import { operatorName } from './operator.ts';
 
 interface User {
-  /** Absent on the manager. */
+  /** The logged-in user; undefined if the command runs on the manager itself. */
   person: Person | undefined;
   temporal: () => Promise<Client>;
 }
 
 /**
- * The management etcd for one command. Approvals depend on who requested a change. So for a person with a login, the worker writes the
- * change under the name in that person's certificate. On the manager, the client writes directly.
+ * Wraps the store (the management etcd) so that changes record who requested them, because approvals depend on the requester. For a user
+ * with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client writes directly.
  */
 export function personalStore(store: Store, { person, temporal }: User): Store {
   const by = operatorName({ person });
@@ -49,24 +49,24 @@ export function personalStore(store: Store, { person, temporal }: User): Store {
     reboots: {
       ...reboots,
       async cancel(cluster, node) {
-        const standing = await reboots.get(cluster, node);
-        if (standing !== undefined) await write({ write: 'end of a reboot', cluster, node, by });
-        return standing;
+        const entry = await reboots.get(cluster, node);
+        if (entry !== undefined) await write({ write: 'end of a reboot', cluster, node, by });
+        return entry;
       },
     },
     repairs: {
       ...repairs,
       async cancel(cluster, address) {
-        const standing = await repairs.get(cluster, address);
-        if (standing === undefined || standing.over) return undefined;
+        const entry = await repairs.get(cluster, address);
+        if (entry === undefined || entry.over) return undefined;
         await write({ write: 'end of a repair', cluster, machine: address, by });
         return repairs.get(cluster, address);
       },
       async delete(cluster, address) {
-        const standing = await repairs.get(cluster, address);
-        if (standing?.over === undefined) return undefined;
+        const entry = await repairs.get(cluster, address);
+        if (entry?.over === undefined) return undefined;
         await write({ write: 'deletion of a repair', cluster, address, by });
-        return standing;
+        return entry;
       },
     },
   };

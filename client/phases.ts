@@ -5,7 +5,7 @@ import type { OperationProgress } from '../workflows/contracts.ts';
 /** Progress at one moment. */
 export type Sample =
   | { seen: 'progress'; progress: OperationProgress; retries?: Retry[] }
-  /** Requested, but an earlier operation has to finish first. */
+  /** The operation was requested, but an earlier operation has to finish first. */
   | { seen: 'queued' }
   /** Temporal or the worker does not answer. */
   | { seen: 'silence'; because: string };
@@ -27,7 +27,7 @@ export interface PhaseTrack {
   retriesSaid: string[];
 }
 
-/** An event to print: a phase ended, a blocker appeared, or nothing answers. */
+/** An event to print, for example: a phase ended, a blocker appeared, or Temporal stopped answering. */
 export type ProgressEvent =
   | { kind: 'phase-began'; phase: PhaseTrack['phase']; at: number; steps: string[] }
   | { kind: 'phase-ended'; phase: PhaseTrack['phase']; took: number; steps: number }
@@ -49,7 +49,7 @@ export const atTheStart: PhaseTrack = {
   retriesSaid: [],
 };
 
-/** The next state, and the events to print. `at` is in milliseconds since the start. Pure. */
+/** Applies a sample to the tracked state. Returns the new state and the events to print. `at` is in milliseconds since the start. Pure. */
 export function advance(track: PhaseTrack, sample: Sample, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
   if (sample.seen === 'silence') return fallSilent(track, sample.because, at);
   const { track: heard, events } = hearAgain(track, at);
@@ -59,7 +59,7 @@ export function advance(track: PhaseTrack, sample: Sample, at: number): { track:
   return { track: tried.track, events: [...events, ...next.events, ...tried.events] };
 }
 
-/** Each reason is printed once, however often it appears. */
+/** Emits one event for each distinct retry reason, however often the reason appears. */
 function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: ProgressEvent[] } {
   const fresh = retries.filter(({ because }) => !track.retriesSaid.includes(because));
   const retriesSaid = [...track.retriesSaid, ...fresh.map(({ because }) => because)];
@@ -82,7 +82,7 @@ function follow(
   progress: OperationProgress,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
-  const { track, events } = turn(before, progress, at);
+  const { track, events } = switchPhase(before, progress, at);
   const fresh = progress.blockers.filter((blocker) => !track.blockersSaid.includes(identity(blocker)));
   const stepSince = Object.fromEntries(progress.running.map(({ step }) => [step, track.stepSince[step] ?? at]));
   const begins = track.atWork === 'not yet' && progress.running.length > 0;
@@ -105,22 +105,22 @@ function follow(
   };
 }
 
-/** Ends the current phase when another phase has begun, or another operation (seen as a drop in the number of finished steps). */
-function turn(
+/** Ends the current phase if a new phase or operation has begun. The count of finished steps drops when a new operation begins. */
+function switchPhase(
   track: PhaseTrack,
   { phase, done, doneCount = done.length }: OperationProgress,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
-  const begunAnew = doneCount < track.stepsDone;
-  if (!begunAnew && phase === track.phase) return { track, events: [] };
-  const stepsDoneBefore = begunAnew ? 0 : doneCount;
+  const isNewOperation = doneCount < track.stepsDone;
+  if (!isNewOperation && phase === track.phase) return { track, events: [] };
+  const stepsDoneBefore = isNewOperation ? 0 : doneCount;
   return {
-    events: endOf(track, begunAnew ? track.stepsDone : doneCount, at),
+    events: endOf(track, isNewOperation ? track.stepsDone : doneCount, at),
     track: { ...track, phase, since: at, atWork: 'not yet', stepsDoneBefore },
   };
 }
 
-/** The event for the phase that ends, if it had steps. */
+/** Returns the `phase-ended` event for the current phase, or no event if the phase had no steps. */
 export function endOf(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
   const steps = stepsDone - track.stepsDoneBefore;
   if (track.phase === 'queued' || (steps === 0 && track.atWork === 'not yet')) return [];
@@ -131,7 +131,7 @@ function identity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 
-/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined until each step has finished a node. */
+/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined until each step is done on a node. */
 export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
   const left = running.map(({ step, done, of }) => {
     const elapsed = at - (stepSince[step] ?? at);

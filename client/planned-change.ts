@@ -9,7 +9,7 @@ import { stderr } from './terminal.ts';
 
 const EVERY_MS = 300;
 /** Milliseconds after which the command prints what it is waiting for. */
-const PATIENCE_MS = 3000;
+const EXPLAIN_AFTER_MS = 3000;
 
 interface PlannedChange {
   saved: SavedPlan;
@@ -17,27 +17,30 @@ interface PlannedChange {
   because: string;
 }
 
-/** Asks the next operation to carry out a saved plan, if it would still plan the same steps. Returns the operation's ticket. */
+/**
+ * Asks the next operation to carry out a saved plan. The operation plans again, and proceeds only if the steps are the same.
+ * Returns the ticket, a number with which the caller can wait for the operation.
+ */
 export function requestPlanned(session: Session, { saved, by, because }: PlannedChange): Promise<number> {
   const { cluster } = saved;
   return requestTicket(session, { cluster, request: { requestedBy: by, because, planned: { ...saved, by } } });
 }
 
 /**
- * Asks the next operation to accept the declaration of a saved plan, if it would still plan the same steps. Waits until the declaration is
- * accepted, and returns the operation's ticket.
- * @throws CkeError StalePlan when the steps differ: nothing was changed
+ * Asks the next operation to accept the declaration of a saved plan. The operation plans again, and accepts the declaration only if the
+ * steps are the same. Waits until the declaration is accepted, and returns the operation's ticket.
+ * @throws CkeError StalePlan if the steps differ; in that case nothing was changed
  */
 export async function acceptUnderLock(session: Session, change: PlannedChange): Promise<number> {
   const { cluster, declaration, revision } = change.saved;
   const client = await session.temporal();
   const { declarations } = session.store();
   const ticket = await requestPlanned(session, change);
-  const explainAt = Date.now() + PATIENCE_MS;
+  const explainAt = Date.now() + EXPLAIN_AFTER_MS;
   for (let explained = false; ;) {
     const status = await askStatus(client, cluster);
     if ((await declarations.get(cluster, revision))?.text === declaration) {
-      stderr.write(`${cluster}: the saved plan still holds; revision ${revision} is accepted\n`);
+      stderr.write(`${cluster}: the saved plan is still valid; revision ${revision} is accepted\n`);
       return ticket;
     }
     if (status?.lastReport && status.completedTicket >= ticket) throw refusalOf(cluster, status.lastReport);
@@ -53,7 +56,8 @@ function refusalOf(cluster: string, { outcome, failed: [failure] }: OperationRep
   return new CkeError({
     code: (failure?.code as ErrorCode | undefined) ?? 'StalePlan',
     message:
-      failure?.message ?? `${cluster}: nothing was changed: the operation ended ${outcome} before it checked the plan`,
+      failure?.message ??
+      `${cluster}: nothing was changed: the operation ended (${outcome}) before it checked the plan`,
     fix: 'save and read a new plan: cke-client plan FILE --out PLAN; then: cke-client apply --plan PLAN',
     remedy: 'never',
   });

@@ -65,7 +65,7 @@ test('a command that fails ends its own cure, others follow, and it is not tried
     fails: 'apt-get update',
   });
   expect(ran).toEqual(['a apt-get update', 'a sed …', 'a restart']);
-  expect(told).toContain('a: that failed: exit code 100: no network');
+  expect(told).toContain('a: the command failed: exit code 100: no network');
   expect(states).toEqual(['lacking']);
 });
 

@@ -2,7 +2,7 @@ import { type Complaint, describeComplaint } from '../cluster/errors.ts';
 import { cureLines, type Cure, type Lack } from '../cluster/node-needs/lack.ts';
 import { count } from './output.ts';
 
-/** `unknown`: the node could not be checked. */
+/** The result of checking a node's prerequisites. `unknown` means that the node could not be checked. */
 export type NodeLook =
   { state: 'ready' } | { state: 'lacking'; lacks: Lack[] } | { state: 'unknown'; error: Complaint };
 
@@ -11,7 +11,7 @@ export type PreparedNode = { node: string; ran: string[] } & NodeLook;
 
 export interface PreparePorts {
   look: (node: string) => Promise<NodeLook>;
-  /** Runs a command as root on a node. Returns its output if it failed. */
+  /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
   run: (node: string, command: string) => Promise<string | undefined>;
   agree: (question: string) => Promise<boolean>;
   tell: (text: string) => void;
@@ -42,7 +42,7 @@ export async function prepareNodes(
   }
 }
 
-interface Patient {
+interface NodeToFix {
   name: string;
   tried: Set<string>;
   ran: string[];
@@ -50,7 +50,7 @@ interface Patient {
 }
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function cureNode({ name, tried, ran, cures }: Patient, { run, tell }: PreparePorts): Promise<void> {
+async function cureNode({ name, tried, ran, cures }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
   for (const cure of cures) {
     tried.add(cure.join('\n'));
     for (const command of cure) {
@@ -58,7 +58,7 @@ async function cureNode({ name, tried, ran, cures }: Patient, { run, tell }: Pre
       ran.push(command);
       const failure = await run(name, command);
       if (failure === undefined) continue;
-      tell(`${name}: that failed: ${failure}`);
+      tell(`${name}: the command failed: ${failure}`);
       break;
     }
   }

@@ -13,6 +13,6 @@ export function writtenDeclaration(source: string | Uint8Array): string | Uint8A
   if (outcome !== 'accepted' || !isMapping(declaration)) return source;
   const nodes = Array.isArray(declaration['nodes']) ? declaration['nodes'].filter(isMapping) : [];
   const written = { ...declaration, nodes: nodes.map(({ name: _name, ...node }) => node) };
-  // YAML 1.1 wants quotes around `yes`, which other parsers read as a boolean.
+  // YAML 1.1 output quotes strings such as `yes`, which some parsers would otherwise read as booleans.
   return stringify(written, { lineWidth: 0, version: '1.1' });
 }

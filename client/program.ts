@@ -43,13 +43,13 @@ import { withCommandsBelow, withHelpOfCommands } from './unknown-command.ts';
 /** The command tree of cke-client. A command's implementation is loaded only when the command is called. */
 export function program(): Command {
   const cke = withReadableHelp(new Command('cke-client'))
-    .description('Builds and keeps Kubernetes clusters on your own servers.')
+    .description('Builds and maintains Kubernetes clusters on your own servers.')
     .version(version, '-V, --version', 'print the version of cke-client')
     .exitOverride()
     // `nodes` and `nodes prepare` both have --output: a flag after a command's name belongs to that command.
     .enablePositionalOptions()
     .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
-    .showHelpAfterError('(--help shows what is possible)')
+    .showHelpAfterError('(run with --help for usage)')
     .addHelpText('after', firstSteps);
   for (const [heading, group] of Object.entries(commands()))
     for (const command of group) cke.addCommand(command.helpGroup(heading));
@@ -84,7 +84,7 @@ const commands = (): Record<string, Command[]> => ({
     resourceCommand(),
     destroyCommand(),
   ],
-  'Look at it:': [
+  'Inspect a cluster:': [
     statusCommand(),
     nodesCommand(),
     whyCommand(),
@@ -115,9 +115,9 @@ First steps:
 
 Exit codes:
   0    done, or nothing to do
-  1    it could not be done
+  1    the command failed
   2    plan, resource diff: changes are pending
-  3    done or looked at, but something needs a person
-  4    Temporal fell silent; the work goes on
-  130  detached by Ctrl-C; the work goes on
+  3    the command ran, but something needs your attention
+  4    Temporal stopped answering; the work continues
+  130  detached by Ctrl-C; the work continues
 `;

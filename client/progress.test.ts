@@ -82,7 +82,7 @@ describe('without a terminal', () => {
     );
     expect(text.match(/w-1 does not answer/gu)).toHaveLength(1);
     expect(text.match(/Temporal cannot be reached; the work goes on/gu)).toHaveLength(1);
-    expect(text).toContain('it answers again after 5.0 s');
+    expect(text).toContain('connection restored after 5.0 s');
   });
 
   test('an operation that follows upon another counts from its own beginning', () => {

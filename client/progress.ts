@@ -8,7 +8,7 @@ const FRAMES = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '
 /** Without a terminal, a long phase prints a line at this interval, in milliseconds. */
 const STILL_MS = 15_000;
 
-/** Shows a long piece of work on standard error: on a terminal in one changing line, otherwise a line per phase. */
+/** Shows an operation's progress on standard error. A terminal gets a status line that updates in place; other output gets plain lines. */
 export class ProgressView {
   readonly #screen: Output;
   readonly #paint: Paint;
@@ -38,13 +38,13 @@ export class ProgressView {
     else if (at - this.#saidAt >= STILL_MS) this.#line(this.#stamp(at) + progressLine(track, at));
   }
 
-  /** Ends the current phase, and clears the changing line. */
+  /** Ends the current phase, and clears the status line. */
   end(): void {
     this.#clear();
     for (const event of endOf(this.#track, this.#track.stepsDone, this.elapsed())) this.#say(event);
   }
 
-  /** Prints a permanent line above the changing one. */
+  /** Prints a permanent line above the status line. */
   say(text: string): void {
     this.#clear();
     this.#line(text);
@@ -75,7 +75,7 @@ export class ProgressView {
   }
 }
 
-/** The changing line: phase, elapsed time, steps with counts, remaining time. */
+/** Formats the status line: the phase, the elapsed time, the remaining time, and the running steps with their node counts. */
 export function progressLine(track: PhaseTrack, at: number): string {
   const elapsed = duration(at - track.since);
   if (track.silentSince !== undefined) return `no answer for ${duration(at - track.silentSince)}; trying again`;
@@ -115,9 +115,9 @@ export function eventLine(event: ProgressEvent, paint: Paint): string {
     case 'retrying':
       return `${paint.yellow('!')} trying again: ${retryText(event.retry)}`;
     case 'silent':
-      return `${paint.yellow('!')} ${event.because}; the work goes on without this terminal, trying again`;
+      return `${paint.yellow('!')} ${event.because}; the work goes on without this terminal. Trying again`;
     case 'back':
-      return `${paint.green('✓')} it answers again after ${duration(event.after)}`;
+      return `${paint.green('✓')} connection restored after ${duration(event.after)}`;
   }
   return event satisfies never;
 }

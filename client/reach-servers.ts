@@ -16,8 +16,8 @@ import { complaintOf } from './failure.ts';
 import type { NodeLook, PreparePorts } from './prepare-nodes.ts';
 
 /**
- * Connects to the declared servers by SSH; `demands` override the declaration's requirements for the servers. Each check logs in again,
- * because sshd reads a user's groups at the login.
+ * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the server requirements that follow
+ * from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
  */
 export function reachServers(
   declaration: Declaration,
@@ -29,7 +29,7 @@ export function reachServers(
     return openRootShell({ ...ports, deadlines, refused, target });
   };
 
-  const lookInto = async (name: string): Promise<NodeLook> => {
+  const checkNode = async (name: string): Promise<NodeLook> => {
     const node = declaredNode(declaration, name);
     const target = nodeTarget(declaration, node);
     const shell = await openShell(name);
@@ -53,7 +53,7 @@ export function reachServers(
   };
 
   return {
-    look: (name) => lookInto(name).catch((error: unknown) => ({ state: 'unknown', error: complaintOf(error) })),
+    look: (name) => checkNode(name).catch((error: unknown) => ({ state: 'unknown', error: complaintOf(error) })),
     run: (name, command) => runIn(name, command).catch((error: unknown) => describeComplaint(complaintOf(error))),
   };
 }

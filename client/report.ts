@@ -7,7 +7,7 @@ import { plain, type Paint } from './paint.ts';
 
 const MOST_STEPS = 20;
 
-/** How an operation ended: what was done, what blocks further progress, and how to fix that. */
+/** Formats the result of an operation: the finished steps, the failures, and the blockers with their fixes. */
 export function reportText(report: OperationReport, paint: Paint = plain): string {
   return [
     headline(report, paint),
@@ -24,7 +24,7 @@ export function reportText(report: OperationReport, paint: Paint = plain): strin
     .join('\n');
 }
 
-/** One line: the outcome in words. */
+/** Summarises the outcome in one line. */
 export function headline(
   { outcome, done, failed, blockers, waits, revision, pending = [], nextStep }: OperationReport,
   paint: Paint,
@@ -41,8 +41,10 @@ export function headline(
       return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'obstacle')} in the way (${at})`;
     case 'failed':
       return `${paint.red('failed')}: ${steps}, ${count(failed.length, 'step')} failed (${at})`;
-    case 'paused':
-      return `${paint.yellow('paused')}: ${steps}; nothing is changed until: cke-client resume${nextStep === undefined ? '' : `; next: ${nextStep}`}`;
+    case 'paused': {
+      const next = nextStep === undefined ? '' : `; next: ${nextStep}`;
+      return `${paint.yellow('paused')}: ${steps}; nothing will change until you run: cke-client resume${next}`;
+    }
     case 'destroyed':
       return `${paint.red('destroyed')}: ${steps}${failed.length === 0 ? '' : `, ${count(failed.length, 'node')} not clean`} (${at})`;
     case 'cancelled':
@@ -56,12 +58,12 @@ function waitedFor(waits: number, pending: number): string {
   return [...(waits === 0 ? [] : [`${count(waits, 'thing')} to wait for`]), ...asked].join(', ');
 }
 
-/** A blocker's reason and code, and its fix on a line of its own. */
+/** Formats a blocker's reason and code, with the fix on a separate line. */
 export function blockerText({ because, fix, code }: Blocker): string {
   return `${because} (${code})${fix === undefined ? '' : `\n    fix  ${fix}`}`;
 }
 
-/** A warning about the end of support, and its fix on a line of its own. */
+/** Formats an end-of-support warning, with the fix on a separate line. */
 export function supportText({ because, fix }: SupportWarning, paint: Paint): string {
   return `${paint.yellow(because)}${fix === undefined ? '' : `\n    fix  ${fix}`}`;
 }
@@ -74,12 +76,12 @@ export function waitText({ on, because }: Wait): string {
   return `${on}: ${because}`;
 }
 
-/** 0 when the cluster matches its declaration; otherwise 3, which means that it needs a person's attention. */
+/** Returns 0 if the cluster matches its declaration. Otherwise returns 3, which means that the cluster needs an operator's attention. */
 export function exitCodeOf({ outcome }: Pick<OperationReport, 'outcome'>): ExitCode {
   return outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }
 
-/** A titled section. Continuation lines are indented further, so that a line of an untrusted message can't pass for our own output. */
+/** Formats a section with a title. Continuation lines are indented further, so that an untrusted message can't imitate our own output. */
 export function section(title: string, lines: string[]): string {
   const indented = lines.map((line) => `  ${line.replaceAll(/\n(?! {4})/gu, '\n    ')}`);
   return lines.length === 0 ? '' : `${title}:\n${indented.join('\n')}`;

@@ -33,9 +33,9 @@ import {
 import { demandWorker, noWorker } from './temporal.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
-/** Milliseconds for one attempt to send a request. */
+/** Timeout of one attempt to send a request, in milliseconds. */
 const ACCEPT_MS = 10_000;
-/** Milliseconds for an approval or rejection, which the entity records before it replies. */
+/** Timeout of an approval or rejection, in milliseconds. The cluster's workflow has to store the decision before it replies. */
 const ANSWER_MS = 20_000;
 /** Milliseconds to wait for a worker that is starting. */
 const WORKER_MS = 60_000;
@@ -43,22 +43,25 @@ const WORKER_MS = 60_000;
 const RETRY_MS = 500;
 const QUERY_MS = 5000;
 
-/** The type of the cluster's entity workflow, for an update-with-start, which starts the entity unless it is running. */
+/** Signature of the cluster's long-running workflow. Update-with-start needs it to start the workflow if the workflow is not running. */
 type ClusterWorkflow = (input: { cluster: string }) => Promise<void>;
 
-interface Asking {
+interface ReconcileInput {
   cluster: string;
   request: ReconcileRequest;
-  /** Called once when a first attempt found no worker. */
+  /** Called once if the first attempt finds no worker. */
   onNoWorker: (message: string) => void;
 }
 
 /**
- * Asks the cluster's entity to reconcile now, and starts the entity if necessary. Returns the ticket to wait for. Waits for a worker that
- * is just starting.
+ * Asks the cluster's workflow to reconcile now, and starts the workflow if necessary. Retries while a worker is still starting. Returns
+ * the ticket, a number with which the caller can wait for the request to complete.
  * @throws CkeError TemporalUnavailable when no worker accepts the request within a minute
  */
-export async function askToReconcile(client: Client, { cluster, request, onNoWorker }: Asking): Promise<number> {
+export async function askToReconcile(
+  client: Client,
+  { cluster, request, onNoWorker }: ReconcileInput,
+): Promise<number> {
   const updateId = randomUUID();
   const giveUpAt = Date.now() + WORKER_MS;
   for (let attempt = 1; ; attempt += 1) {
@@ -76,7 +79,8 @@ export async function askToReconcile(client: Client, { cluster, request, onNoWor
 const FAILED_PRECONDITION = 9;
 
 /**
- * Whether no worker has answered, or Temporal refused at once. Temporal does that while a new worker is still replaying a long history.
+ * Whether the error means that no worker has picked up the request. Either the request timed out, or Temporal rejected it immediately.
+ * Temporal rejects requests while a new worker is still replaying a long history.
  */
 function isNotPickedUp(error: unknown): boolean {
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return true;
@@ -84,14 +88,14 @@ function isNotPickedUp(error: unknown): boolean {
   return isGrpcServiceError(inner) && [FAILED_PRECONDITION].includes(inner.code);
 }
 
-interface Question {
+interface ReconcileAttempt {
   cluster: string;
   request: ReconcileRequest;
-  /** The same id for each attempt, so that the request is carried out once. */
+  /** All attempts use the same id, so that the request is carried out only once. */
   updateId: string;
 }
 
-async function askOnce(client: Client, { cluster, request, updateId }: Question): Promise<number> {
+async function askOnce(client: Client, { cluster, request, updateId }: ReconcileAttempt): Promise<number> {
   const startWorkflowOperation = new WithStartWorkflowOperation<ClusterWorkflow>('clusterWorkflow', {
     workflowId: clusterWorkflowId(cluster),
     workflowIdConflictPolicy: 'USE_EXISTING',
@@ -107,17 +111,17 @@ async function askOnce(client: Client, { cluster, request, updateId }: Question)
   return ticket;
 }
 
-/** Undefined when the entity does not run: nothing was reconciled yet, or a person ended it in Temporal. */
+/** Queries the cluster's workflow for its status. Returns undefined if the workflow was never started, or someone ended it in Temporal. */
 export async function askStatus(client: Client, cluster: string): Promise<ClusterStatus | undefined> {
   return ask(client, () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status));
 }
 
-/** Undefined while no operation runs. */
+/** Queries the progress of the running operation. Returns undefined if no operation is running. */
 export async function askProgress(client: Client, cluster: string): Promise<OperationProgress | undefined> {
   return ask(client, () => client.workflow.getHandle(operationWorkflowId(cluster)).query(progress));
 }
 
-/** Undefined while no campaign is running. */
+/** Queries the progress of the rotation of the CA or key `of`. Returns undefined if no such rotation is running. */
 export async function askRotationProgress(
   client: Client,
   { cluster, of }: { cluster: string; of: string },
@@ -134,7 +138,10 @@ async function ask<T>(client: Client, query: () => Promise<T>): Promise<T | unde
   }
 }
 
-/** Sends a person's answer to the entity. @throws WorkflowUpdateFailedError that wraps ApprovalRefused with the reason */
+/**
+ * Sends a user's approval or rejection to the cluster's workflow.
+ * @throws WorkflowUpdateFailedError that wraps ApprovalRefused with the reason
+ */
 export async function tellAnswer(
   client: Client,
   cluster: string,
@@ -149,7 +156,7 @@ export async function tellAnswer(
   );
 }
 
-/** Tells the entity that a record has changed. Returns `not running` if there is no entity. */
+/** Notifies the cluster's workflow that a stored record has changed. Returns `not running` if the workflow is not running. */
 export async function wakeCluster(client: Client, cluster: string, because: string): Promise<'woken' | 'not running'> {
   try {
     await client.connection.withDeadline(Date.now() + QUERY_MS, () =>

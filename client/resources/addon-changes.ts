@@ -8,7 +8,7 @@ import { compare } from './wish.ts';
 import { count } from '../output.ts';
 import type { Session } from '../session.ts';
 
-/** Changes of a declaration's add-ons. */
+/** How many objects of one add-on are added, changed and removed. */
 export interface AddonChange {
   name: string;
   added: number;
@@ -24,7 +24,7 @@ export interface PreparedAddons {
 
 /**
  * Fetches the declared add-ons whose pinned version is not stored, and compares them with the stored objects. Changes nothing yet.
- * @throws CkeError InvalidRequest if manifests differ from the pinned ones, or somebody else has defined one of the objects
+ * @throws CkeError InvalidRequest if manifests don't match their declared SHA-256, or a user or another add-on already defines an object
  */
 export async function prepareAddons(session: Session, { name: cluster, addons }: Declaration): Promise<PreparedAddons> {
   const stored = await session.store().resources.definitions(cluster);
@@ -49,13 +49,15 @@ export async function prepareAddons(session: Session, { name: cluster, addons }:
   };
 }
 
-/** `metrics-server: 8 objects added`. */
+/** Formats a change, such as `metrics-server: 8 objects added`. */
 export function addonChangeText({ name, added, changed, removed }: AddonChange): string {
   const parts = [
     [added, 'added'],
     [changed, 'changed'],
     [removed, 'removed'],
   ] as const;
-  const said = parts.filter(([objects]) => objects > 0).map(([objects, what]) => `${count(objects, 'object')} ${what}`);
-  return `${name}: ${said.join(', ')}`;
+  const counts = parts
+    .filter(([objects]) => objects > 0)
+    .map(([objects, what]) => `${count(objects, 'object')} ${what}`);
+  return `${name}: ${counts.join(', ')}`;
 }

@@ -93,7 +93,7 @@ describe('what an add-on consists of', () => {
     {
       words: 'an image that the manifests do not name',
       fields: () => ({ images: { 'a:1': 'b:1' } }),
-      says: /name no image a:1.*registry\.k8s\.io\/server:v1/s,
+      says: /do not use the image a:1.*registry\.k8s\.io\/server:v1/s,
     },
   ])('a complaint about $words', async ({ fields, says }) => {
     expect(JSON.stringify(await complaint(readAddons([addon(fields())])))).toMatch(says);

@@ -9,12 +9,12 @@ import { wishesOf } from './sources.ts';
 import { addonPin } from './stored-addons.ts';
 import type { Definitions } from './wish.ts';
 
-const patienceMilliseconds = 30_000;
+const timeoutMilliseconds = 30_000;
 const mostBytes = 20_000_000;
 
 /**
- * Reads the objects of all add-ons. Manifests whose SHA-256 is not the declared one are refused.
- * @throws CkeError InvalidRequest when a source can't be read, has another SHA-256 or no manifests, or when two add-ons have the same object
+ * Reads the objects of all add-ons. Refuses manifests that don't match their declared SHA-256.
+ * @throws CkeError InvalidRequest if a source is unreadable, is empty or has the wrong SHA-256, or if two add-ons contain the same object
  */
 export async function readAddons(addons: readonly Addon[]): Promise<Map<ResourceKey, KubernetesObject>> {
   const sets = await Promise.all(addons.map(async (addon) => ({ addon, objects: await objectsOf(addon) })));
@@ -41,10 +41,10 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
     });
   const { objects } = wishesOf([{ text: bytes.toString('utf8'), name: addon.source }]);
   const named = new Set(imagesIn([...objects.values()]));
-  const idle = Object.keys(addon.images).filter((image) => !named.has(image));
-  if (idle.length > 0)
+  const unusedImages = Object.keys(addon.images).filter((image) => !named.has(image));
+  if (unusedImages.length > 0)
     throw refused(addon, {
-      message: `its manifests name no image ${idle.join(', ')}`,
+      message: `its manifests do not use the image ${unusedImages.join(', ')}`,
       want: `one of ${[...named].toSorted().join(', ')}`,
     });
   const pin = addonPin(addon, objects.size);
@@ -54,17 +54,17 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
 async function bytesOf(addon: Addon): Promise<Buffer> {
   try {
     if (!addon.source.includes('://')) return await readFile(addon.source);
-    const answer = await fetch(addon.source, { signal: AbortSignal.timeout(patienceMilliseconds) });
+    const answer = await fetch(addon.source, { signal: AbortSignal.timeout(timeoutMilliseconds) });
     if (!answer.ok) throw new Error(`status ${answer.status}`);
     const bytes = Buffer.from(await answer.arrayBuffer());
-    if (bytes.length > mostBytes) throw new Error(`${bytes.length} bytes, at most ${mostBytes} are taken`);
+    if (bytes.length > mostBytes) throw new Error(`${bytes.length} bytes; the limit is ${mostBytes} bytes`);
     return bytes;
   } catch (error) {
     const got = error instanceof Error ? error.message : String(error);
     throw refused(addon, {
       message: `${addon.source} can't be read`,
       got: error instanceof Error && error.cause instanceof Error ? error.cause.message : got,
-      fix: 'download it on a machine that reaches it, and declare the file as source',
+      fix: 'download the manifests on a machine that has access, and set the add-on’s source to the downloaded file',
     });
   }
 }
@@ -72,7 +72,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 /**
  * Keys of the stored add-on objects that no declared add-on contains any more. `wishes` holds the objects of the add-ons just fetched.
  * `kept` names the add-ons that are already stored as declared; their objects are never returned.
- * @throws CkeError InvalidRequest when an object in `wishes` is already stored, and was set by a person or belongs to a `kept` add-on
+ * @throws CkeError InvalidRequest if an object in `wishes` is already defined by a user or by a `kept` add-on
  */
 export function undeclaredAddonKeys(
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>,
@@ -80,13 +80,13 @@ export function undeclaredAddonKeys(
   kept: ReadonlySet<string> = new Set(),
 ): ResourceKey[] {
   for (const [key, wish] of wishes) {
-    const standing = stored.get(key)?.resource.object;
-    const owner = standing && addonOf(standing);
-    if (standing !== undefined && (owner === undefined || kept.has(owner)))
+    const storedObject = stored.get(key)?.resource.object;
+    const owner = storedObject && addonOf(storedObject);
+    if (storedObject !== undefined && (owner === undefined || kept.has(owner)))
       throw new CkeError({
         code: 'InvalidRequest',
         message: `the add-on ${addonOf(wish)} has an object that ${owner === undefined ? 'was set by a person' : `belongs to the add-on ${owner}`}: ${describeResource(key)}`,
-        fix: 'nothing was changed. Remove one of the two: cke-client resource delete, or the add-on from the declaration',
+        fix: 'nothing was changed. Either delete the object with cke-client resource delete, or remove the add-on from the declaration',
         remedy: 'never',
       });
   }
@@ -96,11 +96,11 @@ export function undeclaredAddonKeys(
   });
 }
 
-/** Refuses changes to objects of add-ons, because the declaration manages those. @throws CkeError InvalidRequest for such an object */
+/** Refuses changes to objects of add-ons, because the declaration manages them. @throws CkeError InvalidRequest for an add-on's object */
 export function demandNoAddon(keys: Iterable<ResourceKey>, stored: Definitions): void {
   for (const key of keys) {
-    const standing = stored.get(key)?.resource.object;
-    const addon = standing && addonOf(standing);
+    const storedObject = stored.get(key)?.resource.object;
+    const addon = storedObject && addonOf(storedObject);
     if (addon === undefined) continue;
     throw new CkeError({
       code: 'InvalidRequest',

@@ -12,7 +12,7 @@ export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[])
 }
 
 /**
- * Deletes data of Secrets from Vault once their definitions are deleted. A Secret that is defined, or was defined again, keeps its data.
+ * Deletes the data of the given Secrets from Vault. Skips any Secret whose definition still exists or has been recreated.
  */
 export async function forgetContents(session: Session, cluster: string, keys: readonly ResourceKey[]): Promise<void> {
   const defined = await session.store().resources.revisions(cluster);

@@ -46,7 +46,7 @@ kind: Pod
 metadata: {name: a, annotations: {helm.sh/hook: "${when}"}}
 `;
     expect(read(hook('test')).objects).toEqual([]);
-    expect(read(hook('test')).notes).toEqual(['web.yaml: Pod a is left out: Helm runs it at test only']);
+    expect(read(hook('test')).notes).toEqual(['web.yaml: Pod a is left out: it is a Helm hook that runs only on test']);
     expect(read(hook('pre-install,test')).objects).toHaveLength(1);
   });
 
@@ -70,15 +70,15 @@ test.each<[string, string, string]>([
   [
     'no apiVersion',
     'kind: ConfigMap\nmetadata: {name: a}',
-    'apiVersion: want a text such as v1 or apps/v1, got nothing',
+    'apiVersion: want a string such as v1 or apps/v1, got nothing',
   ],
-  ['no kind', 'apiVersion: v1\nmetadata: {name: a}', 'kind: want a text such as ConfigMap, got nothing'],
+  ['no kind', 'apiVersion: v1\nmetadata: {name: a}', 'kind: want a string such as ConfigMap, got nothing'],
   ['no metadata', head, 'metadata: want a mapping with a name, got nothing'],
   ['no name', `${head}metadata: {}`, 'metadata.name: want a name without slashes, got nothing'],
   [
     'generateName',
     `${head}metadata: {generateName: a-}`,
-    'generateName makes another object each time: give it a name',
+    'generateName would create a new object on every apply, so set a name instead',
   ],
   [
     'a name that leaves its place',
@@ -92,7 +92,7 @@ test.each<[string, string, string]>([
   ],
   ['a label that is no text', `${head}metadata: {name: a, labels: {on: 1}}`, 'got 1; put it in quotes'],
   ['no object at all', '- 1', 'want an object with apiVersion, kind and metadata, got a list'],
-  ['no YAML', 'a: [', 'web.yaml: no YAML: '],
+  ['no YAML', 'a: [', 'web.yaml: invalid YAML: '],
 ])('%s is refused, with its place', (_, text, problem) => {
   const { objects, problems } = read(text);
   expect(objects).toEqual([]);

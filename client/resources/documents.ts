@@ -12,19 +12,19 @@ export interface FoundObject {
 
 export interface Reading {
   objects: FoundObject[];
-  /** Problems, each with its place and a hint. */
+  /** Error messages, each with a location and a hint. */
   problems: string[];
-  /** Harmless notes. */
+  /** Informational messages, which don't cause the file to be refused. */
   notes: string[];
 }
 
 /**
- * The objects in YAML or JSON documents, including those in lists. Parsed as kubectl does: YAML 1.1, where `0644` is octal. Reports all
- * problems at once.
+ * Reads the objects in YAML or JSON documents, including the items of lists. Like kubectl, it parses YAML 1.1, where `0644` is octal.
+ * Reports all problems at once.
  */
 export function readDocuments(text: string, file: string): Reading {
   const reading: Reading = { objects: [], problems: [], notes: [] };
-  const documents = [...parseAllDocuments(text, { version: '1.1', customTags: asKubectlHas, prettyErrors: true })];
+  const documents = [...parseAllDocuments(text, { version: '1.1', customTags: kubectlTags, prettyErrors: true })];
   for (const [index, document] of documents.entries()) {
     const where = documents.length === 1 ? file : `${file}, document ${index + 1}`;
     const value = valueOf(document, where, reading);
@@ -34,7 +34,7 @@ export function readDocuments(text: string, file: string): Reading {
 }
 
 /** Keeps timestamps and binary values as strings. */
-function asKubectlHas(tags: Tags): Tags {
+function kubectlTags(tags: Tags): Tags {
   return tags.filter(
     (tag) =>
       typeof tag === 'string' ||
@@ -49,7 +49,7 @@ function valueOf(document: Document, where: string, reading: Reading): unknown {
     reading.notes.push(`${where}: a key appears twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
   if (first === undefined) return document.toJS({ maxAliasCount: 1000 });
   reading.problems.push(
-    `${where}: no YAML: ${first.message.split('\n')[0]}; look at the indentation, colons and quotes there`,
+    `${where}: invalid YAML: ${first.message.split('\n')[0]}; look at the indentation, colons and quotes there`,
   );
   return undefined;
 }
@@ -72,15 +72,18 @@ function readValue(value: unknown, where: string, reading: Reading): void {
   const object = value as unknown as KubernetesObject;
   const hook = hookOf(object);
   if (hook === undefined) reading.objects.push({ object, where });
-  else reading.notes.push(`${where}: ${object.kind} ${object.metadata.name} is left out: Helm runs it at ${hook} only`);
+  else
+    reading.notes.push(
+      `${where}: ${object.kind} ${object.metadata.name} is left out: it is a Helm hook that runs only on ${hook}`,
+    );
 }
 
 function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
   const problems: string[] = [];
   if (typeof apiVersion !== 'string' || !/^([a-z0-9.-]+\/)?v[a-z0-9]+$/.test(apiVersion))
-    problems.push(`apiVersion: want a text such as v1 or apps/v1, got ${shown(apiVersion)}`);
+    problems.push(`apiVersion: want a string such as v1 or apps/v1, got ${shown(apiVersion)}`);
   if (typeof kind !== 'string' || !/^[A-Z][A-Za-z0-9]*$/.test(kind))
-    problems.push(`kind: want a text such as ConfigMap, got ${shown(kind)}`);
+    problems.push(`kind: want a string such as ConfigMap, got ${shown(kind)}`);
   if (!isMapping(metadata)) return [...problems, `metadata: want a mapping with a name, got ${shown(metadata)}`];
   const { name, namespace } = metadata;
   if (typeof name !== 'string' || name === '' || name.length > 253 || /[/%]|^\.\.?$/.test(name))
@@ -98,20 +101,20 @@ function serviceProblems({ annotations }: Mapping): string[] {
 }
 
 const nameHint = ({ generateName }: Mapping): string =>
-  generateName === undefined ? '' : '; generateName makes another object each time: give it a name';
+  generateName === undefined ? '' : '; generateName would create a new object on every apply, so set a name instead';
 
 function textProblems(metadata: Mapping, field: 'labels' | 'annotations'): string[] {
   const texts = metadata[field];
   if (texts === undefined || texts === null) return [];
-  if (!isMapping(texts)) return [`metadata.${field}: want a mapping of texts, got ${typeOf(texts)}`];
+  if (!isMapping(texts)) return [`metadata.${field}: want a mapping of strings, got ${typeOf(texts)}`];
   return Object.entries(texts).flatMap(([key, value]) =>
-    typeof value === 'string' ? [] : [`metadata.${field}.${key}: want a text, got ${shown(value)}; put it in quotes`],
+    typeof value === 'string' ? [] : [`metadata.${field}.${key}: want a string, got ${shown(value)}; put it in quotes`],
   );
 }
 
 const installing = ['crd-install', 'pre-install', 'post-install', 'pre-upgrade', 'post-upgrade'];
 
-/** The object's Helm hook, if Helm does not install the object and only runs it for a test, a deletion or a rollback. */
+/** Returns the object's Helm hook if the hook runs only for a test, a deletion or a rollback. Otherwise returns undefined. */
 function hookOf({ metadata }: KubernetesObject): string | undefined {
   const hook = metadata.annotations?.['helm.sh/hook'];
   return hook?.split(',').some((one) => installing.includes(one.trim())) ? undefined : hook;
@@ -122,7 +125,7 @@ function typeOf(value: unknown): string {
   return Array.isArray(value) ? 'a list' : value === null ? 'null' : `a ${typeof value}`;
 }
 
-/** Shows only a few characters of a value, because it may belong to a Secret. */
+/** Shows at most 40 characters of a value, because the value may belong to a Secret. */
 function shown(value: unknown): string {
   if (typeof value === 'object' || value === undefined) return typeOf(value);
   return JSON.stringify(value).slice(0, 40);

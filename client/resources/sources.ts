@@ -10,18 +10,18 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { utf16Decoded } from '../declaration-file.ts';
 import { readDocuments, type FoundObject, type Reading } from './documents.ts';
 
-/** The given definitions by key, and notes about the files. */
+/** The object definitions that were read, by key, and informational messages about their files. */
 export interface Wishes {
   objects: Map<ResourceKey, KubernetesObject>;
   notes: string[];
 }
 
-/** Maximum size of an object in bytes, below the request size limit of the management etcd. */
+/** Maximum size of an object in bytes. It is below the request size limit of the management etcd. */
 const largestObject = 1_000_000;
 
 /**
  * Reads objects from files, from all `.yaml`, `.yml` and `.json` files below directories, and from standard input (`-`).
- * @throws CkeError InvalidRequest with every complaint
+ * @throws CkeError InvalidRequest that lists every problem
  */
 export async function readSources(sources: readonly string[]): Promise<Wishes> {
   const files = (await Promise.all(sources.map(filesOf))).flat();
@@ -29,16 +29,16 @@ export async function readSources(sources: readonly string[]): Promise<Wishes> {
   return wishesOf(texts, sources);
 }
 
-/** Reads objects from texts, each with a name for error messages. @throws CkeError InvalidRequest with every complaint */
+/** Reads objects from texts, each with a name for error messages. @throws CkeError InvalidRequest that lists every problem */
 export function wishesOf(
   texts: readonly { text: string; name: string }[],
   sources: readonly string[] = texts.map(({ name }) => name),
 ): Wishes {
   const readings = texts.map((one) => readDocuments(one.text, one.name));
   const all = readings.flatMap(({ objects }) => objects);
-  const problems = [...readings.flatMap((one: Reading) => one.problems), ...doubles(all), ...tooLarge(all)];
+  const problems = [...readings.flatMap((one: Reading) => one.problems), ...duplicates(all), ...tooLarge(all)];
   if (problems.length > 0) throw refused(problems);
-  if (all.length === 0) throw refused([`${sources.join(', ')}: there is no object in it`]);
+  if (all.length === 0) throw refused([`${sources.join(', ')}: no objects were found`]);
   return {
     objects: new Map(all.map(({ object }) => [keyOf(object), definitionOf(object)])),
     notes: readings.flatMap(({ notes }) => notes),
@@ -70,8 +70,8 @@ async function textOf(file: string): Promise<string> {
   return typeof decoded === 'string' ? decoded : bytes.toString('utf8');
 }
 
-/** Refuses two definitions of the same object. */
-function doubles(all: FoundObject[]): string[] {
+/** Returns a problem for each object that is defined more than once. */
+function duplicates(all: FoundObject[]): string[] {
   const byKey = Map.groupBy(all, ({ object }) => keyOf(object));
   return [...byKey].flatMap(([key, [first, second]]) =>
     first && second ? [`${second.where}: ${describeResource(key)} is already defined in ${first.where}`] : [],
@@ -82,18 +82,18 @@ function tooLarge(all: FoundObject[]): string[] {
   return all.flatMap(({ object, where }) => {
     const bytes = Buffer.byteLength(JSON.stringify(object));
     return bytes > largestObject
-      ? [`${where}: ${object.kind} ${object.metadata.name} has ${bytes} bytes, at most ${largestObject} are possible`]
+      ? [`${where}: ${object.kind} ${object.metadata.name} has ${bytes} bytes; the limit is ${largestObject} bytes`]
       : [];
   });
 }
 
-const mostTold = 50;
+const maxProblemsShown = 50;
 
 function refused(problems: string[]): CkeError {
-  const more = problems.length > mostTold ? [`and ${problems.length - mostTold} more`] : [];
+  const more = problems.length > maxProblemsShown ? [`and ${problems.length - maxProblemsShown} more`] : [];
   return new CkeError({
     code: 'InvalidRequest',
-    message: ['these resources are refused', ...problems.slice(0, mostTold), ...more].join('\n  '),
+    message: ['these resources are refused', ...problems.slice(0, maxProblemsShown), ...more].join('\n  '),
     fix: 'correct them; nothing was changed',
     remedy: 'never',
   });

@@ -4,7 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import { nearest } from '../../cluster/declaration/suggestion.ts';
 import type { Definitions } from './wish.ts';
 
-/** State of a resource, according to the records. */
+/** State of a resource, according to the records in the management etcd. */
 export interface ResourceState {
   key: ResourceKey;
   state: 'applied' | 'to be applied' | 'refused' | 'to be deleted';
@@ -13,7 +13,7 @@ export interface ResourceState {
   at?: string;
 }
 
-/** All defined resources, and all that have to be deleted, by key. */
+/** Returns the state of each resource that is defined or still has to be deleted, sorted by key. */
 export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey, AppliedResource>): ResourceState[] {
   const wanted = [...defined].map(([key, { resource, revision }]): ResourceState => {
     const known = applied.get(key);
@@ -32,7 +32,7 @@ export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey,
 }
 
 /**
- * The resource that a person named by kind and `[NAMESPACE/]NAME`. The kind is case-insensitive, and its API group is optional.
+ * Finds the resource that the user named by kind and `[NAMESPACE/]NAME`. The kind is case-insensitive, and its API group is optional.
  * @throws CkeError InvalidRequest when no resource matches, or several do
  */
 export function meant(known: readonly ResourceKey[], kind: string, place: string): ResourceKey {
@@ -40,13 +40,13 @@ export function meant(known: readonly ResourceKey[], kind: string, place: string
   const found = known.filter((key) => {
     const one = nameOf(key);
     const kinds = [one.kind, `${one.kind}.${one.group}`].map((text) => text.toLowerCase());
-    const there = namespace === undefined || one.namespace === namespace;
-    return kinds.includes(kind.toLowerCase()) && one.name === name && there;
+    const inNamespace = namespace === undefined || one.namespace === namespace;
+    return kinds.includes(kind.toLowerCase()) && one.name === name && inNamespace;
   });
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
-  const said = known.map((key) => `${nameOf(key).kind} ${placeOf(key)}`);
-  const near = nearest(`${kind} ${place}`, said);
+  const candidates = known.map((key) => `${nameOf(key).kind} ${placeOf(key)}`);
+  const near = nearest(`${kind} ${place}`, candidates);
   throw new CkeError({
     code: 'InvalidRequest',
     message: only === undefined ? `no ${kind} ${place} is defined here` : `which ${kind} ${place}? There are several`,

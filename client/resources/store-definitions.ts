@@ -4,7 +4,7 @@ import type { Session } from '../session.ts';
 import { forgetContents, secretsAmong } from './contents.ts';
 import { prepareDefinition, type Definitions, type ResourceChanges } from './wish.ts';
 
-interface Storing {
+interface StoreDefinitionsInput {
   cluster: string;
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>;
   stored: Definitions;
@@ -13,14 +13,14 @@ interface Storing {
   by: string;
 }
 
-/** Stores new and changed definitions, and deletes those in `remove`. Returns how many were stored or deleted. */
-export async function storeDefinitions(session: Session, input: Storing): Promise<number> {
+/** Stores new and changed definitions, and deletes the definitions listed in `remove`. Returns how many were stored or deleted. */
+export async function storeDefinitions(session: Session, input: StoreDefinitionsInput): Promise<number> {
   const { cluster, wishes, stored, changes, remove, by } = input;
-  const news = new Set<ResourceKey>([...changes.created, ...changes.changed.map(({ key }) => key)]);
+  const keysToStore = new Set<ResourceKey>([...changes.created, ...changes.changed.map(({ key }) => key)]);
   const put = new Map(
     await Promise.all(
       [...wishes]
-        .filter(([key]) => news.has(key))
+        .filter(([key]) => keysToStore.has(key))
         .map(async ([key, wish]) => [key, await prepareDefinition(session, { cluster, wish, by })] as const),
     ),
   );

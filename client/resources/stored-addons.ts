@@ -4,15 +4,18 @@ import type { Addon } from '../../cluster/declaration/addons.ts';
 import { addonOf, addonPinOf } from '../../cluster/resources/user/addon.ts';
 import type { Definitions } from './wish.ts';
 
-/** Annotation of each object of an add-on: a digest of the add-on's `sha256` and `images`, and the number of its objects. */
+/**
+ * Returns the annotation value that records an add-on's version on each of its objects. The value is a digest of the add-on's `sha256` and
+ * `images`, followed by the number of objects.
+ */
 export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, objects: number): string {
-  const made = createHash('sha256').update(canonicalJson({ sha256, images })).digest('hex');
-  return `${made.slice(0, 32)}-${objects}`;
+  const digest = createHash('sha256').update(canonicalJson({ sha256, images })).digest('hex');
+  return `${digest.slice(0, 32)}-${objects}`;
 }
 
 /**
- * The add-ons whose objects are completely stored in the pinned version. They are not fetched again, so an apply works even if their
- * download server is down.
+ * Splits the add-ons into `kept` and `toFetch`. An add-on is kept if all of its objects are already stored in the declared version. A kept
+ * add-on is not fetched again, so `apply` works even if the add-on's download server is down.
  */
 export function splitAddons(
   addons: readonly Addon[],

@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 /** How given definitions differ from the stored ones. */
 export interface ResourceChanges {
   created: ResourceKey[];
-  /** Changed objects, with a line for each changed field. A Secret shows only the names of its entries. */
+  /** Changed objects, with a line for each changed field. For a Secret's data, the lines show the keys but never the values. */
   changed: { key: ResourceKey; lines: string[] }[];
   unchanged: ResourceKey[];
   /**
@@ -34,7 +34,7 @@ function textsOf(value: unknown): Record<string, string> {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, String(one ?? '')]));
 }
 
-/** Compares given definitions with the stored ones, and the data of Secrets with those in Vault. */
+/** Compares given definitions with the stored ones, and each Secret's data with the data in Vault. */
 export async function compare(
   session: Session,
   {
@@ -45,16 +45,16 @@ export async function compare(
 ): Promise<ResourceChanges> {
   const changes: ResourceChanges = { created: [], changed: [], unchanged: [], others: [] };
   for (const [key, wish] of wishes) {
-    const standing = stored.get(key)?.resource;
+    const current = stored.get(key)?.resource;
     const { object, content } = splitSecret(wish);
     const lines =
-      standing === undefined
+      current === undefined
         ? []
         : [
-            ...differences(standing.object, object, ''),
-            ...(content === undefined ? [] : await contentLines(session, { cluster, key, content, standing })),
+            ...differences(current.object, object, ''),
+            ...(content === undefined ? [] : await contentLines(session, { cluster, key, content, current })),
           ];
-    if (standing === undefined) changes.created.push(key);
+    if (current === undefined) changes.created.push(key);
     else if (lines.length > 0) changes.changed.push({ key, lines });
     else changes.unchanged.push(key);
   }
@@ -67,20 +67,20 @@ interface Content {
   cluster: string;
   key: ResourceKey;
   content: Record<string, string>;
-  standing: StoredResource;
+  current: StoredResource;
 }
 
-async function contentLines(session: Session, { cluster, key, content, standing }: Content): Promise<string[]> {
+async function contentLines(session: Session, { cluster, key, content, current }: Content): Promise<string[]> {
   const found = await session.vault().resourceSecret({ cluster, ...secretPlace(key) });
   const before = found?.data ?? {};
-  // An interrupted `resource set` may have stored the data in Vault, but not the definition that names their version.
+  // An interrupted `resource set` may have stored the data in Vault, but not the definition that refers to the new Vault version.
   if (canonicalJson(before) === canonicalJson(content))
-    return found?.version === standing.secretVersion ? [] : ['~ data: (hidden)'];
+    return found?.version === current.secretVersion ? [] : ['~ data: (hidden)'];
   const entries = [...new Set([...Object.keys(before), ...Object.keys(content)])];
   return entries.filter((entry) => before[entry] !== content[entry]).map((entry) => `~ data.${entry}: (hidden)`);
 }
 
-/** Namespace and name below which Vault keeps the data of a Secret. */
+/** Returns the namespace and name under which Vault stores the data of a Secret. */
 export function secretPlace(key: ResourceKey): { namespace: string; name: string } {
   const { namespace = 'default', name } = nameOf(key);
   return { namespace, name };
