@@ -23,7 +23,7 @@ import { anybody, type LoginFile } from './login-file.ts';
 import type { Person } from '../activities/vault/login.ts';
 import type { ConnectionOptions } from './options.ts';
 
-/** A manager that this user has logged in to. */
+/** A saved login to a manager (the installation that runs Temporal, Vault and the management etcd). */
 export type Context = {
   name: string;
   /** Whether commands use this context by default. */
@@ -32,7 +32,7 @@ export type Context = {
   settings: string;
 } & (
   | {
-      /** When the login ends, RFC 3339. */
+      /** When the login expires, in RFC 3339 format. */
       validUntil: string;
     }
   | {
@@ -55,14 +55,17 @@ export function clientSettingsPath({ config }: ConnectionOptions): string {
   return current === undefined ? settingsPath() : settingsOf(current);
 }
 
-/** Whether a command uses a person's login, and not the manager's own settings. */
+/** Whether a command uses a person's login rather than the manager's own settings. */
 export function usesLogin(options: ConnectionOptions): boolean {
   const own = dirname(resolve(clientSettingsPath(options)));
   if (!existsSync(own) || !existsSync(contextsFolder())) return false;
   return dirname(realpathSync(own)) === realpathSync(contextsFolder());
 }
 
-/** The person whose login is in use; undefined with the manager's own settings. `role` was set by `login-file --role`. */
+/**
+ * The person whose login is in use; undefined if the manager's own settings are in use. The person's `role` comes from `login-file
+ * --role`.
+ */
 export function loggedInPerson(options: ConnectionOptions, { etcd }: Settings): Person | undefined {
   if (!usesLogin(options)) return undefined;
   return personWith(etcd.cert_file);
@@ -73,7 +76,7 @@ function personWith(certificate: string): Person {
   return { name: personOf(String(name)), ...(role !== undefined && { role: String(role) }) };
 }
 
-/** Reads the settings. @throws CkeError SettingsInvalid when they cannot be used, or the login has expired or is damaged */
+/** Reads the settings. @throws CkeError SettingsInvalid if the settings are unusable, or if the login has expired or is damaged */
 export function clientSettings(options: ConnectionOptions): Settings {
   const path = clientSettingsPath(options);
   if (!usesLogin(options)) return loadSettings(path);
@@ -84,7 +87,7 @@ export function clientSettings(options: ConnectionOptions): Settings {
   throw new CkeError(unusable(ended, path, personWith(login.settings.etcd.cert_file)));
 }
 
-/** The settings and the expiry time of a login, or why it is unusable. */
+/** Returns the settings and the expiry time of a login, or the reason why the login is unusable. */
 function openLogin(path: string): { settings: Settings; validUntil: string } | { complaint: Complaint } {
   try {
     const settings = loadSettings(path);
@@ -111,22 +114,22 @@ export function listContexts(): Context[] {
   });
 }
 
-/** Stores a login, replaces an earlier one to the same manager, and makes it the current context. */
+/** Stores a login and makes it the current context. Replaces any earlier login to the same manager. */
 export function saveContext({ context, files }: LoginFile): void {
-  const place = join(contextsFolder(), context);
+  const directory = join(contextsFolder(), context);
   // Names of contexts have no dot, so a half-written `.new` directory is never listed as a context.
-  const fresh = `${place}.new`;
+  const fresh = `${directory}.new`;
   rmSync(fresh, { recursive: true, force: true });
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(fresh, path)), { recursive: true, mode: 0o700 });
     writeFileSync(join(fresh, path), text, { mode: 0o600 });
   }
-  rmSync(place, { recursive: true, force: true });
-  renameSync(fresh, place);
+  rmSync(directory, { recursive: true, force: true });
+  renameSync(fresh, directory);
   useContext(context);
 }
 
-/** @throws CkeError InvalidRequest for a context that is not there */
+/** @throws CkeError InvalidRequest if the context does not exist */
 export function useContext(name: string): void {
   demandContext(name);
   const fresh = `${currentLink()}.new`;
@@ -135,7 +138,7 @@ export function useContext(name: string): void {
   renameSync(fresh, currentLink());
 }
 
-/** @throws CkeError InvalidRequest for a context that is not there */
+/** @throws CkeError InvalidRequest if the context does not exist */
 export function removeContext(name: string): void {
   demandContext(name);
   if (currentContext() === name) rmSync(currentLink());

@@ -21,7 +21,9 @@ export function parseAlone(source: string | Uint8Array): DeclarationParsing {
   return forNew;
 }
 
-/** The bytes of a declaration. Throws CkeError (`DeclarationMissing`) when the file cannot be read. */
+/**
+ * Reads a declaration from a file, or from standard input for `-`. Throws CkeError (`DeclarationMissing`) when the file cannot be read.
+ */
 export async function readDeclaration(file: string): Promise<string | Uint8Array> {
   if (file === '-') return writtenDeclaration(await text(process.stdin));
   try {
@@ -32,13 +34,13 @@ export async function readDeclaration(file: string): Promise<string | Uint8Array
       message: `${file}: cannot be read`,
       got: fileTrouble(error, 'read'),
       want: 'a file with the declaration of a cluster',
-      fix: 'name another file; cke-client new writes a first one',
+      fix: 'name another file; cke-client new writes a first declaration',
       remedy: 'never',
     });
   }
 }
 
-/** PowerShell's `>` writes UTF-16 with a byte-order mark. */
+/** Decodes UTF-16 with a byte-order mark, which PowerShell's `>` writes. Returns any other input unchanged. */
 export function utf16Decoded(bytes: Uint8Array): string | Uint8Array {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return new TextDecoder('utf-16le').decode(bytes);

@@ -19,7 +19,7 @@ const commonFields = ['extra_args', 'extra_binds', 'extra_env'];
 export function declarationReference(): string {
   const root = z.toJSONSchema(declarationSchema, { io: 'input', unrepresentable: 'any' });
   const sections = sectionsOf({ path: '', about: '', schema: root });
-  return `${[introduction, ...sections.map(sectionText), serviceParams(root), images, judgement].join('\n\n')}\n`;
+  return `${[introduction, ...sections.map(sectionText), serviceParams(root), images, changeRestrictions].join('\n\n')}\n`;
 }
 
 /** The section for an object, followed by the sections for its nested objects. */
@@ -42,14 +42,14 @@ function fieldsOf({ path, schema }: Section): [string, Schema][] {
   );
 }
 
-/** Components whose common fields are described once. */
+/** Whether the path names a component. The fields that all components share are documented once, in a separate section. */
 function isComponentPath(path: string): boolean {
   return /^options\.[^.]+$/.test(path) || /^pools\[\]\.kube(let|-proxy)$/.test(path);
 }
 
 function sectionText(section: Section): string {
   const heading = section.path === '' ? '## Top level' : `## \`${section.path}\``;
-  const note = isComponentPath(section.path) ? 'And the fields of every component, below.' : '';
+  const note = isComponentPath(section.path) ? 'Also accepts the fields of `options.<component>`, below.' : '';
   const fields = fieldsOf(section);
   const rows = fields.map(([name, field]) => row({ name, field, required: section.schema.required ?? [] }));
   const table = fields.length === 0 ? [] : [[...tableHead, ...rows].join('\n')];
@@ -107,7 +107,7 @@ function serviceParams(root: Schema): string {
   if (!isSchema(mount)) throw new TypeError('extra_binds is no list');
   const rows = commonFields.map((name) => row({ name, field: inside(rivers, [name]), required: [] }));
   const about =
-    'What every component has. Flags that the program sets itself, and flags that put data or safety at risk, are refused.';
+    'Every component has these fields. Flags that the program sets itself, and flags that put data or safety at risk, are refused.';
   return [
     '## `options.<component>`',
     about,
@@ -129,8 +129,8 @@ const introduction = `# The declaration: cluster.yaml
 <!-- Made from the schema by \`node client/generate-declaration-reference.ts\`. Edits here are lost. -->
 
 One YAML 1.2 (or JSON) document per cluster, at most 2 MiB. \`cke-client validate FILE\` checks it without any server and names all problems
-at once; \`--output yaml\` shows it with every default filled in. CKE's own \`cluster.yml\` is accepted as it is; forms of older releases
-are understood, with a warning that names the new one. Unknown fields, duplicate keys, YAML tags and anything that looks like a secret are
+at once; \`--output yaml\` shows it with every default filled in. CKE's own \`cluster.yml\` is accepted as it is; the syntax of older
+releases is accepted with a warning that shows the new syntax. Unknown fields, duplicate keys, YAML tags and anything that looks like a secret are
 refused. Complete files: [examples/demo.yaml](../examples/demo.yaml), [examples/production.yaml](../examples/production.yaml).`;
 
 const images = `## Images
@@ -141,12 +141,16 @@ Kubernetes ${supportedMinors.join(', ')} are supported. Without \`images\`, Kube
 | --- | --- |
 ${imageNames.map((name) => `| \`${name}\` | \`${defaultImages(defaultKubernetesVersion)[name]}\` |`).join('\n')}
 
-\`registry_mirror\` takes the place of the registry: \`registry.example.com/k8s\` makes \`registry.k8s.io/kube-proxy:v${defaultKubernetesVersion}\` into
-\`registry.example.com/k8s/kube-proxy:v${defaultKubernetesVersion}\`; short names of Docker Hub get their full path (\`library/haproxy\`). An override is taken as it
-stands.`;
+\`registry_mirror\` replaces the registry of each image: \`registry.example.com/k8s\` turns
+\`registry.k8s.io/kube-proxy:v${defaultKubernetesVersion}\` into
+\`registry.example.com/k8s/kube-proxy:v${defaultKubernetesVersion}\`.
+Short Docker Hub names get their full path (\`library/haproxy\`). An image that is set in \`images\` is used unchanged.`;
 
-const judgement = `## What cannot be changed later
+const changeRestrictions = `## What cannot be changed later
 
-\`name\`, \`service_subnet\`, \`pod_subnet\` and \`node_cidr_mask_size\` (once there is a pod subnet), \`cluster_dns_address\`, the kubelet's \`clusterDomain\` and
-etcd's \`volume_name\`. Some fields of a KubeletConfiguration not while kubelet runs on the node ([which, and how](nodes.md#fields-that-need-a-stopped-kubelet)). \`kubernetes_version\` goes up by at most one minor at a time and never down. Of the present control planes a majority
-must stay: replace one at a time.`;
+These fields are immutable: \`name\`, \`service_subnet\`, \`pod_subnet\` and \`node_cidr_mask_size\` (once there is a pod subnet),
+\`cluster_dns_address\`, the kubelet's \`clusterDomain\` and
+etcd's \`volume_name\`. Some fields of a KubeletConfiguration cannot be changed while the kubelet runs on the node
+([which fields, and how to change them](nodes.md#fields-that-need-a-stopped-kubelet)).
+\`kubernetes_version\` goes up by at most one minor at a time and never down.
+Each change must keep a majority of the current control planes, so replace them one at a time.`;

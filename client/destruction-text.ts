@@ -1,7 +1,7 @@
 import type { DestructionProgress } from '../workflows/contracts.ts';
 import { count } from './output.ts';
 
-/** New progress lines for `destroy`. Each node is reported once, when it has been cleaned or was left uncleaned. Pure. */
+/** Returns the progress lines of `destroy` that are new since `before`. Each node is reported once, as cleaned or as not cleaned. */
 export function freshLines(before: DestructionProgress | undefined, now: DestructionProgress): string[] {
   const known = new Set([...(before?.cleaned ?? []), ...(before?.left ?? []).map(({ node }) => node)]);
   const began = now.stage !== before?.stage && now.stage !== 'beginning' && now.stage !== 'done';
@@ -14,17 +14,17 @@ export function freshLines(before: DestructionProgress | undefined, now: Destruc
   ];
 }
 
-/** The result of `destroy`, including where data remain. */
+/** Formats the result of `destroy`, including the places where data remains. */
 export function destroyedText(cluster: string, { cleaned, left, data }: DestructionProgress): string {
   const rest = left.map(({ node, because }) => `  ${node}: ${because}`);
-  const kept = data === 'trash' ? ['etcd’s data lie below /var/lib/<volume>/trash of each control plane.'] : [];
+  const kept = data === 'trash' ? ['etcd’s data is kept in /var/lib/<volume>/trash on each control plane.'] : [];
   return [
     `${cluster} is destroyed: ${count(cleaned.length, 'node')} clean${left.length === 0 ? '.' : `, ${count(left.length, 'node')} not:`}`,
     ...rest,
     ...kept,
     'Running pods may keep running until their node reboots. The CAs and secrets in Vault and the history are kept.',
     left.length === 0
-      ? 'Next: cke-client apply cluster.yaml builds a new one under this name'
-      : `Next: cke-client destroy --cluster ${cluster}, when they answer again`,
+      ? 'Next: cke-client apply cluster.yaml builds a new cluster under this name'
+      : `Next: cke-client destroy --cluster ${cluster}, when these nodes are reachable again`,
   ].join('\n');
 }

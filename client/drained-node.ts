@@ -12,13 +12,14 @@ interface Refusal {
 export interface ServingNode {
   ready: 'true' | 'false' | 'unknown';
   runtime: string;
-  /** Pods that a drain has to end. */
+  /** Pods that a drain has to evict. */
   pods: string[];
 }
 
 export interface DrainPorts {
-  /** Pauses the node. @throws CkeError StoreConflict when somebody else has paused it */
+  /** Pauses reconciliation of the node. @throws CkeError StoreConflict if somebody else has already paused the node */
   hold: (node: string) => Promise<void>;
+  /** Ends the pause that `hold` began. */
   giveBack: (node: string) => Promise<void>;
   /** Why this node must stay in service for now; undefined when it may be drained. */
   whyNeeded: (node: string) => Promise<string | undefined>;
@@ -34,14 +35,15 @@ export interface DrainPorts {
 }
 
 /**
- * Timeout in seconds of each wait: for the other etcd members and API servers to recover, or for the kubelet to be Ready with the new
- * runtime.
+ * Seconds to wait for the other etcd members and API servers to recover. The same timeout applies to the wait for the kubelet to become
+ * Ready with the new runtime.
  */
 const recoverySeconds = 600;
 
 /**
- * Upgrades the container runtime of a node in service: drains it first, and uncordons it when its kubelet is Ready with the new runtime.
- * If something fails after `upgrade` has begun, the node stays drained and paused, so that no pod starts on a runtime that may not work.
+ * Upgrades the container runtime of a node in service. Drains the node first, and uncordons it when its kubelet is Ready with the new
+ * runtime. If something fails after `upgrade` has begun, the node stays drained and paused, so that no pod starts on a runtime that may
+ * not work.
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
 export async function upgradeDrained(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
@@ -52,7 +54,7 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
     await untilNotNeeded();
     ports.tell(`${node}: draining`);
     const fix =
-      'make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod), and begin again';
+      'make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod), and repeat the command';
     await until(() => whyNotEmpty(node, ports), { ...waiting(ports, node), seconds: ports.drainSeconds, fix });
     // Check again: another control plane may have failed during the drain.
     await untilNotNeeded();
@@ -94,17 +96,17 @@ async function whyNotBack(node: string, { observe }: DrainPorts): Promise<string
   return ready === 'true' ? undefined : 'its kubelet is not Ready';
 }
 
-interface Patience {
+interface WaitLimits {
   node: string;
   seconds: number;
   pauseMilliseconds: number;
   fix: string;
 }
 
-/** Polls until `reason` returns undefined. Retryable errors count as reasons to wait, because an API server may be restarting. */
+/** Polls until `reason` returns undefined. Also keeps polling after a retryable error, because an API server may be restarting. */
 async function until(
   reason: () => Promise<string | undefined>,
-  { node, seconds, pauseMilliseconds, fix }: Patience,
+  { node, seconds, pauseMilliseconds, fix }: WaitLimits,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {

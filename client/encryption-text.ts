@@ -8,7 +8,7 @@ import {
 } from '../cluster/encryption/key-change.ts';
 import type { Paint } from './paint.ts';
 
-/** The line of `status` about Secrets: how they are encrypted, or the progress of a change. */
+/** The line of `status` about Secrets: how they are encrypted, or the progress of a key change. */
 export function encryptionLine(record: EncryptionRecord, paint: Paint): string {
   const { change } = record;
   if (change === undefined) return `secrets    ${howWritten(record)}`;

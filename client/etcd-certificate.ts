@@ -7,13 +7,19 @@ import { operatorName } from './operator.ts';
 import type { Session } from './session.ts';
 import { stderr, stdout } from './terminal.ts';
 
-interface Giving {
+interface EtcdCertificateRequest {
   declaration: Declaration;
   request: CertificateRequest;
 }
 
-/** Issues a client certificate for etcd, records that, and prints it for `etcdctl` as JSON, on standard output only. */
-export async function giveEtcdCertificate(session: Session, { declaration, request }: Giving): Promise<void> {
+/**
+ * Issues a client certificate for etcd, for use with `etcdctl`, and records the issuance. Prints the certificate and its key as JSON, to
+ * standard output only.
+ */
+export async function giveEtcdCertificate(
+  session: Session,
+  { declaration, request }: EtcdCertificateRequest,
+): Promise<void> {
   const { name: cluster } = declaration;
   const vault = session.vault();
   const issuers = trustedIssuers(declaration.trust, 'server');
@@ -28,5 +34,6 @@ export async function giveEtcdCertificate(session: Session, { declaration, reque
   await session.store().issued.append(cluster, { ...given, serial, notAfter });
   const endpoints = controlPlanes(declaration).map(({ address }) => `https://${endpoint(address, ports.etcdClient)}`);
   stdout.write(`${JSON.stringify({ endpoints, user, ca, cert: certificate, key: privateKey, notAfter }, null, 2)}\n`);
-  if (stdout.isTTY) stderr.write(`valid until ${notAfter}. To keep it: umask 077; cke-client etcd … > FILE\n`);
+  if (stdout.isTTY)
+    stderr.write(`valid until ${notAfter}. To save the certificate: umask 077; cke-client etcd … > FILE\n`);
 }

@@ -1,15 +1,15 @@
-/** Exit codes of cke-client. Documented in docs/client.md: scripts depend on them. */
+/** Exit codes of cke-client. Users' scripts depend on these values, which are documented in docs/client.md. */
 export const exitCodes = {
   ok: 0,
   /** The command could not do what was asked: wrong usage, unreachable server, refused declaration. */
   failed: 1,
-  /** `plan` only: there is something to do. */
+  /** `plan` or `resource diff` found pending changes. */
   changesPending: 2,
   /** The command ran, but a person has to act on blockers, failed steps or failed checks. */
   attention: 3,
-  /** Temporal did not answer for too long. The work continues without this command. */
+  /** Temporal was unreachable for too long. The work continues without this command. */
   lost: 4,
-  /** Detached by Ctrl-C; the work goes on. */
+  /** The user pressed Ctrl-C. The work continues without this command. */
   detached: 130,
 } as const;
 

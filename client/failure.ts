@@ -19,14 +19,14 @@ import { fileTrouble } from '../cluster/file-trouble.ts';
 import { noWorker } from './temporal.ts';
 import { asOnManager } from './tunnel.ts';
 
-/** The text for any error, for a terminal: what happened, why, and the fix. Never a stack trace. */
+/** Formats any error for a terminal: what happened, why, and how to fix it. Never includes a stack trace. */
 export function explainFailure(error: unknown): string {
   return describeComplaint(complaintOf(error));
 }
 
 /**
- * Finds the CkeError inside any error, however deeply Temporal has wrapped it. Local tunnel addresses are replaced with the servers'
- * addresses from the settings.
+ * Converts any error to a Complaint (error code, message and fix). Finds a CkeError however deeply Temporal has wrapped it. Local
+ * addresses of SSH tunnels are replaced with the servers' addresses from the settings.
  */
 export const complaintOf = (error: unknown): Complaint => asOnManager(innermost(error));
 
@@ -38,7 +38,7 @@ function innermost(error: unknown): Complaint {
   if (error instanceof WorkflowNotFoundError) return neverReconciled();
   if (error instanceof QueryNotRegisteredError) return ofOtherVersion(error);
   if (error instanceof TimeoutFailure) return timedOut();
-  if (error instanceof CancelledFailure || error instanceof TerminatedFailure) return stoppedByHand(error);
+  if (error instanceof CancelledFailure || error instanceof TerminatedFailure) return cancelledOrTerminated(error);
   if (error instanceof ServerFailure) return unexpected(`Temporal's server: ${error.message}`);
   return ofGrpc(error) ?? ofFile(error) ?? unexpected(error instanceof Error ? error.message : String(error));
 }
@@ -55,11 +55,11 @@ function isWrapper(error: unknown): error is Error {
 /** Workers put the error code into the failure's type, the message into its message, and all other fields into its details. */
 function ofApplication(failure: ApplicationFailure): Complaint {
   const [rest] = failure.details ?? [];
-  if (isRest(rest)) return { ...rest, message: failure.message };
+  if (isComplaintDetails(rest)) return { ...rest, message: failure.message };
   return unexpected(failure.message);
 }
 
-function isRest(value: unknown): value is Omit<Complaint, 'message'> {
+function isComplaintDetails(value: unknown): value is Omit<Complaint, 'message'> {
   return typeof value === 'object' && value !== null && 'code' in value && 'remedy' in value;
 }
 
@@ -86,13 +86,13 @@ function timedOut(): Complaint {
   return {
     code: 'TemporalUnavailable',
     message: 'the answer did not come in time',
-    got: 'a worker began and did not finish, or none is running',
+    got: 'a worker started the request and did not finish it, or no worker is running',
     fix: 'cke-client doctor',
     remedy: 'retry',
   };
 }
 
-function stoppedByHand(error: Error): Complaint {
+function cancelledOrTerminated(error: Error): Complaint {
   return {
     code: 'TemporalUnavailable',
     message: 'the work was cancelled or terminated in Temporal by someone',
@@ -108,7 +108,7 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
   4: () => timedOut(),
   5: (details) => ({
     code: 'TemporalUnavailable',
-    message: `Temporal does not have what was asked for`,
+    message: `Temporal did not find the requested resource`,
     got: details,
     fix: 'cke-client doctor (it checks the namespace and the search attributes)',
     remedy: 'never',
@@ -140,14 +140,14 @@ function ofGrpc(error: unknown): Complaint | undefined {
 
 const changesFile = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;
 
-/** The complaint for a failed write to a file; failed reads have messages of their own. An error in the middle of a write has no path. */
+/** Describes a failed write to a file. Failed reads are reported elsewhere. If a write fails midway, the error contains no path. */
 function ofFile(error: unknown): Complaint | undefined {
   if (!(error instanceof Error && 'syscall' in error && changesFile.test(String(error.syscall)))) return undefined;
   return {
     code: 'InvalidRequest',
     message: `${'path' in error ? String(error.path) : 'a file'} cannot be written`,
     got: fileTrouble(error, 'written'),
-    fix: 'mend that, and repeat the command',
+    fix: 'fix the cause, and repeat the command',
     remedy: 'never',
   };
 }

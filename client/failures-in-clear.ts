@@ -1,11 +1,11 @@
 import { type Client, defaultPayloadConverter } from '@temporalio/client';
 import type { Payload, PayloadCodec } from '@temporalio/common';
 
-type Described = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>['raw'];
-export type PendingActivity = NonNullable<Described['pendingActivities']>[number];
+type RawWorkflowDescription = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>['raw'];
+export type PendingActivity = NonNullable<RawWorkflowDescription['pendingActivities']>[number];
 type Failure = NonNullable<PendingActivity['lastFailure']>;
 
-/** Decrypts the failures of pending activities, as Temporal describes them. The SDK decrypts only results. */
+/** Decrypts the failures of the pending activities in a workflow description. The Temporal SDK does not decrypt these failures itself. */
 export function inClear(client: Client, activities: PendingActivity[]): Promise<PendingActivity[]> {
   const codecs = client.options.dataConverter?.payloadCodecs ?? [];
   return Promise.all(
@@ -34,8 +34,10 @@ async function failureInClear(codecs: PayloadCodec[], failure: Failure): Promise
 async function messageOf(codecs: PayloadCodec[], { encodedAttributes }: Failure): Promise<string | undefined> {
   if (!encodedAttributes) return undefined;
   const [payload] = await decoded(codecs, [encodedAttributes]);
-  const said: unknown = payload && defaultPayloadConverter.fromPayload(payload);
-  return typeof said === 'object' && said !== null && 'message' in said ? String(said.message) : undefined;
+  const attributes: unknown = payload && defaultPayloadConverter.fromPayload(payload);
+  return typeof attributes === 'object' && attributes !== null && 'message' in attributes
+    ? String(attributes.message)
+    : undefined;
 }
 
 async function decoded(codecs: PayloadCodec[], payloads: Payload[]): Promise<Payload[]> {

@@ -11,14 +11,14 @@ interface FirstContact {
   wished: Declaration;
   /** Undefined for a new cluster. */
   accepted: Declaration | undefined;
-  /** `yes` means that `--yes` was given, so nobody is asked. */
+  /** `yes` means that `--yes` was given, so the user is not prompted. */
   answer?: 'yes' | 'ask';
 }
 
 /**
  * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
  * Without a terminal, or with `--yes`, the first key that each server shows is accepted, unless `ssh.require_host_keys` is declared. With
- * that setting, a person can confirm only keys that were displayed.
+ * that setting, the command also fails if a server does not answer, because nobody can confirm a key that was not displayed.
  * @throws CkeError InvalidRequest when the answer is not yes, or when a required host key is missing
  */
 export async function confirmHostKeys(
@@ -29,18 +29,18 @@ export async function confirmHostKeys(
   if (nodes.length === 0) return;
   const asksNobody = answer === 'yes' || !canAsk();
   if (asksNobody && !wished.ssh.require_host_keys) {
-    stderr.write(`${wished.name}: ${unaskedText(nodes)}\n`);
+    stderr.write(`${wished.name}: ${trustOnFirstUseText(nodes)}\n`);
     return;
   }
   const keys = await shownHostKeys(session, { text, cluster: wished.name, nodes });
   if (asksNobody) throw hostKeysRequired(nodes, keys);
-  const silent = nodes.filter(({ name }) => !keys.has(name));
-  if (silent.length > 0 && wished.ssh.require_host_keys) throw unseenHostKeys(silent);
+  const unreachable = nodes.filter(({ name }) => !keys.has(name));
+  if (unreachable.length > 0 && wished.ssh.require_host_keys) throw unseenHostKeys(unreachable);
   if ((await askPerson(questionText(nodes, keys)))?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: 'nothing was changed: the host keys of new control planes were not confirmed',
-    fix: `declare the key that ${fingerprintCommand} prints on the server, as ssh.host_key of the node`,
+    fix: `set ssh.host_key of the node to the key that ${fingerprintCommand} prints on the server`,
     remedy: 'never',
   });
 }
@@ -53,7 +53,7 @@ async function shownHostKeys(
   const known = await seenHostKeys(session, cluster, nodes);
   if (known.size === nodes.length) return known;
   stderr.write(`${cluster}: asking new control planes for their SSH host keys\n`);
-  // The worker contacts these servers when it plans for them, and pins the keys. Later only these keys are accepted.
+  // Requesting a plan makes the worker contact these servers and pin their host keys. From then on, only the pinned keys are accepted.
   await askPlan(await session.temporal(), { cluster, text }).catch(() => undefined);
   return seenHostKeys(session, cluster, nodes);
 }
@@ -73,12 +73,12 @@ export async function seenHostKeys(
   );
 }
 
-/** Lines that declare the host keys, each with its node's name as a comment. Pure. */
+/** Returns YAML lines that declare the host keys. Each line ends with its node's name as a comment. */
 export function hostKeyLines(keys: ReadonlyMap<string, string>): string[] {
   return [...keys].map(([node, key]) => `    ssh: { host_key: "${key}" } # ${node}`);
 }
 
-/** Pure. */
+/** The prompt that asks a person to confirm the host keys. */
 export function questionText(nodes: NodeDeclaration[], keys: ReadonlyMap<string, string>): string {
   const lines = nodes.map(
     ({ name, address }) =>
@@ -92,29 +92,29 @@ Are they right? Type yes to go on: `;
 
 const namesOf = (nodes: NodeDeclaration[]): string => nodes.map(({ name }) => name).join(', ');
 
-const unaskedText = (nodes: NodeDeclaration[]): string =>
+const trustOnFirstUseText = (nodes: NodeDeclaration[]): string =>
   `new control planes declare no ssh.host_key, so the first host key that each presents is trusted: ${namesOf(nodes)}`;
 
-function unseenHostKeys(silent: NodeDeclaration[]): CkeError {
+function unseenHostKeys(unreachable: NodeDeclaration[]): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `nothing was changed: ssh.require_host_keys is true, and nobody has seen the SSH host keys of ${namesOf(silent)}`,
+    message: `nothing was changed: ssh.require_host_keys is true, and nobody has seen the SSH host keys of ${namesOf(unreachable)}`,
     got: 'no answer by SSH',
-    fix: `repeat the command when they answer, or declare the key that ${fingerprintCommand} prints there, as ssh.host_key of the node`,
+    fix: `repeat the command when the servers answer, or set ssh.host_key of each node to the key that ${fingerprintCommand} prints on it`,
     remedy: 'never',
   });
 }
 
 function hostKeysRequired(nodes: NodeDeclaration[], keys: ReadonlyMap<string, string>): CkeError {
-  const silent = nodes.filter(({ name }) => !keys.has(name));
+  const unreachable = nodes.filter(({ name }) => !keys.has(name));
   return new CkeError({
     code: 'InvalidRequest',
     message: [
       `nothing was changed: ssh.require_host_keys is true, and new control planes have no ssh.host_key: ${namesOf(nodes)}`,
       ...hostKeyLines(keys),
     ].join('\n'),
-    ...(silent.length > 0 && { got: `no answer by SSH from ${namesOf(silent)}` }),
-    fix: `compare the keys on the console of each server (${fingerprintCommand}), and add these lines to their nodes`,
+    ...(unreachable.length > 0 && { got: `no answer by SSH from ${namesOf(unreachable)}` }),
+    fix: `compare the keys on the console of each server (${fingerprintCommand}), and add each line above to its node in the declaration`,
     remedy: 'never',
   });
 }

@@ -7,11 +7,14 @@ export function withFlagsInFront(program: Command): Command {
     .option('--config <file>', 'settings of the manager')
     .option('-c, --cluster <name>', 'which cluster')
     .addOption(new Option('-o, --output <format>', 'how to print').choices(outputFormats))
-    .hook('preAction', (_, command) => passOn(command));
+    .hook('preAction', (_, command) => inheritFlags(command));
 }
 
-/** A flag after the command wins. Commands that need no manager accept these flags, too, because an alias may set them for all commands. */
-function passOn(command: Command): void {
+/**
+ * Copies flags given before the command to the command itself. If a flag is also given after the command, that value wins. Every command
+ * accepts `--config`, even if it needs no settings, because a shell alias may add this flag to all commands.
+ */
+function inheritFlags(command: Command): void {
   for (let before = command.parent; before !== null; before = before.parent) {
     for (const { long, name } of given(before)) {
       const has = command.options.some((option) => option.attributeName() === name);

@@ -5,7 +5,10 @@ import { ensureSchedules } from './schedules.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** Sets up the parts of a generated declaration that a worker can't: add-on manifests and Temporal schedules. */
+/**
+ * Stores the add-on manifests and sets up the Temporal schedules for a declaration that was generated from an inventory. The client does
+ * this because a worker can't.
+ */
 export async function followDeclaration(session: Session, declaration: Declaration): Promise<void> {
   const addons = await prepareAddons(session, declaration);
   await addons.store(operatorName(session));

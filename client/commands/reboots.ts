@@ -22,7 +22,7 @@ export async function listReboots(session: Session, options: Options): Promise<v
   await warnOfPause(session, cluster, 'reboot');
 }
 
-/** `cke-client reboot wait`: waits until none of the nodes is in the queue. Exit code 1 when one of the reboots was cancelled. */
+/** `cke-client reboot wait`: waits until the nodes have left the reboot queue. Exits with 1 if any of the reboots was cancelled. */
 export async function waitForReboots(session: Session, names: string[], options: ClusterOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const known = names.length > 0 ? names : (await rebootsOf(session, cluster)).map(({ node }) => node);
@@ -30,20 +30,23 @@ export async function waitForReboots(session: Session, names: string[], options:
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
 
-/** `cke-client reboot cancel`: the nodes accept pods again. A machine that has already received the reboot command still reboots. */
+/**
+ * `cke-client reboot cancel`: cancels the reboots, so the nodes accept pods again. A machine that has already received the reboot command
+ * still reboots.
+ */
 export async function cancelReboots(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   const cancelled: string[] = [];
   for (const node of names) {
     if ((await session.store().reboots.get(cluster, node)) !== undefined) cancelled.push(node);
-    // The workflow is cancelled before the record is deleted, so that commands that wait for the reboot see the cancellation.
+    // Cancel the workflow before deleting the record, so that a command waiting for this reboot sees the cancellation.
     await client.workflow.getHandle(rebootWorkflowId(cluster, node)).cancel().catch(unlessGone);
     await session.store().reboots.cancel(cluster, node);
   }
   await tellEntity(session, cluster, `${operatorName(session)} cancelled reboots`);
   const asText = () =>
-    cancelled.length === 0 ? 'none of them was to be rebooted' : `cancelled: ${cancelled.join(', ')}`;
+    cancelled.length === 0 ? 'none of these nodes was queued for a reboot' : `cancelled: ${cancelled.join(', ')}`;
   print({ data: { cluster, cancelled }, format: options.output, asText });
 }
 
@@ -59,7 +62,7 @@ function rebootsText(reboots: RebootView[], now: number): string {
   return table({ columns: ['node', 'stage', 'by', 'asked', 'because'], rows });
 }
 
-/** Prints the progress to standard error. Returns the nodes whose reboot was cancelled. */
+/** Waits for the reboots and prints their progress to standard error. Returns the nodes whose reboot was cancelled. */
 export async function untilRebooted(session: Session, cluster: string, nodes: string[]): Promise<string[]> {
   return untilNoneIsLeft({
     session,

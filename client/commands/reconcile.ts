@@ -13,7 +13,7 @@ import { stdout, stderr } from '../terminal.ts';
 
 type ReconcileOptions = ClusterOptions & OutputOptions & WaitOptions;
 
-/** `cke-client reconcile`: reconciles now, without waiting for the interval. Exit code 0 if converged, else 3. */
+/** `cke-client reconcile`: reconciles now, without waiting for the interval. Exits with 0 if the cluster has converged, else with 3. */
 export async function reconcile(session: Session, options: ReconcileOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const requestedBy = operatorName(session);
@@ -27,7 +27,7 @@ export async function reconcile(session: Session, options: ReconcileOptions): Pr
   });
 }
 
-interface Requested {
+interface ReconcileCall {
   session: Session;
   cluster: string;
   request: ReconcileRequest;
@@ -35,28 +35,28 @@ interface Requested {
   output: OutputOptions['output'];
 }
 
-/** Asks the entity to reconcile. With `wait`, shows progress and prints the report. */
-export async function requestAndFollow({ session, cluster, request, ...rest }: Requested): Promise<ExitCode> {
+/** Requests a reconcile from the cluster's workflow. With `wait`, shows progress and prints the report. */
+export async function requestAndFollow({ session, cluster, request, ...rest }: ReconcileCall): Promise<ExitCode> {
   return followTicket({ session, cluster, ...rest, ticket: await requestTicket(session, { cluster, request }) });
 }
 
-/** Asks the entity to reconcile, and returns the ticket. */
+/** Requests a reconcile from the cluster's workflow. Returns a ticket: the number by which the request can be followed. */
 export async function requestTicket(
   session: Session,
-  { cluster, request }: Pick<Requested, 'cluster' | 'request'>,
+  { cluster, request }: Pick<ReconcileCall, 'cluster' | 'request'>,
 ): Promise<number> {
   const onNoWorker = (message: string) => void stderr.write(`${message}\n`);
   return askToReconcile(await session.temporal(), { cluster, request, onNoWorker });
 }
 
-interface Followed extends Omit<Requested, 'request'> {
+interface TicketToFollow extends Omit<ReconcileCall, 'request'> {
   ticket: number;
 }
 
-/** With `wait`, shows progress until a ticket is done, and prints the report. */
-export async function followTicket({ session, cluster, ticket, wait, output }: Followed): Promise<ExitCode> {
+/** With `wait`, shows progress until the reconcile request with this ticket number is done, and prints the report. */
+export async function followTicket({ session, cluster, ticket, wait, output }: TicketToFollow): Promise<ExitCode> {
   if (wait === 'return') {
-    print({ data: { cluster, ticket }, format: output, asText: () => askedText(cluster, ticket) });
+    print({ data: { cluster, ticket }, format: output, asText: () => requestedText(cluster, ticket) });
     return exitCodes.ok;
   }
   const following = await follow(await session.temporal(), cluster, ticket);
@@ -67,8 +67,8 @@ export async function followTicket({ session, cluster, ticket, wait, output }: F
   return exitCodeOf(report);
 }
 
-function askedText(cluster: string, ticket: number): string {
-  return `asked for (ticket ${ticket}).\nNext: cke-client status --watch --cluster ${cluster}`;
+function requestedText(cluster: string, ticket: number): string {
+  return `reconcile requested (ticket ${ticket}).\nNext: cke-client status --watch --cluster ${cluster}`;
 }
 
 function nextText(outcome: string, took: number): string {

@@ -22,10 +22,10 @@ export async function askForRepairs(session: Session, names: string[], options: 
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
   const { operation } = options;
-  const machineType = typeOf(declaration, options);
+  const machineType = chooseMachineType(declaration, options);
   const machines = [...new Set(names.map((name) => machineOf(declaration, name)))];
   const before = await repairsOf(session, cluster);
-  // Checked before any request is made: a new workflow would replace the workflow that follows the unfinished repair.
+  // Check for conflicts with unfinished repairs before starting any workflow: a new workflow replaces the machine's current one.
   for (const one of before.filter((known) => machines.includes(known.machine) && !isOver(known)))
     demandSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();
@@ -33,12 +33,13 @@ export async function askForRepairs(session: Session, names: string[], options: 
   for (const machine of machines) await startRepair(client, { cluster, machine, operation, machineType, by });
   await warnOfPause(session, cluster, 'repair');
   if (options.wait === true) await untilRepaired(session, { cluster, machines, before });
-  const said = options.wait === true ? 'repaired' : 'to be repaired';
-  const asText = () => `${cluster}: ${said}: ${machines.join(', ')}\nNext: cke-client repair list --cluster ${cluster}`;
+  const outcome = options.wait === true ? 'repaired' : 'to be repaired';
+  const asText = () =>
+    `${cluster}: ${outcome}: ${machines.join(', ')}\nNext: cke-client repair list --cluster ${cluster}`;
   print({ data: { cluster, machines, operation, machineType, by }, format: options.output, asText });
 }
 
-/** Starts the campaign, which records the request. */
+/** Starts the repair workflow. The workflow itself records the repair request. */
 export const startRepair = (client: Client, order: RepairOrder) =>
   startCampaign<RepairOrder, RepairProgress>(client, 'repairNode', {
     cluster: order.cluster,
@@ -53,7 +54,7 @@ function machineOf(declaration: Declaration, name: string): string {
   return isIP(name) === 0 ? declaredNode(declaration, name).name : machineName(declaration, name);
 }
 
-function typeOf({ name, repair }: Declaration, { operation, machineType }: AddOptions): string {
+function chooseMachineType({ name, repair }: Declaration, { operation, machineType }: AddOptions): string {
   const procedures = (repair?.repair_procedures ?? []).filter(({ repair_operations: operations }) =>
     operations.some((one) => one.operation === operation),
   );

@@ -21,7 +21,7 @@ export async function listRepairs(session: Session, options: Options): Promise<v
   await warnOfPause(session, cluster, 'repair');
 }
 
-/** `cke-client repair wait`: waits until the repairs are finished. Fails when one of them has failed. */
+/** `cke-client repair wait`: waits until the repairs are finished. Fails if any repair has failed. */
 export async function waitForRepairs(session: Session, names: string[], options: ClusterOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -31,7 +31,7 @@ export async function waitForRepairs(session: Session, names: string[], options:
   await untilRepaired(session, { cluster, machines, before: [] });
 }
 
-/** `cke-client repair cancel`: no further command runs, and the node accepts pods again. */
+/** `cke-client repair cancel`: cancels the repairs. No further repair command runs, and the nodes accept pods again. */
 export async function cancelRepairs(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -41,19 +41,19 @@ export async function cancelRepairs(session: Session, names: string[], options: 
   for (const name of names) {
     const address = machineAddress(declaration, name);
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
-    // The record is cancelled first. Otherwise the cancelled workflow would cancel the repair itself, and this command would have no entry
-    // to report.
+    // Cancel the stored repair before its workflow. A cancelled workflow also cancels the stored repair, so in the opposite order this
+    // command could find nothing left to cancel and report.
     const ended = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(unlessGone);
     if (ended !== undefined) cancelled.push(name);
   }
   await tellEntity(session, cluster, `${by} cancelled repairs`);
   const asText = () =>
-    cancelled.length === 0 ? 'none of them was to be repaired' : `cancelled: ${cancelled.join(', ')}`;
+    cancelled.length === 0 ? 'none of these machines was queued for a repair' : `cancelled: ${cancelled.join(', ')}`;
   print({ data: { cluster, cancelled }, format: options.output, asText });
 }
 
-/** `cke-client repair delete`: deletes the entries of finished repairs, so that an inventory may request them again. */
+/** `cke-client repair delete`: deletes the entries of finished repairs, so that the machine inventory may request these repairs again. */
 export async function deleteRepairs(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -63,7 +63,7 @@ export async function deleteRepairs(session: Session, names: string[], options: 
     const entry = await session.store().repairs.delete(cluster, machineAddress(declaration, name));
     if (entry !== undefined) deleted.push(name);
   }
-  const asText = () => (deleted.length === 0 ? 'none of them has a finished repair' : `deleted: ${deleted.join(', ')}`);
+  const asText = () => (deleted.length === 0 ? 'no finished repair to delete' : `deleted: ${deleted.join(', ')}`);
   print({ data: { cluster, deleted }, format: options.output, asText });
 }
 
@@ -88,15 +88,18 @@ function repairsText(repairs: RepairView[], now: number): string {
   return table({ columns: ['machine', 'operation', 'stage', 'by', 'asked', 'because'], rows });
 }
 
-interface Awaited {
+interface AwaitedRepairs {
   cluster: string;
   machines: string[];
-  /** The queue's entries before the request, used to ignore the results of earlier repairs. */
+  /** The repair queue as it was before the request. Results of repairs that are listed here are ignored. */
   before: RepairView[];
 }
 
-/** Prints the progress to standard error. @throws CkeError NotHealthy when a repair has failed or was cancelled */
-export async function untilRepaired(session: Session, { cluster, machines, before }: Awaited): Promise<void> {
+/**
+ * Waits for the repairs and prints their progress to standard error.
+ * @throws CkeError NotHealthy when a repair has failed or was cancelled
+ */
+export async function untilRepaired(session: Session, { cluster, machines, before }: AwaitedRepairs): Promise<void> {
   const isOld = (one: RepairView) =>
     isOver(one) && before.some((old) => old.address === one.address && old.at === one.at);
   const current = async () => (await repairsOf(session, cluster)).filter((one) => !isOld(one));

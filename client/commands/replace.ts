@@ -29,11 +29,11 @@ type ReplaceOptions = ClusterOptions &
 
 const pollMilliseconds = 500;
 
-/** `cke-client replace OLD --with ADDRESS`: replaces a node by another machine. Exit codes are those of `reconcile --wait`. */
+/** `cke-client replace OLD --with ADDRESS`: replaces a node with another machine. Exit codes are the same as for `reconcile --wait`. */
 export async function replace(session: Session, old: string, options: ReplaceOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
-  const input = await judged(session, { cluster, old, options });
+  const input = await prepareReplacement(session, { cluster, old, options });
   const { replacement, by } = input;
   const handle = await startCampaign<ReplaceNode, ReplacementProgress>(client, 'replaceNode', {
     cluster,
@@ -42,13 +42,13 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
     summary: `replace ${old} with ${replacement}`,
   });
   for (;;) {
-    const { stage = 'checking', revision } = await unlessSilent(handle.query(replacementProgress));
+    const { stage = 'checking', revision } = await emptyIfUnavailable(handle.query(replacementProgress));
     if (stage !== 'checking') {
-      stderr.write(`${cluster}: ${replacement} takes the place of ${old}, declaration revision ${revision}\n`);
-      stderr.write(`${cluster}: change your own file in the same way, or applying it will undo the replacement\n`);
+      stderr.write(`${cluster}: ${replacement} replaces ${old} in declaration revision ${revision}\n`);
+      stderr.write(`${cluster}: make the same change in your file; otherwise the next apply undoes the replacement\n`);
       break;
     }
-    const { status } = await unlessSilent(handle.describe());
+    const { status } = await emptyIfUnavailable(handle.describe());
     if (status !== undefined && status.name !== 'RUNNING') await handle.result();
     await sleep(pollMilliseconds);
   }
@@ -62,8 +62,8 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
   });
 }
 
-/** Returns `{}` while a worker or a server is briefly down, so that the caller asks again. The campaign continues without this command. */
-async function unlessSilent<T>(answer: Promise<T>): Promise<Partial<T>> {
+/** Returns `{}` while a worker or a server is briefly down, so that the caller polls again. The replacement workflow is not affected. */
+async function emptyIfUnavailable<T>(answer: Promise<T>): Promise<Partial<T>> {
   try {
     return await answer;
   } catch (error) {
@@ -72,8 +72,8 @@ async function unlessSilent<T>(answer: Promise<T>): Promise<Partial<T>> {
   }
 }
 
-/** The changed declaration, after all rules were checked. @throws CkeError DeclarationRefused with every problem */
-async function judged(
+/** Replaces the node in the declaration's text and validates the change. @throws CkeError DeclarationRefused, which lists every problem */
+async function prepareReplacement(
   session: Session,
   { cluster, old, options }: { cluster: string; old: string; options: ReplaceOptions },
 ): Promise<ReplaceNode> {
@@ -90,18 +90,18 @@ async function judged(
   };
   const text = replaceNodeText(change);
   const file = 'the changed declaration';
-  const is = declaredBy(cluster, before);
+  const accepted = declaredBy(cluster, before);
   const wished = judgeEdit({ cluster, latest: before, text });
-  const problems = await changeProblems(session, { accepted: is, wished });
+  const problems = await changeProblems(session, { accepted, wished });
   if (problems.length > 0)
     throw new CkeError({
       code: 'DeclarationRefused',
-      message: [`${old} is not replaced`, ...problems.map((problem) => problemText(problem, file))].join('\n\n'),
+      message: [`cannot replace ${old}`, ...problems.map((problem) => problemText(problem, file))].join('\n\n'),
       fix: 'nothing was changed; cke-client status shows the members',
       remedy: 'never',
     });
   await warnOfStandstill(session, cluster, text);
-  await confirmHostKeys(session, { text, wished, accepted: is, answer: options.yes ? 'yes' : 'ask' });
+  await confirmHostKeys(session, { text, wished, accepted, answer: options.yes ? 'yes' : 'ask' });
   return {
     cluster,
     old,

@@ -14,14 +14,17 @@ import { tellEntity } from './pause.ts';
 
 type DeleteOptions = ClusterOptions & OutputOptions & { file?: string[] };
 
-/** `cke-client resource delete`: deletes definitions. The applied objects are deleted by reconcile, some only after an approval. */
+/**
+ * `cke-client resource delete`: deletes stored resource definitions. The next reconcile deletes the objects from the cluster. Some objects
+ * are deleted only after an approval.
+ */
 export async function deleteResources(
   session: Session,
   kind: string | undefined,
   name: string | undefined,
   options: DeleteOptions,
 ): Promise<void> {
-  const choose = await choice({ kind, name }, options);
+  const choose = await resourceSelector({ kind, name }, options);
   const cluster = await chosenCluster(session, options);
   const { resources } = session.store();
   const defined = await resources.definitions(cluster);
@@ -33,8 +36,8 @@ export async function deleteResources(
   print({ data: { cluster, removed: remove }, format: options.output, asText: () => deletedText(cluster, remove) });
 }
 
-/** The defined resources that the arguments or files name. */
-async function choice(
+/** Returns a function that selects, from the defined resources, the ones named by the arguments or by the files. */
+async function resourceSelector(
   { kind, name }: { kind: string | undefined; name: string | undefined },
   { file }: DeleteOptions,
 ): Promise<(defined: ResourceKey[]) => ResourceKey[]> {
@@ -45,16 +48,16 @@ async function choice(
   if (file === undefined && kind !== undefined && name !== undefined) return (defined) => [meant(defined, kind, name)];
   throw new CkeError({
     code: 'InvalidRequest',
-    message: 'delete needs a kind and a name, or --file, and not both',
+    message: 'delete needs a kind and a name, or --file, but not both',
     fix: 'cke-client resource delete KIND [NAMESPACE/]NAME',
     remedy: 'never',
   });
 }
 
 function deletedText(cluster: string, removed: ResourceKey[]): string {
-  const asked = removed.some(takesMoreAlong)
+  const approvalHint = removed.some(takesMoreAlong)
     ? `cke-client status --cluster ${cluster} shows what waits for approval`
     : '';
-  const next = asked === '' ? `cke-client resource list --cluster ${cluster}` : asked;
+  const next = approvalHint === '' ? `cke-client resource list --cluster ${cluster}` : approvalHint;
   return [...removed.map((key) => `- ${describeResource(key)}`), `Next: ${next}`].join('\n');
 }

@@ -11,7 +11,10 @@ import { stderr } from '../terminal.ts';
 
 type DiffOptions = ClusterOptions & OutputOptions & SourceOptions & { prune?: true };
 
-/** `cke-client resource diff`: shows what `set` would change in the definitions. Exit code 0 if nothing would change, else 2. */
+/**
+ * `cke-client resource diff`: shows what `resource set` would change in the stored definitions. Exits with 0 if nothing would change, else
+ * with 2.
+ */
 export async function diffResources(session: Session, sources: string[], options: DiffOptions): Promise<ExitCode> {
   const { objects: wishes, notes } = await readSources(givenSources(sources, options));
   for (const note of notes) stderr.write(`note: ${note}\n`);
@@ -32,5 +35,5 @@ function diffText({ created, changed, unchanged, others }: ResourceChanges): str
     ]),
     ...others.map((key) => `- ${describeResource(key)}`),
   ];
-  return lines.length > 0 ? lines.join('\n') : `nothing would change (${unchanged.length} as before)`;
+  return lines.length > 0 ? lines.join('\n') : `nothing would change (${unchanged.length} unchanged)`;
 }

@@ -6,7 +6,7 @@ import type { Session } from '../session.ts';
 
 type GetOptions = ClusterOptions & OutputOptions;
 
-/** `cke-client resource get`: prints a stored definition, without the data of a Secret, which are in Vault. */
+/** `cke-client resource get`: prints a stored definition. A Secret is printed without its data, which is kept in Vault. */
 export async function getResource(session: Session, kind: string, name: string, options: GetOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const defined = await session.store().resources.definitions(cluster);

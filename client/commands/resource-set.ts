@@ -18,8 +18,8 @@ import { stderr } from '../terminal.ts';
 type SetOptions = ClusterOptions & OutputOptions & SourceOptions & WaitOptions & { prune?: true };
 
 /**
- * `cke-client resource set`: stores definitions, which reconcile applies at once and maintains. Exit code 0 once they are stored. With
- * --wait, exit code 3 if not all were applied.
+ * `cke-client resource set`: stores resource definitions. A reconcile applies them at once, and later reconciles keep them applied.
+ * Exits with 0 once the definitions are stored. With --wait, exits with 3 if any definition was not applied.
  */
 export async function setResources(session: Session, sources: string[], options: SetOptions): Promise<ExitCode> {
   const { objects: wishes, notes } = await readSources(givenSources(sources, options));
@@ -30,14 +30,14 @@ export async function setResources(session: Session, sources: string[], options:
   const changes = await compare(session, { cluster, wishes, stored });
   const by = operatorName(session);
   const remove = options.prune ? changes.others : [];
-  const stores = await storeDefinitions(session, { cluster, wishes, stored, changes, remove, by });
-  const because = `${by} set ${count(stores, 'resource')}`;
+  const storedCount = await storeDefinitions(session, { cluster, wishes, stored, changes, remove, by });
+  const because = `${by} set ${count(storedCount, 'resource')}`;
   if (options.wait) {
     stderr.write(`${cluster}: ${summary(changes, remove)}\n`);
     const request = { requestedBy: by, because };
     return requestAndFollow({ session, cluster, request, wait: 'wait', output: options.output });
   }
-  if (stores > 0) await tellEntity(session, cluster, because);
+  if (storedCount > 0) await tellEntity(session, cluster, because);
   print({
     data: { cluster, ...changes, removed: remove },
     format: options.output,
@@ -52,10 +52,10 @@ function asText(cluster: string, changes: ResourceChanges, removed: ResourceKey[
     ...changes.changed.map(({ key }) => `~ ${describeResource(key)}`),
     ...removed.map((key) => `- ${describeResource(key)}`),
   ];
-  const told = lines.length > 20 ? [...lines.slice(0, 20), `  and ${lines.length - 20} more`] : lines;
-  return [...told, `${summary(changes, removed)}. Next: cke-client resource list --cluster ${cluster}`].join('\n');
+  const shown = lines.length > 20 ? [...lines.slice(0, 20), `  and ${lines.length - 20} more`] : lines;
+  return [...shown, `${summary(changes, removed)}. Next: cke-client resource list --cluster ${cluster}`].join('\n');
 }
 
 function summary({ created, changed, unchanged }: ResourceChanges, removed: ResourceKey[]): string {
-  return `${created.length} new, ${changed.length} changed, ${unchanged.length} as before, ${removed.length} no longer defined`;
+  return `${created.length} new, ${changed.length} changed, ${unchanged.length} unchanged, ${removed.length} no longer defined`;
 }

@@ -7,25 +7,27 @@ import { tellEntity } from './pause.ts';
 
 type ResumeOptions = ClusterOptions & OutputOptions & { node?: string };
 
-/** `cke-client resume`: deletes a pause, and wakes the entity. */
+/** `cke-client resume`: ends the pause of a cluster or of a node, and wakes the cluster's workflow. */
 export async function resumeClusterOrNode(session: Session, options: ResumeOptions): Promise<void> {
-  return options.node === undefined ? resume(session, options) : giveBack(session, { ...options, node: options.node });
+  return options.node === undefined
+    ? resume(session, options)
+    : resumeNode(session, { ...options, node: options.node });
 }
 
 async function resume(session: Session, options: ResumeOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const store = session.store();
-  const standing = await store.pauses.get(cluster);
+  const pause = await store.pauses.get(cluster);
   await store.pauses.clear(cluster);
-  if (standing !== undefined) await tellEntity(session, cluster, `${operatorName(session)} resumed it`);
+  if (pause !== undefined) await tellEntity(session, cluster, `${operatorName(session)} resumed it`);
   const asText = () =>
-    standing === undefined
-      ? `${cluster}: it was not paused.`
-      : `${cluster}: resumed (it was paused by ${standing.by}: ${standing.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
-  print({ data: { cluster, ...(standing && { was: standing }) }, format: options.output, asText });
+    pause === undefined
+      ? `${cluster} was not paused.`
+      : `${cluster}: resumed (it was paused by ${pause.by}: ${pause.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
+  print({ data: { cluster, ...(pause && { was: pause }) }, format: options.output, asText });
 }
 
-async function giveBack(session: Session, options: ResumeOptions & { node: string }): Promise<void> {
+async function resumeNode(session: Session, options: ResumeOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node } = options;
   const was = await session.store().leases.release(cluster, node);

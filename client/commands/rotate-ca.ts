@@ -32,7 +32,7 @@ type RotateOptions = ClusterOptions &
 
 const pollMilliseconds = 1000;
 
-/** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exit code 0 when done. */
+/** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exits with 0 when the rotation is done. */
 export async function rotateCa(session: Session, of: Rotatable, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -40,25 +40,25 @@ export async function rotateCa(session: Session, of: Rotatable, options: RotateO
   if (!open) demandRotatable(declaration, of);
   if (!open && options.rollback) throw nothingToRollBack(cluster, of);
   const policy = (await session.store().approvals.policy(cluster)) ?? declaration.approvals;
-  // The approval of another person is requested by the campaign itself.
-  const wantsYes = policy.required_for.includes('certificate-authority-rotation') && !policy.by_another_person;
-  if (!open && wantsYes && !options.yes) await demandYes(cluster, of);
+  // If the policy requires approval by a second person, the rotation workflow requests that approval, so this command does not prompt.
+  const needsConfirmation = policy.required_for.includes('certificate-authority-rotation') && !policy.by_another_person;
+  if (!open && needsConfirmation && !options.yes) await demandYes(cluster, of);
   const client = await session.temporal();
   await demandWorker(client);
-  const handle = await campaign(client, { cluster, of, wish: wishOf(session, options) });
-  if (open) await tell(session, handle, options);
+  const handle = await startOrJoinRotation(client, { cluster, of, wish: rotationChoices(session, options) });
+  if (open) await sendOptionsToRotation(session, handle, options);
   return follow(handle, { cluster, of, options });
 }
 
-function wishOf(session: Session, { without, restartPods, leavePods }: RotateOptions) {
+function rotationChoices(session: Session, { without, restartPods, leavePods }: RotateOptions) {
   const pods: PodPolicy | undefined = restartPods ? 'restart' : leavePods ? 'leave' : undefined;
   return { by: operatorName(session), without, ...(pods && { pods }) };
 }
 
 type Handle = CampaignHandle<RotateAuthority, RotationProgress>;
 
-/** The running campaign, or a new one, which continues at the recorded stage. */
-function campaign(client: Client, input: RotateAuthority): Promise<Handle> {
+/** Returns the running rotation workflow, or starts one. A new workflow continues at the recorded stage. */
+function startOrJoinRotation(client: Client, input: RotateAuthority): Promise<Handle> {
   const { cluster, of } = input;
   return startCampaign(client, 'rotateAuthority', {
     cluster,
@@ -69,24 +69,24 @@ function campaign(client: Client, input: RotateAuthority): Promise<Handle> {
   });
 }
 
-async function tell(session: Session, handle: Handle, options: RotateOptions): Promise<void> {
-  const wish = wishOf(session, options);
+async function sendOptionsToRotation(session: Session, handle: Handle, options: RotateOptions): Promise<void> {
+  const wish = rotationChoices(session, options);
   if (!options.rollback && wish.pods === undefined && wish.without.length === 0) return;
   await handle.executeUpdate(directRotation, { args: [{ ...wish, ...(options.rollback && { turn: 'back' }) }] });
 }
 
-interface Following {
+interface FollowedRotation {
   cluster: string;
   of: Rotatable;
   options: RotateOptions;
 }
 
 /** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while servers are down. */
-async function follow(handle: Handle, { cluster, of, options }: Following): Promise<ExitCode> {
+async function follow(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
   const detached = interruption();
   let last = '';
   while (!detached.aborted) {
-    const seen = await lookOnce(handle);
+    const seen = await pollRotation(handle);
     const line = seen.progress === undefined ? last : rotationLine(of, seen.progress);
     if (line !== last) stderr.write(`${line}\n`);
     last = line;
@@ -101,11 +101,13 @@ async function follow(handle: Handle, { cluster, of, options }: Following): Prom
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
-  stderr.write(`Detached. It goes on; look again with: cke-client certificates rotate-ca ${of} --cluster ${cluster}\n`);
+  stderr.write(
+    `Detached. The rotation continues; to follow it again, run: cke-client certificates rotate-ca ${of} --cluster ${cluster}\n`,
+  );
   return exitCodes.detached;
 }
 
-async function lookOnce(handle: Handle): Promise<{ state: 'running' | 'ended'; progress?: RotationProgress }> {
+async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended'; progress?: RotationProgress }> {
   try {
     const { status } = await handle.describe();
     if (status.name !== 'RUNNING') return { state: 'ended' };
@@ -116,7 +118,7 @@ async function lookOnce(handle: Handle): Promise<{ state: 'running' | 'ended'; p
   }
 }
 
-/** Also true for a rotation that can't begin yet: such a rotation reports why, and begins by itself later. */
+/** Whether the rotation has begun, or has reported why it can't begin yet. In the second case it begins automatically later. */
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
 /** Suggests `status`, because repeating `rotate-ca` after this rotation has ended would begin another rotation. */
@@ -124,17 +126,17 @@ const begunText = (cluster: string, of: Rotatable) =>
   `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 
 /**
- * The result, and a reminder of what the rotation can't update: people's kubeconfigs, and webhook certificates that people issued
- * themselves.
+ * Formats the result. Adds a reminder about credentials that the rotation can't update: users' kubeconfigs, and webhook certificates that
+ * users issued themselves.
  */
 function endText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
   const { from, to, direction } = progress;
   const done = direction === 'back' ? `${of} is rolled back to ${to}` : `${of} is rotated from ${from} to ${to}`;
   const people =
     of === 'kubernetes'
-      ? ['', `Kubeconfigs made before have the old CA: give people new ones with: cke-client kubeconfig -c ${cluster}`]
+      ? ['', `Existing kubeconfigs contain the old CA. Issue new ones with: cke-client kubeconfig -c ${cluster}`]
       : of === 'kubernetes-webhook'
-        ? ['', 'Certificates of admission webhooks and their caBundle that you made yourself: issue new ones']
+        ? ['', 'If you issued certificates for admission webhooks yourself, reissue them and update their caBundle']
         : [];
   return [done, ...people].join('\n');
 }
@@ -143,7 +145,7 @@ function nothingToRollBack(cluster: string, of: Rotatable): CkeError {
   return new CkeError({
     code: 'RotationRefused',
     message: `${of} of ${cluster} is not being rotated: there is nothing to roll back`,
-    fix: `to have another CA again: cke-client certificates rotate-ca ${of}`,
+    fix: `to replace the current CA, start a new rotation: cke-client certificates rotate-ca ${of}`,
     remedy: 'never',
   });
 }
@@ -153,7 +155,7 @@ async function demandYes(cluster: string, of: Rotatable): Promise<void> {
   if ((await askPerson(`${of} of ${cluster} gets a new CA. Type yes to go on: `)) === 'yes') return;
   throw new CkeError({
     code: 'RotationRefused',
-    message: `the declaration wants a person's yes for certificate-authority-rotation`,
+    message: `the declaration requires a person's confirmation for certificate-authority-rotation`,
     fix: `cke-client certificates rotate-ca ${of} --yes`,
     remedy: 'never',
   });

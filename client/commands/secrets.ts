@@ -22,11 +22,14 @@ const pollMilliseconds = 1000;
 interface SecretsSituation {
   cluster: string;
   encryption?: EncryptionRecord;
-  /** What the key change waits for; absent when no change is running, or when no worker answers. */
+  /** The reason why the key change is waiting. Absent if no change is running, or if no worker answers. */
   because?: string;
 }
 
-/** `cke-client secrets status`: reads the record, so it works while Temporal, Vault or the cluster is down. */
+/**
+ * `cke-client secrets status`: reads the encryption record from the management etcd, so it works while Temporal, Vault or the cluster is
+ * down.
+ */
 export async function showEncryption(session: Session, options: SecretsOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   print({ data: await situationOf(session, cluster), format: options.output, asText });
@@ -34,17 +37,17 @@ export async function showEncryption(session: Session, options: SecretsOptions):
 
 async function situationOf(session: Session, cluster: string): Promise<SecretsSituation> {
   const encryption = (await session.store().encryption.get(cluster))?.value;
-  const because = encryption?.change === undefined ? undefined : await askBecause(session, cluster);
+  const because = encryption?.change === undefined ? undefined : await queryWaitReason(session, cluster);
   return { cluster, ...(encryption && { encryption }), ...(because !== undefined && { because }) };
 }
 
-/** What the key change waits for. Undefined when no worker answers: then only the record is shown. */
-async function askBecause(session: Session, cluster: string): Promise<string | undefined> {
+/** Queries the key change workflow for the reason why it is waiting. Returns undefined if no worker answers. */
+async function queryWaitReason(session: Session, cluster: string): Promise<string | undefined> {
   try {
     const client = await session.temporal();
     const handle = client.workflow.getHandle(keyChangeWorkflowId(cluster));
     const { status } = await handle.describe();
-    if (status.name !== 'RUNNING') return 'its workflow does not run: cke-client secrets rotate-key goes on with it';
+    if (status.name !== 'RUNNING') return 'a restart of the key change workflow: run cke-client secrets rotate-key';
     return (await askProgress(handle)).because;
   } catch {
     return undefined;
@@ -53,7 +56,7 @@ async function askBecause(session: Session, cluster: string): Promise<string | u
 
 function asText({ cluster, encryption, because }: SecretsSituation): string {
   if (encryption === undefined)
-    return `${cluster}: Secrets are written with the key of cke-client init; it was never changed.`;
+    return `${cluster}: Secrets are written with the key that cke-client init created; the key was never changed.`;
   const { change } = encryption;
   if (change === undefined) return `${cluster}: Secrets are ${howWritten(encryption)}.`;
   const lines = [`${cluster}: ${encryption.settled.join(', ')} → ${change.to}, since ${change.since}, by ${change.by}`];
@@ -63,8 +66,8 @@ function asText({ cluster, encryption, because }: SecretsSituation): string {
 }
 
 /**
- * `cke-client secrets rotate-key`: encrypts Secrets with a new key of the declared provider. Ctrl-C only detaches; the same command shows
- * the progress again.
+ * `cke-client secrets rotate-key`: encrypts Secrets with a new key of the declared provider. Ctrl-C only detaches; repeat the command to
+ * follow the progress again.
  */
 export async function rotateKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
@@ -76,13 +79,13 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
     input: { cluster, by: operatorName(session) },
     summary: `${cluster}: another key for Secrets`,
   });
-  const ended = options.wait ? await watched(session, { cluster, handle }) : await begun(handle);
+  const ended = options.wait ? await followKeyChange(session, { cluster, handle }) : await waitUntilRecorded(handle);
   print({ data: await situationOf(session, cluster), format: options.output, asText });
   return ended;
 }
 
-/** Waits until the change is recorded: from then on it continues without this command. */
-async function begun(handle: WorkflowHandle): Promise<ExitCode> {
+/** Waits until the key change is recorded. From then on, the change continues without this command. */
+async function waitUntilRecorded(handle: WorkflowHandle): Promise<ExitCode> {
   while ((await askProgress(handle)).stage === 'beginning') {
     await demandRunning(handle);
     await sleep(pollMilliseconds);
@@ -90,30 +93,32 @@ async function begun(handle: WorkflowHandle): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-/** Prints each stage and what it waits for, until the change is done. Ctrl-C only detaches. */
-async function watched(
+/** Prints each stage and any reason for waiting, until the key change is done. Ctrl-C only detaches. */
+async function followKeyChange(
   session: Session,
   { cluster, handle }: { cluster: string; handle: WorkflowHandle },
 ): Promise<ExitCode> {
   const detached = interruption();
-  let told = '';
+  let lastLine = '';
   while (!detached.aborted) {
     if ((await demandRunning(handle)) === 'completed') return exitCodes.ok;
     const { encryption, because } = await situationOf(session, cluster);
     const stage = encryption?.change === undefined ? 'beginning' : stageLine(encryption.change);
     const line = because === undefined || stage.includes(because) ? stage : `${stage} (${because})`;
-    if (line !== told) stderr.write(`${line}\n`);
-    told = line;
+    if (line !== lastLine) stderr.write(`${line}\n`);
+    lastLine = line;
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
-  stderr.write(`Detached. It goes on; look again with: cke-client secrets status --cluster ${cluster}\n`);
+  stderr.write(
+    `Detached. The key change continues; to check it, run: cke-client secrets status --cluster ${cluster}\n`,
+  );
   return exitCodes.detached;
 }
 
 const askProgress = (handle: Pick<WorkflowHandle, 'query'>): Promise<KeyChangeProgress> =>
   handle.query(keyChangeProgress);
 
-/** @throws the error with which the campaign failed */
+/** @throws the error with which the key change workflow failed */
 async function demandRunning(handle: WorkflowHandle): Promise<'running' | 'completed'> {
   const { status } = await handle.describe();
   if (status.name === 'RUNNING') return 'running';

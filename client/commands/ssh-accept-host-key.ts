@@ -11,8 +11,8 @@ import { tellEntity } from './pause.ts';
 type AcceptOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client ssh accept-host-key NODE KEY`: accepts the new host key of a reinstalled machine. Until then, nothing is changed on that
- * machine. The key has to come from the machine's console, not from the network.
+ * `cke-client ssh accept-host-key NODE KEY`: accepts the new host key of a reinstalled machine. Nothing is changed on that machine
+ * until its key is accepted. The operator has to read the key from the machine's console, not over the network.
  */
 export async function acceptHostKey(
   session: Session,
@@ -22,11 +22,11 @@ export async function acceptHostKey(
 ): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const node = declaredNode(await acceptedDeclaration(session, cluster), name);
-  if (node.ssh.host_key !== undefined) throw declared(name);
+  if (node.ssh.host_key !== undefined) throw hostKeyIsDeclared(name);
   const by = operatorName(session);
   const was = await session.store().hostKeys.accept(cluster, node.address, { key: key.trim(), by });
   await tellEntity(session, cluster, `${by} accepted another host key of ${name}`);
-  const asText = () => `${name} (${node.address}) is known by ${key.trim()} now.\nNext: cke-client status`;
+  const asText = () => `${name} (${node.address}) now has the trusted host key ${key.trim()}\nNext: cke-client status`;
   print({
     data: { cluster, node: name, key: key.trim(), ...(was !== undefined && { was }) },
     format: options.output,
@@ -34,7 +34,7 @@ export async function acceptHostKey(
   });
 }
 
-function declared(node: string): CkeError {
+function hostKeyIsDeclared(node: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the host key of ${node} is set in the declaration, and can only be changed there`,

@@ -22,8 +22,8 @@ import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 type RotateOptions = ClusterOptions & OutputOptions & VaultTokenOptions;
 
 /**
- * `cke-client ssh rotate-key`: replaces the SSH key for the nodes. Both keys are accepted until the new one works everywhere. A repeated
- * command continues where it stopped. Exit code 3 when a server needs a person.
+ * `cke-client ssh rotate-key`: replaces the SSH key for the nodes. The nodes accept the old and the new key until the new key works
+ * everywhere. Repeating the command resumes an interrupted rotation. Exits with 3 if an operator has to fix a server.
  */
 export async function rotateLoginKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
@@ -35,7 +35,7 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
     const record = { at: new Date().toISOString(), by: operatorName(session), change, fingerprint };
     await session.store().loginKeys.append(cluster, record);
   };
-  // Each step is recorded before it is done: a step may be recorded twice, but none is done without a record.
+  // Each step is recorded before it runs. So a step may be recorded twice, but no step runs without a record.
   const rotation = await rotateSshKey({
     stage: () => sshKeyStage(call),
     make: () => makeNextSshKey(call),
@@ -48,7 +48,7 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
   return rotation.state === 'done' ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Pure. */
+/** Formats the result of a key rotation for the terminal. */
 export function rotationText({ state, servers }: SshKeyRotation): string {
   const failed = servers.flatMap((one) => (one.state === 'failed' ? [`  ! ${one.because}`] : []));
   const own = servers.filter((one) => one.state === 'has a key of its own').map(({ server }) => server);
@@ -56,12 +56,12 @@ export function rotationText({ state, servers }: SshKeyRotation): string {
   const ends = {
     done: `The new key works on ${count(changed, 'server')}; the old key was removed from them.`,
     authorising: 'The old key is still in use and works on all servers. The new one does not work everywhere yet:',
-    withdrawing: 'The new key is used. The old one was not taken out everywhere:',
+    withdrawing: 'The new key is in use. The old key could not be removed from all servers:',
   };
   return [
     ends[state],
     ...failed,
-    ...(own.length === 0 ? [] : [`Left alone, with a key of their own: ${own.join(', ')}`]),
+    ...(own.length === 0 ? [] : [`Skipped, because these servers have their own key: ${own.join(', ')}`]),
     ...(state === 'done' ? [] : ['Next: fix this, then run cke-client ssh rotate-key again']),
   ].join('\n');
 }

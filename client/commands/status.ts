@@ -26,15 +26,18 @@ type StatusOptions = ClusterOptions & OutputOptions & { watch?: true };
 
 const WATCH_MS = 2000;
 
-/** The output of `status`, from three sources. If one source is missing, the others are still shown. */
+/**
+ * The output of `status`. It combines stored records, workflow state and an observation of the nodes. If one of these sources does not
+ * answer, the others are still shown.
+ */
 export interface ClusterSituation {
   cluster: string;
   at: string;
   revision?: number;
   paused?: Pause;
-  /** Set when the cluster is being destroyed, or was. */
+  /** Set when the cluster is being destroyed or has been destroyed. */
   destruction?: Destruction;
-  /** Status of the entity; absent when nothing was reconciled yet. */
+  /** Status of the cluster's workflow; absent when nothing was reconciled yet. */
   status?: ClusterStatus;
   progress?: OperationProgress;
   /** Failed steps of the running operation that are being retried. */
@@ -42,7 +45,7 @@ export interface ClusterSituation {
   view?: ClusterView;
   /** Support status of the running Kubernetes version; absent when no API server is observed. */
   support?: Support;
-  /** Running rotations of CAs, each with what its campaign waits for. */
+  /** CA rotations in progress. `progress` shows what a rotation's workflow is waiting for. */
   rotations: { of: Rotatable; rotation: Rotation; progress?: RotationProgress }[];
   /** Snapshots of etcd. */
   backups?: BackupRecord;
@@ -53,7 +56,9 @@ export interface ClusterSituation {
   webUi?: string;
 }
 
-/** `cke-client status`: the state of the cluster and of each node. Exit code 0 when all is converged and healthy, else 3. */
+/**
+ * `cke-client status`: shows the state of the cluster and of each node. Exits with 0 if the cluster is converged and healthy, else with 3.
+ */
 export async function showStatus(session: Session, options: StatusOptions): Promise<ExitCode> {
   const { cluster } = await knownCluster(session, options);
   if (options.watch) return watchStatus(session, { cluster, format: options.output });
@@ -62,7 +67,7 @@ export async function showStatus(session: Session, options: StatusOptions): Prom
   return statusExitCode(situation);
 }
 
-interface Watching {
+interface WatchOptions {
   cluster: string;
   format: OutputOptions['output'];
 }
@@ -71,7 +76,7 @@ function asText(situation: ClusterSituation): string {
   return statusText(situation, { paint: paintFor(), now: Date.now() });
 }
 
-async function watchStatus(session: Session, { cluster, format }: Watching): Promise<ExitCode> {
+async function watchStatus(session: Session, { cluster, format }: WatchOptions): Promise<ExitCode> {
   const stopped = interruption();
   while (!stopped.aborted) {
     const text = rendered({ data: await situationOf(session, cluster), format, asText });
@@ -111,7 +116,7 @@ async function situationOf(session: Session, cluster: string): Promise<ClusterSi
   };
 }
 
-/** The recorded stage, and what the campaign waits for if the campaign answers the query. */
+/** Adds the workflow's progress to a recorded rotation. The progress is omitted if the workflow does not answer the query. */
 async function askRotation(session: Session, cluster: string, one: ReturnType<typeof openRotations>[number]) {
   const asked = async () => askRotationProgress(await session.temporal(), { cluster, of: one.of });
   const progress = await asked().catch(() => undefined);
@@ -130,7 +135,7 @@ async function askTemporal(session: Session, cluster: string) {
   const [status, progress, operation, view] = await Promise.all([
     askStatus(client, cluster).catch(noting('state of the cluster')),
     askProgress(client, cluster).catch(noting('progress')),
-    askOperation(client, cluster).catch(noting('steps that are tried again')),
+    askOperation(client, cluster).catch(noting('steps being retried')),
     askView(client, cluster).catch(noting('nodes')),
   ]);
   const running = status?.state === 'reconciling' ? progress : undefined;
@@ -156,7 +161,7 @@ export function statusExitCode(situation: ClusterSituation): ExitCode {
   const inventoryIsCalm = inventory === undefined || isCalm(inventory);
   const machinesAreCalm = ![...(view?.reboots ?? []), ...(view?.repairs ?? [])].some(waitsForPerson);
   const calm = unknown.length === 0 && retries.length === 0 && canRestore && inventoryIsCalm && machinesAreCalm;
-  // The last operation may be outdated: since then a node may have lost its power, or an API server may have stopped.
+  // The last operation's report may be outdated: since then a node may have lost power, or an API server may have stopped.
   const isWell = view !== undefined && isClusterWell(view);
   return calm && isWell && status?.lastReport?.outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }

@@ -55,10 +55,10 @@ describe('cke-client validate', () => {
 
   test('a file without a version is valid for a new cluster, or for one that runs an older Kubernetes', async () => {
     await validate(written(document()));
-    expect(printed).toContain(`Kubernetes ${defaultKubernetesVersion} (a cluster that exists keeps its version)`);
+    expect(printed).toContain(`Kubernetes ${defaultKubernetesVersion} (an existing cluster keeps its version)`);
     const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });
     await validate(written(pinned));
-    expect(printed).toContain('keeps its version; a new one needs the line kubernetes_version: 1.34.4)');
+    expect(printed).toContain('keeps its version; a new cluster needs the line kubernetes_version: 1.34.4)');
     expect(process.exitCode).toBe(0);
     await validate(written(`${pinned}kubernetes_version: 1.37.3\n`));
     expect(process.exitCode).toBe(1);

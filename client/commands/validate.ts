@@ -11,7 +11,9 @@ import { demandFile, type FileOptions } from '../given-file.ts';
 import type { OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 
-/** `cke-client validate FILE`: lists all problems of a declaration. Needs no server. Exit code 0 or 1. */
+/**
+ * `cke-client validate FILE`: lists all problems of a declaration. Needs no server. Exits with 0 if the declaration is valid, else with 1.
+ */
 export async function validate(
   argument: string | undefined,
   { output, ...options }: OutputOptions & FileOptions,
@@ -59,8 +61,8 @@ function acceptance(
   const forNew =
     kubernetes_version === defaultKubernetesVersion
       ? ''
-      : `; a new one needs the line kubernetes_version: ${kubernetes_version}`;
-  const kept = version === 'named' ? '' : ` (a cluster that exists keeps its version${forNew})`;
+      : `; a new cluster needs the line kubernetes_version: ${kubernetes_version}`;
+  const kept = version === 'named' ? '' : ` (an existing cluster keeps its version${forNew})`;
   const remarks = warnings.length === 0 ? '' : ` ${count(warnings.length, 'warning')}.`;
   return [
     `${file}: valid: cluster ${name}, ${nodes}, Kubernetes ${kubernetes_version}${kept}.${remarks}\nNext: cke-client plan ${shellWord(file)}`,

@@ -21,7 +21,7 @@ type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?:
  */
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
-  if (options.login !== undefined) return endPerson(session, options.login, options);
+  if (options.login !== undefined) return revokePersonLogins(session, options.login, options);
   if (vault.cert_file !== undefined) withoutSecretId('now');
   if (usesLogin(options)) throw notOnTheManager();
   const token = await vaultToken(options);
@@ -35,10 +35,10 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
 }
 
 /**
- * Ends one person's logins. Does not ask for confirmation, because only one person is affected, and a new login takes one command. The
- * person's user in the management etcd is shared by all clusters, so it is deleted only if no cluster is named.
+ * Revokes one person's logins. Does not ask for confirmation, because only one person is affected, and one command creates a new login.
+ * The person has a single user in the management etcd for all clusters. That user is deleted only if the command names no cluster.
  */
-async function endPerson(session: Session, person: string, options: RevokeOptions): Promise<void> {
+async function revokePersonLogins(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);
   const call = { client: createVaultClient(vaultServers(session.settings.vault)), token };
   const named = namedCluster(options);
@@ -51,34 +51,35 @@ async function endPerson(session: Session, person: string, options: RevokeOption
     stdout.write(`${cluster}: ended ${ended.secretIds} secret-ids and ${ended.tokens} tokens of ${person}\n`);
   }
   const user = named === undefined ? await session.store().access.end(person) : 'unknown';
-  // With a manager on three machines, people reach only the gateways, which check the user even while etcd's authentication is off.
-  const isOut = user === 'ended' || (user === 'open' && session.settings.vault.cert_file !== undefined);
-  if (isOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
-  if (found === 0) throw noOwnLogin(person, isOut ? '' : 'nothing was changed: ');
-  if (!isOut) stdout.write(`${person}'s login file still opens Temporal and the management etcd.\n`);
+  // `open` means that etcd's authentication is off, so deleting the user does not normally lock the person out. The exception is a manager
+  // on three machines (`vault.cert_file` is set): there, people connect only through gateways, which always check the user.
+  const isLockedOut = user === 'ended' || (user === 'open' && session.settings.vault.cert_file !== undefined);
+  if (isLockedOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
+  if (found === 0) throw noOwnLogin(person, isLockedOut ? '' : 'nothing was changed: ');
+  if (!isLockedOut) stdout.write(`${person}'s login file still gives access to Temporal and the management etcd.\n`);
 }
 
-function noOwnLogin(person: string, so: string): CkeError {
+function noOwnLogin(person: string, prefix: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `${so}${person} has no login to Vault of their own`,
-    got: 'a login file that an earlier release made without --role uses the worker’s AppRole',
-    fix: 'end all of those: cke-client vault revoke-access',
+    message: `${prefix}${person} has no login to Vault of their own`,
+    got: 'login files created by an earlier release without --role use the worker’s AppRole',
+    fix: 'to revoke all logins with the worker’s AppRole: cke-client vault revoke-access',
     remedy: 'never',
   });
 }
 
 async function demandYes(cluster: string): Promise<void> {
-  const question = `${cluster}: every login with the worker's AppRole ends.
-  this machine      gets a new secret-id at once: its worker goes on
-  other workers     can't reach the cluster's keys until you run there: cke-client init ${cluster}
-  login files       that an earlier release made without --role end, too
+  const question = `${cluster}: every login with the worker's AppRole will be revoked.
+  this machine      gets a new secret-id at once, so its worker keeps running
+  other workers     can't reach the cluster's keys until you run this on each of them: cke-client init ${cluster}
+  login files       are also revoked if an earlier release created them without --role
 Type yes to go on: `;
   const answer = await askPerson(question);
   if (answer?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `nothing was changed: logins are only ended after a yes, and ${answer === undefined ? 'nobody can be asked' : 'the answer was not yes'}`,
+    message: `nothing was changed: revoking logins needs confirmation, and ${answer === undefined ? 'nobody can be asked' : 'the answer was not yes'}`,
     fix: 'answer yes, or add --yes',
     remedy: 'never',
   });
@@ -86,7 +87,7 @@ Type yes to go on: `;
 
 function endedText(cluster: string, { secretIds, tokens }: EndedLogins): string {
   return `${cluster}: ended ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
-Certificates issued with a revoked login stay valid. If an attacker may hold any, run: cke-client certificates rotate-ca kubernetes
+Certificates issued with a revoked login stay valid. If an attacker may have one, run: cke-client certificates rotate-ca kubernetes
 `;
 }
 

@@ -8,13 +8,13 @@ import type { Session } from '../session.ts';
 import { stdout } from '../terminal.ts';
 import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 
-/** `cke-client vault rotate-secret-id`: replaces a secret-id that may have leaked. Routine renewal before expiry is done by the worker. */
+/** `cke-client vault rotate-secret-id`: replaces a secret-id that may have leaked. The worker handles routine renewal before expiry. */
 export async function rotateSecretId(session: Session, options: ClusterOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   await session.vault().renewSecretId({ cluster, when: 'now' });
   stdout.write(
-    `${cluster}: the secret-id is a new one, the old one is destroyed.\n` +
-      `Another machine that had a copy of the old one needs: cke-client init ${cluster}\n` +
+    `${cluster}: the secret-id was replaced, and the old one was destroyed.\n` +
+      `On every other machine that used the old secret-id, run: cke-client init ${cluster}\n` +
       `If somebody else had a copy, also revoke the logins made with it: cke-client vault revoke-access --cluster ${cluster}\n`,
   );
 }

@@ -16,8 +16,10 @@ test('which versions are supported, until when, and what do they need?', () => {
   expect(text).toContain(
     '\n1.36, 1.37        containerd 2 or CRI-O 1.28, or newer; older ones still work, and 1.38 refuses them',
   );
-  expect(text).toContain('\nYou may declare any patch of these minors, also a later one than the tested.\n');
-  expect(text).toContain('\nA later minor is built by the rules of 1.37, where its file has untested_version: true.\n');
+  expect(text).toContain('\nYou may declare any patch of these minors, even one newer than the tested patch.\n');
+  expect(text).toContain(
+    '\nA newer minor needs untested_version: true in the declaration, and is then configured like 1.37.\n',
+  );
 });
 
 test('a script gets every minor with its numbers', () => {

@@ -11,13 +11,13 @@ import type { OutputOptions } from '../options.ts';
 import { print, table } from '../output.ts';
 import { paintFor, plain, type Paint } from '../paint.ts';
 
-/** `cke-client versions`: the minors of Kubernetes that this release supports. Needs no server. */
+/** `cke-client versions`: lists the Kubernetes minor versions that this release supports. Needs no server. */
 export function showVersions({ output }: OutputOptions): void {
   print({ data: supportedVersions(Date.now()), format: output, asText: (data) => versionsText(data, paintFor()) });
 }
 
 export interface SupportedVersion extends Pick<Minor, 'tested' | 'supportedUntil' | 'etcd' | 'coredns'> {
-  /** `1.34` */
+  /** For example `1.34`. */
   minor: string;
   /** Days until support ends; negative when it has ended. */
   daysLeft: number;
@@ -25,7 +25,7 @@ export interface SupportedVersion extends Pick<Minor, 'tested' | 'supportedUntil
   nodesNeed: string[];
 }
 
-/** Pure. `now` in milliseconds since 1970. */
+/** Lists the supported minor versions. `now` is in milliseconds since 1970. */
 export function supportedVersions(now: number): SupportedVersion[] {
   return Object.entries(minors).map(([minor, rules]) => {
     const { tested, supportedUntil, etcd, coredns } = rules;
@@ -43,7 +43,7 @@ function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
   ];
 }
 
-/** One row for each minor, with the requirements for nodes below it. */
+/** Formats a table of the minor versions, followed by a table of their requirements for nodes. */
 export function versionsText(versions: SupportedVersion[], paint: Paint = plain): string {
   const rows = versions.map(({ minor, tested, supportedUntil, daysLeft, etcd, coredns }) => {
     const end = endText(daysLeft);
@@ -60,9 +60,9 @@ export function versionsText(versions: SupportedVersion[], paint: Paint = plain)
     '',
     table({ columns: ['minor', 'nodes need'], rows: needs }),
     '',
-    `A new cluster gets ${defaultKubernetesVersion} where its file has no kubernetes_version.`,
-    'You may declare any patch of these minors, also a later one than the tested.',
-    `A later minor is built by the rules of ${newestMinor}, where its file has untested_version: true.`,
+    `A new cluster gets ${defaultKubernetesVersion} if its declaration has no kubernetes_version.`,
+    'You may declare any patch of these minors, even one newer than the tested patch.',
+    `A newer minor needs untested_version: true in the declaration, and is then configured like ${newestMinor}.`,
     'Next: cke-client plan cluster.yaml',
   ].join('\n');
 }

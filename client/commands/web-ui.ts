@@ -21,7 +21,7 @@ export async function printLink(session: Session): Promise<void> {
   stdout.write(`${address}/${makePass({ use: 'link', until: Date.now() + linkMinutes * 60_000 }, key)}\n`);
 }
 
-/** URL of the codec server for a browser or the temporal CLI; 127.0.0.1 when it listens on all addresses. */
+/** URL of the codec server for a browser or the temporal CLI. Uses 127.0.0.1 if the server listens on all addresses. */
 export const codecAddress = (codec: string): string => `http://${codec.replace(/^0\.0\.0\.0:/u, '127.0.0.1:')}`;
 
 /** The ssh command that forwards the manager's ports, so that a browser on this machine can use the same addresses. */

@@ -18,7 +18,7 @@ type WhyOptions = ClusterOptions & OutputOptions;
 /** Everything known about one node. */
 export interface NodeStory {
   node: NodeView;
-  /** Set for a node that is not declared any more, and not cleaned yet. */
+  /** Set for a node that was removed from the declaration but has not been cleaned yet. */
   leaving?: true;
   etcd?: { id: string; role: string; sync: string; leader: string };
   /** Blockers and failed steps of the last operation that name the node. */
@@ -35,7 +35,7 @@ export async function explainNode(session: Session, name: string, options: WhyOp
   const [view, status] = await Promise.all([askView(client, cluster), askStatus(client, cluster)]);
   const story = storyOf(name, view, status?.lastReport);
   print({ data: story, format: options.output, asText: (data) => storyText(data, paintFor()) });
-  return isCalm(story) ? exitCodes.ok : exitCodes.attention;
+  return hasNoProblems(story) ? exitCodes.ok : exitCodes.attention;
 }
 
 interface Report {
@@ -43,7 +43,10 @@ interface Report {
   failed: { step: string; message: string }[];
 }
 
-/** Pure. @throws CkeError InvalidRequest for a node that is not declared */
+/**
+ * Collects everything that the view and the last report contain about one node.
+ * @throws CkeError InvalidRequest for a node that is not declared
+ */
 export function storyOf(name: string, view: ClusterView, report: Report | undefined): NodeStory {
   const known = [...view.nodes, ...(view.leaving ?? [])];
   const node = known.find((one) => one.name === name || one.address === name) ?? unknownNode(name, view);
@@ -55,7 +58,7 @@ export function storyOf(name: string, view: ClusterView, report: Report | undefi
     ...(isLeaving && { leaving: true }),
     ...(member && { etcd: { id: member.id, role: member.role, sync: member.sync, leader: member.leader } }),
     blockers: (report?.blockers ?? []).filter(
-      (blocker) => blocker.node === node.name || names.test(blocker.because) || isLikely(blocker, node),
+      (blocker) => blocker.node === node.name || names.test(blocker.because) || probablyAffects(blocker, node),
     ),
     failed: (report?.failed ?? [])
       .filter(({ step, message }) => names.test(step) || names.test(message))
@@ -64,10 +67,11 @@ export function storyOf(name: string, view: ClusterView, report: Report | undefi
 }
 
 /**
- * A blocker for many nodes names only the first few. It probably concerns this node, too, if the blocker's component is unhealthy on this
- * node. For a blocker without a component, the node's own health decides.
+ * Guesses whether a blocker affects this node. A blocker that affects many nodes names only the first few. The guess is yes if the
+ * blocker's component is unhealthy on this node. If the blocker has no component, the guess is yes if the node is unreachable or not
+ * Ready.
  */
-function isLikely({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {
+function probablyAffects({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {
   if (others === undefined) return false;
   if (component === undefined) return reachable !== 'yes' || ready !== 'true';
   return components.some((one) => one.component === component && !isWell(one));
@@ -84,7 +88,7 @@ function unknownNode(name: string, { nodes, cluster }: ClusterView): never {
   });
 }
 
-function isCalm({ node, blockers, failed }: NodeStory): boolean {
+function hasNoProblems({ node, blockers, failed }: NodeStory): boolean {
   return node.reachable === 'yes' && node.components.every(isWell) && blockers.length === 0 && failed.length === 0;
 }
 
@@ -104,7 +108,7 @@ export function storyText(story: NodeStory, paint: Paint = plain): string {
     ),
     section('\nIn the way', blockers.map(blockerText)),
     leaving ? '\nIt is not declared any more, and not cleaned yet.' : '',
-    isCalm(story) && !leaving ? '\nEverything on it is as declared.' : '\nNext: cke-client reconcile --wait',
+    hasNoProblems(story) && !leaving ? '\nEverything on it is as declared.' : '\nNext: cke-client reconcile --wait',
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -122,7 +126,7 @@ function componentTable(components: ComponentView[], paint: Paint): string {
   return table({ columns: ['component', 'state', 'up', 'restarts', 'health', 'compared'], rows });
 }
 
-/** The last log lines of components that don't run well. */
+/** The last log lines of an unhealthy component; empty for a healthy component. */
 function details(component: ComponentView, paint: Paint): string {
   const { lastLog = [] } = component;
   if (isWell(component) || lastLog.length === 0) return '';

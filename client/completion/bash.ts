@@ -14,7 +14,7 @@ export const bashScript = ({
 }: CompletionTree): string => `# cke-client, for bash: source <(cke-client completion bash)
 _cke_client() {
   local current=\${COMP_WORDS[COMP_CWORD]} before=\${COMP_WORDS[COMP_CWORD-1]} at='' word words='' flags='' argument=other
-  # bash takes --output=json for three words.
+  # bash splits --output=json into three words.
   if [ "$current" = = ]; then current=''; elif [ "$before" = = ]; then before=\${COMP_WORDS[COMP_CWORD-2]}; fi
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
     case "$at $word" in ${paths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
@@ -27,7 +27,7 @@ ${commands.map(commandCase).join('\n')}
   esac
   case "$current" in -*) words=$flags argument=other ;; esac
   COMPREPLY=($(compgen -W "$words" -- "$current"))
-  # Nothing in the reply has bash complete names of files.
+  # If COMPREPLY is empty, bash completes file names. Turn that off unless a file is expected.
   if [ "$argument" = other ]; then compopt +o default 2>/dev/null; fi
 }
 complete -o default -F _cke_client cke-client

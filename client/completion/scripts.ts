@@ -7,7 +7,10 @@ import { zshScript } from './zsh.ts';
 
 const scripts: Record<Shell, (tree: CompletionTree) => string> = { bash: bashScript, zsh: zshScript, fish: fishScript };
 
-/** The shell completion script for cke-client. The script contains all commands, flags and choices, so completing starts no program. */
+/**
+ * The shell completion script for cke-client. The script contains all commands, flags and choices, so the shell does not have to run
+ * cke-client to complete a word.
+ */
 export function completionScript(program: Command, shell: Shell): string {
   return scripts[shell]({ commands: commandWords(program), values: flagValues(program) });
 }

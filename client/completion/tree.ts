@@ -12,11 +12,11 @@ export interface CommandWords {
   /** The command's subcommands, or the allowed values of its argument. */
   words: Word[];
   flags: Word[];
-  /** The kind of the command's other arguments. */
+  /** Whether the command's other arguments are file names. */
   argument: 'file' | 'other';
 }
 
-/** The values of a flag. They are the same for every command. */
+/** The values that a flag accepts. A flag accepts the same values in every command. */
 export interface FlagValue {
   flag: string;
   value: 'file' | 'other' | readonly string[];
@@ -31,7 +31,7 @@ export interface CompletionTree {
 /** Placeholders in the help that stand for a path on this machine. */
 const files = ['file', 'source', 'plan'];
 
-/** The program and every command below it, as their help shows them. */
+/** Lists the completions for a command and, recursively, for its subcommands. Offers only words and flags that the help shows. */
 export function commandWords(command: Command, path = ''): CommandWords[] {
   const help = command.createHelp();
   const subs = help.visibleCommands(command);
@@ -48,7 +48,7 @@ export function commandWords(command: Command, path = ''): CommandWords[] {
   return [{ path, words, flags, argument }, ...below];
 }
 
-/** Every flag that takes a value, once. */
+/** Lists the flags that take a value, without duplicates. */
 export function flagValues(command: Command): FlagValue[] {
   const own = command.options
     .filter((option) => option.required || option.optional)
@@ -65,7 +65,7 @@ function valueOf({ argChoices, flags }: Option): FlagValue['value'] {
   return files.includes(placeholder) ? 'file' : 'other';
 }
 
-/** A command's path in the form that the completion scripts build word by word, with a leading space: ` nodes prepare`. */
+/** Adds a leading space to a command's path: ` nodes prepare`. The completion scripts build paths in this form, word by word. */
 export const place = (path: string): string => (path === '' ? '' : ` ${path}`);
 
 export const paths = (commands: CommandWords[]): string[] =>

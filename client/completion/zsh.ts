@@ -39,6 +39,6 @@ function commandCase({ words, flags, argument, path }: CommandWords): string {
   return `      (${shellQuoted(place(path))}) found=(${described(words)}) flags=(${described(flags)}) argument=${argument} ;;`;
 }
 
-/** `word:description` for _describe. */
+/** Formats each word as `word:description`, the form that zsh's _describe expects. */
 const described = (words: Word[]): string =>
   words.map(({ word, description }) => shellQuoted(`${word}:${description.replaceAll(':', '\\:')}`)).join(' ');
