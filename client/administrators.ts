@@ -3,17 +3,17 @@ import type { ClientCredentials } from '../activities/credentials.ts';
 import { boundAdministrators } from '../cluster/declaration/defaults.ts';
 
 /** Milliseconds to wait for the API server, which may be unreachable from this machine. */
-const patienceMs = 2_000;
+const timeoutMs = 2_000;
 
 const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${boundAdministrators}`;
 
 /**
- * Why a certificate of the group `cke:administrators` has no rights; undefined when it has rights, or when no API server answers at
- * `server`. Administrators may read every binding, so the binding is read with the certificate itself.
+ * Checks that a certificate of the group `cke:administrators` has rights, by using it to read the ClusterRoleBinding of that group.
+ * Returns a warning if the request is forbidden. Returns undefined otherwise, including when no API server answers at `server`.
  */
 export function missingRights(server: string, credentials: ClientCredentials): Promise<string | undefined> {
   const { ca, certificate: cert, privateKey: key } = credentials;
-  const signal = AbortSignal.timeout(patienceMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   return new Promise((resolve) => {
     const request = get(new URL(bindingPath, server), { ca, cert, key, signal, agent: false }, (response) => {
       response.resume();
@@ -25,5 +25,5 @@ export function missingRights(server: string, credentials: ClientCredentials): P
 
 const notBound =
   `this kubeconfig has no rights: the ClusterRoleBinding ${boundAdministrators} is missing, or names other groups. ` +
-  'The manager creates the binding once an API server serves, and restores it at each reconcile. ' +
-  'Until then: cke-client kubeconfig --group system:masters';
+  'The manager creates the binding as soon as an API server is up, and restores it at each reconcile. ' +
+  'Until then, use: cke-client kubeconfig --group system:masters';

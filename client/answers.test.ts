@@ -27,8 +27,8 @@ describe('which question does an operator mean?', () => {
   });
 
   test.each([
-    ['digits that several begin with', '3f9c2a71', [upgrade, other], 'must name one question'],
-    ['too few digits', '3f9c', [upgrade], 'must name one question'],
+    ['digits that several begin with', '3f9c2a71', [upgrade, other], 'match only one pending approval'],
+    ['too few digits', '3f9c', [upgrade], 'match only one pending approval'],
     ['another fingerprint', '00000000000000000000', [upgrade], 'does not wait for an answer'],
     ['when nothing waits', upgrade.fingerprint, [], 'does not wait for an answer'],
   ])('not answered: %s', (_case, given, pending, because) => {

@@ -9,21 +9,22 @@ import { print } from './output.ts';
 import { askProgress, askStatus, tellAnswer } from './requests.ts';
 import type { Session } from './session.ts';
 
-/** Fewest digits that identify a fingerprint. */
+/** Minimum length of an abbreviated fingerprint, in hex digits. */
 const fewestDigits = 8;
+const tooShort = `is too short: give at least ${fewestDigits} digits, and enough to match only one pending approval`;
 
 type AnswerOptions = ClusterOptions & OutputOptions & { reason?: string };
 
 /**
- * Sends a person's approval or rejection to the cluster's entity workflow, and prints the question that was answered. `fingerprint` is a
- * fingerprint that `status` lists, or its first digits.
+ * Sends a person's approval or rejection to the cluster's long-running workflow, and prints the approval request that was answered.
+ * `fingerprint` identifies the request. It is a fingerprint that `status` lists, or a prefix of that fingerprint.
  */
 export const giveAnswer =
   (answer: 'approve' | 'reject') =>
   async (session: Session, fingerprint: string, options: AnswerOptions): Promise<void> => {
     const cluster = await chosenCluster(session, options);
     const client = await session.temporal();
-    const pending = await openQuestions(client, cluster);
+    const pending = await pendingApprovals(client, cluster);
     const by = operatorName(session);
     const question = await tellAnswer(client, cluster, {
       answer,
@@ -34,8 +35,8 @@ export const giveAnswer =
     print({ data: { cluster, answer, by, question }, format: options.output, asText: answerText });
   };
 
-/** Questions of the last report and of the running operation. */
-async function openQuestions(client: Client, cluster: string): Promise<PendingApproval[]> {
+/** Returns the pending approvals of the last operation's report and of the running operation. */
+async function pendingApprovals(client: Client, cluster: string): Promise<PendingApproval[]> {
   const status = await askStatus(client, cluster);
   const reported = status?.lastReport?.pending ?? [];
   if (status?.state !== 'reconciling') return reported;
@@ -44,32 +45,36 @@ async function openQuestions(client: Client, cluster: string): Promise<PendingAp
   return [...reported, ...asked.filter(({ fingerprint }) => !known.has(fingerprint))];
 }
 
-/** The one open question whose fingerprint begins with `start`. Pure. @throws CkeError ApprovalRefused for none, or for several */
+/**
+ * Expands the prefix `start` to the full fingerprint of a pending approval. Pure.
+ * @throws CkeError ApprovalRefused if the prefix is too short, or does not match exactly one pending approval
+ */
 export function wholeFingerprint(start: string, pending: PendingApproval[]): string {
   const found = pending.filter(({ fingerprint }) => fingerprint.startsWith(start.toLowerCase()));
   const [only] = found;
   if (only !== undefined && found.length === 1 && start.length >= fewestDigits) return only.fingerprint;
   throw new CkeError({
     code: 'ApprovalRefused',
-    message: `${start} ${found.length === 0 ? 'does not wait for an answer' : 'is too short: it must name one question'}`,
-    got: pending.length === 0 ? 'nothing waits for one' : pending.map(({ fingerprint }) => fingerprint).join(', '),
-    fix: 'cke-client status lists what waits, with the literal command',
+    message: `${start} ${found.length === 0 ? 'does not wait for an answer' : tooShort}`,
+    got: pending.length === 0 ? 'no approval is pending' : pending.map(({ fingerprint }) => fingerprint).join(', '),
+    fix: 'cke-client status lists the pending approvals, each with the command to answer it',
     remedy: 'never',
   });
 }
 
-interface Answered {
+interface AnsweredApproval {
   cluster: string;
   answer: 'approve' | 'reject';
   by: string;
   question: PendingApproval;
 }
 
-function answerText({ cluster, answer, by, question }: Answered): string {
+function answerText({ cluster, answer, by, question }: AnsweredApproval): string {
   const what = `${describeSubject(question)} (revision ${question.revision})`;
   return answer === 'approve'
     ? `${cluster}: ${by} approved ${what}.\nIt begins now. Next: cke-client status --watch --cluster ${cluster}`
-    : `${cluster}: ${by} rejected ${what}.\nIt is not done under this revision. Next: cke-client status --cluster ${cluster}`;
+    : `${cluster}: ${by} rejected ${what}.\n` +
+        `It will not be carried out for this revision. Next: cke-client status --cluster ${cluster}`;
 }
 
 /** Formats a pending approval for `status`: its subject, reason, requester and expiry, and the commands to approve or reject it. */

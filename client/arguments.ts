@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander';
 import { hostKeyPolicy } from '../activities/node/host-key.ts';
 import { CkeError } from '../cluster/errors.ts';
 
-/** Parsers for arguments, which refuse impossible values before any server is contacted. Each returns the text unchanged. */
+/** Parsers for command-line arguments. They reject invalid values before any server is contacted, and return valid text unchanged. */
 
 export function ipAddress(text: string): string {
   return demand(text, isIP(text) !== 0, 'want an IP address, such as 10.0.0.17.');
@@ -17,7 +17,7 @@ export function network(text: string): string {
 }
 
 export function apiAddress(text: string): string {
-  // kubectl takes HOST:PORT as well.
+  // kubectl also accepts HOST:PORT without a scheme.
   const isAddress = URL.canParse(text.includes('://') ? text : `https://${text}`) && !/\s/u.test(text);
   return demand(text, isAddress, 'want an address of the API, such as https://k8s.example.com:6443.');
 }
@@ -26,7 +26,7 @@ export function fingerprint(text: string): string {
   return demand(
     text,
     /^[0-9a-f]{8,}$/iu.test(text),
-    'want at least the first 8 digits of a fingerprint that status lists.',
+    'want at least the first 8 digits of a fingerprint from cke-client status.',
   );
 }
 
@@ -34,7 +34,7 @@ export function snapshotPlace(text: string): string {
   return demand(
     text,
     /^(s3:\/\/[^/]+|(?!s3:)[^/:]+:)?\/./u.test(text),
-    'want machine:/path or s3://bucket/key, as etcd backups lists it.',
+    'want machine:/path or s3://bucket/key, as shown by cke-client etcd backups.',
   );
 }
 
@@ -48,7 +48,7 @@ export function hostKey(text: string): string {
   }
 }
 
-function demand(text: string, isRight: boolean, want: string): string {
-  if (isRight) return text;
+function demand(text: string, isValid: boolean, want: string): string {
+  if (isValid) return text;
   throw new InvalidArgumentError(want);
 }

@@ -2,6 +2,7 @@ import { WorkflowNotFoundError, type Client, type WorkflowHandleWithFirstExecuti
 import { searchAttributes, taskQueue } from '../workflows/contracts.ts';
 import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 
+/** A campaign is a workflow that carries out one request of an operator, such as a reboot, a backup or a certificate rotation. */
 interface CampaignOrder<Input> {
   cluster: string;
   workflowId: string;
@@ -11,16 +12,16 @@ interface CampaignOrder<Input> {
   /** Explains this kind of campaign in the Web UI. */
   details?: Markdown;
   /**
-   * What to do if a campaign with this id is already running: `found` (the default) reuses it, `replaced` terminates it. Use `replaced`
-   * for a campaign that records one request and then follows it. A reused campaign would not record the new request, and may still be
-   * running although its own request is done.
+   * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it. Use
+   * `replaced` for a campaign that records one request and then waits for that request to complete. An earlier campaign of this kind may
+   * still be running after its own request has completed. Reusing it would leave the new request unrecorded.
    */
   earlier?: 'found' | 'replaced';
 }
 
 export type CampaignHandle<Input, Result> = WorkflowHandleWithFirstExecutionRunId<(input: Input) => Promise<Result>>;
 
-/** Starts a campaign, or finds the one with this id that runs already. */
+/** Starts a campaign. If a campaign with the same id is already running, `earlier` decides whether it is reused or replaced. */
 export function startCampaign<Input, Result>(
   client: Client,
   type: string,

@@ -9,16 +9,16 @@ export interface ScopeOptions {
   node?: string;
 }
 
-/** Kinds of certificates on nodes. All others expire within days. */
+/** The kinds of certificates that are installed on nodes. Certificates of other kinds expire within days. */
 const kinds = certificateKinds.filter((kind) => components.some((component) => component === holdings[kind].holder));
 
 export function withScope(command: Command): Command {
   return command
     .addOption(new Option('--kind <kind>', 'only certificates of this kind').choices(kinds))
-    .addOption(new Option('--node <name>', 'only those of this node'));
+    .addOption(new Option('--node <name>', 'only certificates of this node'));
 }
 
-/** The certificates that the flags select; by default all. */
+/** Returns the scope that `--kind` and `--node` select. Without these flags, the scope covers all certificates. */
 export function certificateScope({ kind, node }: ScopeOptions): Scope {
   return { ...(kind && { kind }), ...(node !== undefined && { node }) };
 }

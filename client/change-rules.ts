@@ -4,7 +4,10 @@ import { askView } from './look.ts';
 import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 
-/** The reasons to refuse a change; empty if the change is acceptable. A worker observes the cluster if a rule needs that. */
+/**
+ * Returns the reasons to refuse a change of the declaration, or an empty list if the change is acceptable. If a rule depends on the live
+ * state of the cluster, a worker is asked to observe the cluster.
+ */
 export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
   const cluster = change.wished.name;
   const ports = {

@@ -4,13 +4,13 @@ import { complaintOf } from './failure.ts';
 import type { Paint } from './paint.ts';
 
 export type CheckResult =
-  /** A warning means that the check passes today, but something has to be done in time. */
+  /** A `warning` means that the check passes today, but the operator has to act before a deadline. */
   | { check: string; state: 'ok'; detail: string; warning?: SupportWarning }
   | { check: string; state: 'bad'; complaint: Complaint }
   /** Skipped, because a prerequisite of this check failed. */
   | { check: string; state: 'skipped'; because: string };
 
-/** Runs one check; an error that it throws becomes its result. */
+/** Runs one check. If `run` throws, the error is returned as a `bad` result. */
 export async function checked(check: string, run: () => Promise<string>): Promise<CheckResult> {
   try {
     return { check, state: 'ok', detail: await run() };
@@ -19,7 +19,7 @@ export async function checked(check: string, run: () => Promise<string>): Promis
   }
 }
 
-/** One line for each check, with the fix below each bad one. */
+/** Formats the result of a check as one line. If the check failed or has a warning, the fix follows below. */
 export function checkLine(result: CheckResult, paint: Paint): string {
   const name = result.check.padEnd(18);
   switch (result.state) {

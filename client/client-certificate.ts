@@ -15,10 +15,10 @@ export interface ClientCertificate {
   privateKey: string;
 }
 
-interface Wish {
+interface CertificateOptions {
   /** Directory with `ca.crt` and `ca.key` of the manager's own CA. */
   authority: string;
-  /** The person's user of the management etcd. */
+  /** The person's user name in the management etcd. */
   commonName: string;
   /** The person's role, which becomes the certificate's organisational unit (OU). */
   role?: PersonRole;
@@ -29,11 +29,16 @@ interface Wish {
 const run = promisify(execFile);
 
 /** Generates a key and a client certificate signed by the manager's CA. @throws CkeError InvalidRequest when openssl fails */
-export async function makeClientCertificate({ authority, commonName, role, days }: Wish): Promise<ClientCertificate> {
+export async function makeClientCertificate({
+  authority,
+  commonName,
+  role,
+  days,
+}: CertificateOptions): Promise<ClientCertificate> {
   const [caFile, caKey] = [join(authority, 'ca.crt'), join(authority, 'ca.key')];
   const work = await mkdtemp(join(tmpdir(), 'cke-client-certificate-'));
   const [key, certificate] = [join(work, 'client.key'), join(work, 'client.crt')];
-  const signed = [
+  const signingArgs = [
     '-CA',
     caFile,
     '-CAkey',
@@ -49,7 +54,7 @@ export async function makeClientCertificate({ authority, commonName, role, days 
     'extendedKeyUsage=clientAuth',
     'basicConstraints=critical,CA:FALSE',
   ];
-  const made = [
+  const keyAndOutputArgs = [
     '-newkey',
     'ec',
     '-pkeyopt',
@@ -61,24 +66,30 @@ export async function makeClientCertificate({ authority, commonName, role, days 
     certificate,
   ];
   try {
-    await run('openssl', ['req', '-x509', ...made, ...signed, ...usage.flatMap((one) => ['-addext', one])]);
+    await run('openssl', [
+      'req',
+      '-x509',
+      ...keyAndOutputArgs,
+      ...signingArgs,
+      ...usage.flatMap((one) => ['-addext', one]),
+    ]);
     const [ca, own, privateKey] = await Promise.all([caFile, certificate, key].map((file) => readFile(file, 'utf8')));
     return { authority: ca ?? '', certificate: own ?? '', privateKey: privateKey ?? '' };
   } catch (error) {
-    throw refused(authority, error);
+    throw signingFailed(authority, error);
   } finally {
     await rm(work, { recursive: true });
   }
 }
 
-function refused(authority: string, error: unknown): CkeError {
-  const words =
+function signingFailed(authority: string, error: unknown): CkeError {
+  const firstErrorLine =
     error instanceof Error && 'stderr' in error ? String(error.stderr).trim().split('\n')[0] : String(error);
   return new CkeError({
     code: 'InvalidRequest',
     message: `the manager's CA in ${authority} cannot sign a certificate`,
-    got: words ?? 'openssl failed',
-    want: 'ca.crt and ca.key, which the user who runs this may read, and openssl 3',
+    got: firstErrorLine ?? 'openssl failed',
+    want: 'openssl 3, and read access to ca.crt and ca.key for the current user',
     fix: newLoginText(anybody),
     remedy: 'never',
   });

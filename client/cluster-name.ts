@@ -7,8 +7,9 @@ import { type ClusterOptions, namedCluster } from './options.ts';
 import type { Session } from './session.ts';
 
 /**
- * The cluster of a command: the one that was named, or the only one there is.
- * @throws CkeError InvalidRequest when the named cluster is unknown, or none was named and there are several; ClusterDestroyed
+ * Returns the cluster that a command acts on: the cluster named by `--cluster` or `CKE_CLUSTER`, or else the only declared cluster.
+ * @throws CkeError InvalidRequest if the named cluster is unknown, or if several clusters exist and none was named
+ * @throws CkeError ClusterDestroyed if the cluster is being destroyed or was destroyed
  */
 export async function chosenCluster(session: Session, options: ClusterOptions): Promise<string> {
   const { cluster, destruction } = await knownCluster(session, options);
@@ -31,7 +32,7 @@ export async function knownCluster(
 }
 
 /**
- * The cluster that a declaration names. If `--cluster` is given, it must name the same cluster.
+ * Returns the name of the cluster in a declaration. If `--cluster` is given, it must name the same cluster.
  * @throws CkeError InvalidRequest when `--cluster` names another cluster
  */
 export function agreeOnName({ name }: Declaration, options: ClusterOptions): string {
@@ -39,16 +40,16 @@ export function agreeOnName({ name }: Declaration, options: ClusterOptions): str
   if (named === undefined || named === name) return name;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `the declaration is for cluster ${name}, but ${named} was named`,
+    message: `the declaration is for cluster ${name}, but cluster ${named} is selected`,
     got: `name: ${name} in the file, ${named} by --cluster or CKE_CLUSTER`,
-    fix: `leave out --cluster and CKE_CLUSTER, or give them the name ${name}`,
+    fix: `leave out --cluster and CKE_CLUSTER, or set them to ${name}`,
     remedy: 'never',
   });
 }
 
 /** Pure part of `chosenCluster`. */
 export function choose(named: string | undefined, known: readonly string[]): string {
-  if (known.length === 0) throw none(named);
+  if (known.length === 0) throw notDeclared(named);
   if (named !== undefined) return known.includes(named) ? named : unknownCluster(named, known);
   const [only, ...others] = known;
   if (only !== undefined && others.length === 0) return only;
@@ -67,12 +68,12 @@ function unknownCluster(named: string, known: readonly string[]): never {
     code: 'InvalidRequest',
     message: `there is no cluster ${named}${near === undefined ? '' : `; did you mean ${near}?`}`,
     got: `clusters: ${known.join(', ')}`,
-    fix: 'name one of them with --cluster',
+    fix: 'select one of these clusters with --cluster',
     remedy: 'never',
   });
 }
 
-function none(named: string | undefined): CkeError {
+function notDeclared(named: string | undefined): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',
     message: `${named === undefined ? 'no cluster' : `no cluster ${named}`} has been declared yet`,

@@ -29,7 +29,7 @@ async function saidBy(text: string, template: object | undefined): Promise<strin
   vi.mocked(changeProblems).mockResolvedValue([]);
   vi.mocked(prepareAddons).mockResolvedValue({ changes: [], store: async () => undefined });
   const run = program().parseAsync(['apply', 'cluster.yaml'], { from: 'user' });
-  await expect(run).rejects.toThrow('nobody can be asked');
+  await expect(run).rejects.toThrow('no terminal to ask for confirmation');
   return said;
 }
 

@@ -33,18 +33,21 @@ type ApplyOptions = ClusterOptions &
   YesOptions &
   LostOptions & { plan?: string };
 
-/** `cke-client apply FILE`: accepts a declaration and carries it out. Exit code 0 if converged, 1 if refused, 3 if blocked. */
+/**
+ * `cke-client apply FILE`: stores a declaration and reconciles the cluster to it. The exit code is 0 if the cluster converged, 1 if the
+ * declaration was refused, and 3 if the operation is blocked.
+ */
 export async function apply(file: string | undefined, options: ApplyOptions): Promise<ExitCode> {
-  const wish = await readWish(givenFile(file, options), options);
-  return inSession(options, (session) => applyWish(session, wish, options));
+  const input = await readInput(givenFile(file, options), options);
+  return inSession(options, (session) => applyInput(session, input, options));
 }
 
-interface Wish extends GivenDeclaration {
+interface ApplyInput extends GivenDeclaration {
   /** The saved plan; it is applied only if planning again gives the same steps. */
   saved?: SavedPlan;
 }
 
-async function readWish(file: string | undefined, { plan }: ApplyOptions): Promise<Wish> {
+async function readInput(file: string | undefined, { plan }: ApplyOptions): Promise<ApplyInput> {
   if (file !== undefined && plan === undefined) return readGiven(file);
   if (file === undefined && plan !== undefined) {
     const saved = readPlan(plan);
@@ -52,25 +55,33 @@ async function readWish(file: string | undefined, { plan }: ApplyOptions): Promi
   }
   throw new CkeError({
     code: 'InvalidRequest',
-    message: 'apply needs a declaration or a saved plan, and not both',
+    message: 'apply needs a declaration or a saved plan, but not both',
     fix: 'cke-client apply cluster.yaml, or cke-client apply --plan plan.json',
     remedy: 'never',
   });
 }
 
-async function applyWish(session: Session, wish: Wish, options: ApplyOptions): Promise<ExitCode> {
-  const { file, text, saved } = wish;
-  // Checked before the user is asked anything: a saved plan is refused if planning again gives other steps.
+async function applyInput(session: Session, input: ApplyInput, options: ApplyOptions): Promise<ExitCode> {
+  const { file, text, saved } = input;
+  // Refuse a saved plan if planning again gives different steps. Do this first, before the user is prompted for anything.
   if (saved) demandUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
-  const { declaration, latest: before } = await judgeFile(session, wish);
+  const { declaration, latest: before } = await judgeFile(session, input);
   const cluster = agreeOnName(declaration, options);
   if (before === undefined) await checkInitialised(session, cluster);
   const by = operatorName(session);
   const because = `${by} applied ${file === '-' ? 'a declaration' : basename(file)}`;
   const addons = await prepareAddons(session, declaration);
   if (before?.text !== text)
-    await judge(session, { file, text, before, declaration, lost: options.lost, answer: options.yes ? 'yes' : 'ask' });
-  // If the declaration is accepted already, only the operation can tell whether the plan still holds.
+    await checkChange(session, {
+      file,
+      text,
+      before,
+      declaration,
+      lost: options.lost,
+      answer: options.yes ? 'yes' : 'ask',
+    });
+  // If the declaration is already stored, there is no new revision to wait for. Only the operation's result shows whether the saved plan
+  // was still valid.
   const carryOut = before?.text === text ? requestPlanned : acceptUnderLock;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
   if (saved === undefined) await accept(session, { declaration, text, by, before });
@@ -92,7 +103,7 @@ interface Acceptance {
 async function accept(session: Session, { declaration, text, by, before }: Acceptance): Promise<void> {
   const { name: cluster, kubernetes_version: kubernetesVersion, defaults } = declaration;
   if (before?.text === text) {
-    stderr.write(`${cluster}: the declaration is the accepted one, revision ${before.revision}\n`);
+    stderr.write(`${cluster}: the declaration is unchanged from revision ${before.revision}\n`);
     return;
   }
   const put = { by, kubernetesVersion, defaults, expectedRevision: before?.revision ?? 0 };
@@ -100,7 +111,7 @@ async function accept(session: Session, { declaration, text, by, before }: Accep
   stderr.write(`${cluster}: declaration accepted as revision ${revision}\n`);
 }
 
-interface Judged {
+interface ProposedChange {
   file: string;
   text: string;
   before: StoredDeclaration | undefined;
@@ -109,26 +120,32 @@ interface Judged {
   answer: 'yes' | 'ask';
 }
 
-/** Checks the rules for a change. Asks for confirmation if nodes are removed, which can't be undone, or if control planes are added. */
-async function judge(session: Session, { file, text, before, declaration, lost, answer }: Judged): Promise<void> {
-  const is = before === undefined ? undefined : declaredBy(declaration.name, before);
-  const problems = await changeProblems(session, { accepted: is, wished: declaration, lost });
+/**
+ * Checks that the change is allowed. Asks for confirmation before nodes are removed, because a removal can't be undone. Also asks the
+ * user to confirm the host keys of new control planes.
+ */
+async function checkChange(
+  session: Session,
+  { file, text, before, declaration, lost, answer }: ProposedChange,
+): Promise<void> {
+  const accepted = before === undefined ? undefined : declaredBy(declaration.name, before);
+  const problems = await changeProblems(session, { accepted, wished: declaration, lost });
   if (problems.length > 0)
     throw refusedFile(
       `${file}: the change is refused`,
       problems.map((problem) => problemText(problem, file)),
     );
-  const changes = is && changesBetween(is, declaration);
+  const changes = accepted && changesBetween(accepted, declaration);
   for (const line of changes?.lines ?? []) stderr.write(`  ${line}\n`);
   await warnOfStandstill(session, declaration.name, text);
   if (answer === 'ask' && changes !== undefined && changes.removed.length > 0) await confirm(changes.removed);
-  await confirmHostKeys(session, { text, wished: declaration, accepted: is, answer });
+  await confirmHostKeys(session, { text, wished: declaration, accepted, answer });
 }
 
 async function confirm(removed: string[]): Promise<void> {
   const what = `${removed.join(', ')} will be taken out of the cluster`;
   const answer = await askPerson(`${what}. Type yes to go on: `);
-  if (answer === undefined) throw unconfirmed(`${what}, and nobody can be asked`);
+  if (answer === undefined) throw unconfirmed(`${what}, and there is no terminal to ask for confirmation`);
   if (answer.toLowerCase() !== 'yes') throw unconfirmed(`${what}, and the answer was not yes`);
 }
 

@@ -27,9 +27,9 @@ export async function listCertificates(session: Session, options: ListOptions): 
   return isAlarming(view) ? exitCodes.attention : exitCodes.ok;
 }
 
-/** One row per certificate. Nodes that can't be observed are listed below. */
+/** Formats a table with one row per certificate. Nodes that could not be observed are listed below the table. */
 export function certificatesText(view: CertificatesView, paint: Paint): string {
-  const columns = ['node', 'kind', 'expires in', 'renewed in', 'generation', 'subject', 'names'];
+  const columns = ['node', 'kind', 'expires in', 'renews in', 'generation', 'subject', 'names'];
   const rows = view.certificates.map((one) => rowOf(one, view.at, paint));
   const unknown = view.unknown.map(({ node, because }) => `\n${paint.yellow('not known')}  ${node}: ${because}`);
   const next = isAlarming(view) ? 'cke-client status' : 'cke-client certificates check';

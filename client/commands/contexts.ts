@@ -5,7 +5,7 @@ import type { OutputOptions } from '../options.ts';
 import { duration, print, table } from '../output.ts';
 import { stdout } from '../terminal.ts';
 
-/** `cke-client contexts`: the managers that this user has logged in to. Needs no server. Exit code 3 when a login is damaged. */
+/** `cke-client contexts`: lists the managers that this user has logged in to. Needs no server. Exit code 3 when a login is damaged. */
 export function showContexts({ output }: OutputOptions): ExitCode {
   const contexts = listContexts();
   print({ data: contexts, format: output, asText: (data) => contextsText(data, Date.now()) });
@@ -15,16 +15,16 @@ export function showContexts({ output }: OutputOptions): ExitCode {
 /** `cke-client contexts use NAME`. */
 export function chooseContext(name: string): void {
   useContext(name);
-  stdout.write(`commands go to ${name} now.\nNext: cke-client status\n`);
+  stdout.write(`commands now use the manager ${name}.\nNext: cke-client status\n`);
 }
 
 /** `cke-client contexts remove NAME`. */
 export function forgetContext(name: string): void {
   removeContext(name);
-  stdout.write(`the login to ${name} is gone.\n`);
+  stdout.write(`removed the login to ${name}.\n`);
 }
 
-/** Pure. `now` in milliseconds since 1970. */
+/** Formats the contexts as a table. `now` is in milliseconds since 1970. Pure. */
 export function contextsText(contexts: Context[], now: number): string {
   if (contexts.length === 0) return 'You have not logged in to a manager.\nNext: cke-client login FILE';
   const rows = contexts.map((context) => {

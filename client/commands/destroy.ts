@@ -29,8 +29,8 @@ type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOpti
 const pollMilliseconds = 500;
 
 /**
- * `cke-client destroy`: destroys a whole cluster. Exit code 0 if all nodes were cleaned, 3 if some were not. With 4 (no answer from
- * Temporal) and 130 (Ctrl-C), the destruction continues without this command.
+ * `cke-client destroy`: destroys a whole cluster. The exit code is 0 if all nodes were cleaned, and 3 if some were not. It is 4 if
+ * Temporal stopped answering, and 130 after Ctrl-C. In these two cases the destruction continues in the background.
  */
 export async function destroy(session: Session, options: DestroyOptions): Promise<ExitCode> {
   const { cluster, destruction } = await knownCluster(session, options);
@@ -51,7 +51,7 @@ export async function destroy(session: Session, options: DestroyOptions): Promis
 }
 
 const warning = (cluster: string) => ({
-  question: `This removes all containers and files of this program, and with them Kubernetes, from all nodes of ${cluster}.`,
+  question: `This removes Kubernetes from all nodes of ${cluster}, with all containers and files that this program created.`,
   only: 'destroyed',
 });
 
@@ -60,7 +60,7 @@ function demandSomethingLeft(cluster: string, destruction: Destruction | undefin
   throw new CkeError({
     code: 'ClusterDestroyed',
     message: `${cluster} was destroyed by ${destruction.by}, at ${destruction.finishedAt}: nothing of it is left`,
-    fix: 'cke-client apply cluster.yaml builds a new one',
+    fix: 'cke-client apply cluster.yaml builds a new cluster',
     remedy: 'never',
   });
 }
@@ -74,7 +74,7 @@ async function follow(cluster: string, handle: Handle, { output, wait }: Destroy
   let seen: DestructionProgress | undefined;
   while (!detached.aborted) {
     try {
-      const now = await lookOnce(handle);
+      const now = await queryProgress(handle);
       silence.heard();
       for (const line of freshLines(seen, now)) stderr.write(`${line}\n`);
       seen = now;
@@ -96,16 +96,16 @@ async function follow(cluster: string, handle: Handle, { output, wait }: Destroy
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
   stderr.write(
-    `Detached. The cluster is still being destroyed; to see how far it is: cke-client destroy --cluster ${cluster}\n`,
+    `Detached. The cluster is still being destroyed. To see the progress: cke-client destroy --cluster ${cluster}\n`,
   );
   return exitCodes.detached;
 }
 
 const begunText = (cluster: string) =>
-  `${cluster} is being destroyed.\nNext: cke-client destroy --cluster ${cluster} shows how far it is`;
+  `${cluster} is being destroyed.\nNext: cke-client destroy --cluster ${cluster} shows the progress`;
 
-/** The workflow's progress, or its result when it has ended. */
-async function lookOnce(handle: Handle): Promise<DestructionProgress> {
+/** Returns the workflow's progress, or its result if the workflow has ended. */
+async function queryProgress(handle: Handle): Promise<DestructionProgress> {
   try {
     return await handle.query(destructionProgress);
   } catch (error) {

@@ -26,7 +26,7 @@ test('support has ended: a warning with the edit that helps, and nothing bad', (
       '       fix    kubernetes_version: 1.35.12  # one minor at a time',
     ].join('\n'),
   );
-  expect(verdict([result])).toBe('All is well, but for 1 warning.');
+  expect(verdict([result])).toBe('All is well, except for 1 warning.');
 });
 
 test.each([
@@ -38,7 +38,7 @@ test.each([
 
 test('no API server is seen: not checked, and still well', () => {
   const result = supportCheck([], now);
-  expect(checkLine(result, plain)).toBe('-    kubernetes          not checked: no API server is seen');
+  expect(checkLine(result, plain)).toBe('-    kubernetes          not checked: no API server was observed');
   expect(verdict([result])).toBe('All is well.');
 });
 
@@ -60,6 +60,6 @@ test('old container runtimes are one warning with its command, and nothing bad',
       '       fix    cke-client nodes prepare cluster.yaml --upgrade-runtime',
     ].join('\n'),
   ]);
-  expect(verdict(results)).toBe('All is well, but for 1 warning.');
+  expect(verdict(results)).toBe('All is well, except for 1 warning.');
   expect(runtimeChecks([])).toEqual([]);
 });

@@ -24,8 +24,8 @@ import { stdout } from '../terminal.ts';
 type DoctorOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client doctor`: checks settings, Temporal, worker, management etcd, Vault, its transit key for the provider kms, and nodes. Reports
- * each check as ok, or as bad with a fix. Exit code 0 or 3.
+ * `cke-client doctor`: checks the settings, Temporal, the worker, the management etcd, Vault, the Vault transit key of the `kms`
+ * encryption provider, and the nodes. Each failed check is reported with a fix. The exit code is 3 if any check failed, otherwise 0.
  */
 export async function examine(options: DoctorOptions): Promise<ExitCode> {
   const results: CheckResult[] = [];
@@ -42,12 +42,12 @@ export async function examine(options: DoctorOptions): Promise<ExitCode> {
   return results.some(({ state }) => state === 'bad') ? exitCodes.attention : exitCodes.ok;
 }
 
-/** The last line. Warnings are counted, but don't change the exit code. */
+/** Returns the summary line that ends the output. Warnings are counted, but don't change the exit code. */
 export function verdict(results: CheckResult[]): string {
   const bad = results.filter(({ state }) => state === 'bad').length;
   if (bad > 0) return `${count(bad, 'check')} bad.`;
   const warnings = results.filter((result) => result.state === 'ok' && result.warning !== undefined).length;
-  return warnings === 0 ? 'All is well.' : `All is well, but for ${count(warnings, 'warning')}.`;
+  return warnings === 0 ? 'All is well.' : `All is well, except for ${count(warnings, 'warning')}.`;
 }
 
 type Report = (result: CheckResult) => boolean;
@@ -59,7 +59,8 @@ async function examineServers(session: Session, options: DoctorOptions, report: 
   const store = report(await checked('management etcd', () => checkStore(session)));
   report(await checkManagerCertificates(session));
   const cluster = store ? await clusterToCheck(session, options, report) : namedCluster(options);
-  if (cluster === undefined) return void report(skipped('vault', 'no cluster to log in for'));
+  if (cluster === undefined)
+    return void report(skipped('vault', 'the Vault login is per cluster, and no cluster is selected'));
   report(await checked('vault', () => checkVault(session, cluster)));
   if (store) for (const result of await checkKms(session, cluster)) report(result);
   if (!worker) return void report(skipped('nodes', 'no worker is available to check them'));
@@ -81,7 +82,7 @@ async function checkWorker(session: Session): Promise<string> {
   const client = await session.temporal();
   await demandWorker(client);
   const workers = [...new Set(await workersOf(client))];
-  return `${count(workers.length, 'worker')} asked for work during the last minutes: ${workers.join(', ')}`;
+  return `${count(workers.length, 'worker')} polled for tasks in the last few minutes: ${workers.join(', ')}`;
 }
 
 async function checkSearchAttributes(session: Session): Promise<string> {
@@ -97,10 +98,12 @@ async function checkSearchAttributes(session: Session): Promise<string> {
 
 async function checkStore(session: Session): Promise<string> {
   const clusters = await session.store().declarations.clusters();
-  return clusters.length === 0 ? 'answers; no cluster is declared yet' : `answers; clusters: ${clusters.join(', ')}`;
+  return clusters.length === 0
+    ? 'reachable; no cluster is declared yet'
+    : `reachable; clusters: ${clusters.join(', ')}`;
 }
 
-/** Vault and nodes are checked for one cluster. */
+/** Returns the cluster for the Vault and node checks. If no cluster can be selected, reports a skipped check and returns undefined. */
 async function clusterToCheck(session: Session, options: DoctorOptions, report: Report): Promise<string | undefined> {
   try {
     return await chosenCluster(session, options);
@@ -113,7 +116,7 @@ async function clusterToCheck(session: Session, options: DoctorOptions, report: 
 
 async function checkVault(session: Session, cluster: string): Promise<string> {
   await session.vault().authorityBundle({ cluster, authority: 'kubernetes' });
-  return `unsealed; the worker can log in for ${cluster} and read`;
+  return `unsealed; the worker can log in and read the CA of ${cluster}`;
 }
 
 /** Returns no checks until a declaration is accepted. */
@@ -128,27 +131,30 @@ async function checkKms(session: Session, cluster: string): Promise<CheckResult[
 export async function checkNodes(session: Session, cluster: string): Promise<CheckResult[]> {
   const found: NodeView[] = [];
   let old: OldRuntime[] = [];
-  const look = await checked('nodes', async () => {
+  const overall = await checked('nodes', async () => {
     const view = await askView(await session.temporal(), cluster);
     found.push(...view.nodes);
     old = view.oldRuntimes ?? [];
-    return `${count(found.length, 'node')} looked at`;
+    return `${count(found.length, 'node')} observed`;
   });
   const nodes = await Promise.all(found.map((node) => checked(`node ${node.name}`, () => checkNode(node))));
-  return [look, ...nodes, supportCheck(found, Date.now()), ...runtimeChecks(old), ...(await pluginChecks(found))];
+  return [overall, ...nodes, supportCheck(found, Date.now()), ...runtimeChecks(old), ...(await pluginChecks(found))];
 }
 
-/** Whether upstream still supports the version that the API servers run. Pure; `now` in milliseconds since 1970. */
+/** Checks whether upstream still supports the version that the API servers run. `now` is in milliseconds since 1970. Pure. */
 export function supportCheck(nodes: NodeView[], now: number): CheckResult {
   const check = 'kubernetes';
   const version = runningVersion({ nodes });
-  if (version === undefined) return skipped(check, 'no API server is seen');
+  if (version === undefined) return skipped(check, 'no API server was observed');
   const { version: running, daysLeft, warning } = supportOf(version, now);
   const end = daysLeft === undefined ? '' : `: support ${endText(daysLeft)}`;
   return { check, state: 'ok', detail: `${running}${end}`, ...(warning && { warning }) };
 }
 
-/** Warns of container runtimes that will lose support; empty if there are none. The checks of each node report all other problems. */
+/**
+ * Returns a warning about container runtimes that a later Kubernetes version will not support, or an empty list if no node has such a
+ * runtime. All other node problems are reported by the per-node checks.
+ */
 export function runtimeChecks(old: OldRuntime[]): CheckResult[] {
   if (old.length === 0) return [];
   const nodes = old.flatMap((one) => one.nodes);
@@ -158,7 +164,7 @@ export function runtimeChecks(old: OldRuntime[]): CheckResult[] {
 }
 
 async function checkNode({ name, address, reachable, ready }: NodeView): Promise<string> {
-  if (reachable === 'yes') return `${address}: SSH and Docker answer, Kubernetes says Ready: ${ready}`;
+  if (reachable === 'yes') return `${address}: SSH and Docker answer, Kubernetes reports Ready: ${ready}`;
   const {
     code,
     message,

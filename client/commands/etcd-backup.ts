@@ -30,7 +30,7 @@ export async function backUpEtcd(session: Session, options: BackupOptions): Prom
     print({ data: { outcome: 'begun' }, format: options.output, asText: begunText });
     return exitCodes.ok;
   }
-  const later = 'the backup goes on. For the result: cke-client etcd backups';
+  const later = 'the backup continues. For the result: cke-client etcd backups';
   if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
   const outcome = await handle.result();
   const asText = (ended: BackupOutcome) =>

@@ -4,7 +4,7 @@ import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print, table } from '../output.ts';
 import type { Session } from '../session.ts';
 
-/** `cke-client etcd backups`: reads the management etcd only, so it works while Temporal or the cluster is down. */
+/** `cke-client etcd backups`: lists the backups. It reads only the management etcd, so it works while Temporal or the cluster is down. */
 export async function listBackups(session: Session, options: ClusterOptions & OutputOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const record = await session.store().backups.get(cluster);
@@ -13,13 +13,14 @@ export async function listBackups(session: Session, options: ClusterOptions & Ou
 
 function backupsText({ kept, failed, undeleted, drill }: BackupRecord, now: number): string {
   const rows = kept.map(({ at, revision, bytes, place }) => [ago(at, now), revision, megabytes(bytes), place]);
-  const listed = rows.length === 0 ? 'there is none' : table({ columns: ['taken', 'revision', 'size', 'where'], rows });
+  const listed =
+    rows.length === 0 ? 'there are no backups' : table({ columns: ['taken', 'revision', 'size', 'where'], rows });
   const passedAt = drill?.outcome === 'passed' ? undefined : drill?.passedAt;
   const notes = [
-    failed && `the latest one failed, ${ago(failed.at, now)}: ${failed.because}`,
+    failed && `the latest backup failed ${ago(failed.at, now)}: ${failed.because}`,
     drill && `${describeDrill(drill)}, ${ago(drill.at, now)}`,
     passedAt && `the last drill that passed was ${ago(passedAt, now)}`,
-    undeleted && `copies beyond etcd_backup.retention stay in the bucket: ${undeleted}`,
+    undeleted && `copies in excess of etcd_backup.retention could not be deleted from the bucket: ${undeleted}`,
   ];
   return [listed, ...notes.filter((note) => note !== undefined)].join('\n\n');
 }

@@ -11,7 +11,8 @@ import { demandWorker } from '../temporal.ts';
 import { watchRun } from '../watch-run.ts';
 
 /**
- * `cke-client etcd drill`: runs a restore drill now, as the schedule does. Exit code 0 if it passed, 1 if it failed, 3 if it was skipped.
+ * `cke-client etcd drill`: tests whether the newest snapshot can be restored, without waiting for the scheduled drill. The exit code is 0
+ * if the drill passed, 1 if it failed, and 3 if it was skipped.
  */
 export async function drillRestore(session: Session, options: ClusterOptions & OutputOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
@@ -24,7 +25,7 @@ export async function drillRestore(session: Session, options: ClusterOptions & O
     summary: `${cluster}: a restore drill of etcd`,
     details: about.drill,
   });
-  const later = 'the drill goes on. For the result: cke-client etcd backups';
+  const later = 'the drill continues. For the result: cke-client etcd backups';
   if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
   const result = await handle.result();
   print({ data: result, format: options.output, asText: (ended) => `${cluster}: ${describeDrill(ended)}` });

@@ -15,7 +15,10 @@ type RecoverOptions = ClusterOptions &
   DryRunOptions &
   LostOptions & { from: string };
 
-/** `cke-client etcd recover --from NODE`: restores etcd from the data of one member. Exit code 0 if converged, 1 if refused, else 3. */
+/**
+ * `cke-client etcd recover --from NODE`: restores etcd from the data of one member. The exit code is 0 if the cluster converged, 1 if the
+ * request was refused, and 3 otherwise.
+ */
 export async function recoverEtcd(session: Session, options: RecoverOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const { from } = options;
@@ -38,7 +41,7 @@ async function demandYes(cluster: string): Promise<void> {
   if ((await askPerson('Type yes to go on: '))?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `nothing was changed: etcd of ${cluster} is only recovered after a yes`,
+    message: `nothing was changed: recovering etcd of ${cluster} needs your confirmation`,
     fix: 'answer yes, or add --yes',
     remedy: 'never',
   });

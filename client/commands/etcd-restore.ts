@@ -17,8 +17,8 @@ type RestoreOptions = ClusterOptions &
   LostOptions & { acceptLoss?: true };
 
 /**
- * `cke-client etcd restore PLACE`: restores etcd from a snapshot, after the loss of its quorum. Exit code 0 if converged, 1 if refused,
- * else 3.
+ * `cke-client etcd restore PLACE`: restores etcd from a snapshot after etcd has lost quorum. The exit code is 0 if the cluster converged,
+ * 1 if the request was refused, and 3 otherwise.
  */
 export async function restoreEtcd(session: Session, place: string, options: RestoreOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
@@ -28,7 +28,7 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
     source: { snapshot: place },
     confirm: async () => {
       if (!options.acceptLoss) throw lossNotAccepted(cluster);
-      const question = `All API servers of ${cluster} stop.`;
+      const question = `All API servers of ${cluster} will be stopped.`;
       await demandTypedName(cluster, options.confirm, { question, only: 'restored' });
     },
     workflow: { type: 'restoreEtcdWorkflow', id: restoreWorkflowId(cluster, place), input },

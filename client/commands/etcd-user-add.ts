@@ -26,6 +26,6 @@ export async function addEtcdUser(
     ...(ttl !== undefined && { ttlHours: ttl }),
   });
   await askForEtcdUser(await session.temporal(), { cluster, user, role, prefix });
-  stderr.write(`${cluster}: ${user} may read and write what is below ${prefix} (role ${role})\n`);
+  stderr.write(`${cluster}: ${user} may read and write the keys under ${prefix} (role ${role})\n`);
   await giveEtcdCertificate(session, { declaration, request });
 }

@@ -59,7 +59,7 @@ test('history shows who took a kubeconfig, and the name in it', () => {
   );
   expect(told.map(({ access }) => access)).toEqual([[before], [during, after]]);
   for (const detail of ['summary', 'steps'] as const)
-    expect(historyText(told, { now: 0, detail })).toMatch(/alice@bastion took a kubeconfig for bob \(viewers\)/);
+    expect(historyText(told, { now: 0, detail })).toMatch(/alice@bastion obtained a kubeconfig for bob \(viewers\)/);
 });
 
 test('history shows who replaced the SSH key, and the key that opens the nodes now', () => {
@@ -75,7 +75,7 @@ test('history shows who replaced the SSH key, and the key that opens the nodes n
   expect(told.map(({ loginKeys }) => loginKeys)).toEqual([undefined, keys]);
   for (const detail of ['summary', 'steps'] as const) {
     const text = historyText(told, { now: 0, detail });
-    expect(text).toContain('alice@bastion switched logins to the nodes to the new SSH key SHA256:abc');
+    expect(text).toContain('alice@bastion switched node logins to the new SSH key SHA256:abc');
     expect(text).toContain('alice@bastion removed the old SSH key from the nodes; the new key is SHA256:abc');
   }
 });

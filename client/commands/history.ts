@@ -12,49 +12,52 @@ import type { Session } from '../session.ts';
 
 type HistoryOptions = ClusterOptions & OutputOptions & { limit: number; steps?: true };
 
-/** `cke-client history`: what was done, when, why and by whom. Reads the management etcd only. */
+/** `cke-client history`: shows what was done, when, why and by whom. Reads the management etcd only. */
 export async function showHistory(session: Session, options: HistoryOptions): Promise<void> {
   const { cluster } = await knownCluster(session, options);
   const { history, approvals, issued, loginKeys } = session.store();
   const [latest, questions, given, keys] = await Promise.all([
     history.list(cluster, options.limit),
     approvals.list(cluster),
-    issued.list(cluster, mostAccess),
+    issued.list(cluster, maxIssuedCertificates),
     loginKeys.list(cluster),
   ]);
   const asText = (entries: ToldEntry[]) =>
     historyText(entries, { paint: paintFor(), now: Date.now(), detail: options.steps ? 'steps' : 'summary' });
   const answered = withAnswers(latest.toReversed(), questions);
-  const told = withLoginKeys(withAccess(answered, given.toReversed()), keys);
-  print({ data: told, format: options.output, asText });
+  const withEvents = withLoginKeys(withAccess(answered, given.toReversed()), keys);
+  print({ data: withEvents, format: options.output, asText });
 }
 
-/** An operation, with the answers that people gave since the previous operation ended. */
+/** An operation, with the approvals and rejections that people gave since the previous operation ended. */
 export interface ToldEntry extends HistoryEntry {
   answers?: ApprovalRecord[];
-  /** Certificates that were issued to people in the same period. */
+  /** Certificates that were issued to people since the previous operation ended. */
   access?: IssuedRecord[];
-  /** Rotations of the nodes' SSH key in the same period. */
+  /** Rotations of the nodes' SSH key since the previous operation ended. */
   loginKeys?: LoginKeyRecord[];
 }
 
 /** Maximum number of issued certificates in the output. */
-const mostAccess = 1_000;
+const maxIssuedCertificates = 1_000;
 
-/** Adds each answer to the next operation that ended; answers given after the last operation are added to the last operation. Pure. */
+/** Attaches each approval or rejection to the first operation that ended after it, or else to the last operation. Pure. */
 export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): ToldEntry[] {
   const answered = questions.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
-  return withMeanwhile(entries, 'answers', answered);
+  return attachEvents(entries, 'answers', answered);
 }
 
-/** Adds each certificate that was issued to a person to the next operation that ended. Pure. */
+/**
+ * Attaches each certificate issued to a person to the first operation that ended after it was issued, or else to the last operation.
+ * Pure.
+ */
 export function withAccess(entries: ToldEntry[], given: IssuedRecord[]): ToldEntry[] {
-  return withMeanwhile(entries, 'access', given.map(dated));
+  return attachEvents(entries, 'access', given.map(dated));
 }
 
-/** Adds each rotation of the SSH key to the next operation that ended. Pure. */
+/** Attaches each SSH key rotation to the first operation that ended after it, or else to the last operation. Pure. */
 export function withLoginKeys(entries: ToldEntry[], keys: LoginKeyRecord[]): ToldEntry[] {
-  return withMeanwhile(entries, 'loginKeys', keys.map(dated));
+  return attachEvents(entries, 'loginKeys', keys.map(dated));
 }
 
 const dated = <T extends { at: string }>(one: T) => ({ at: one.at, one });
@@ -63,26 +66,26 @@ const dated = <T extends { at: string }>(one: T) => ({ at: one.at, one });
  * Adds to each operation the events between the end of the previous operation and its own end. The last operation also gets all later
  * events.
  */
-function withMeanwhile(
+function attachEvents(
   entries: ToldEntry[],
   field: 'answers' | 'access' | 'loginKeys',
   records: { at: string; one: unknown }[],
 ): ToldEntry[] {
   return entries.map((entry, index) => {
     const [after, until] = [entries[index - 1]?.at ?? '', entries[index + 1] === undefined ? '9' : entry.at];
-    const meanwhile = records.filter(({ at }) => at > after && at <= until).map(({ one }) => one);
-    return meanwhile.length === 0 ? entry : { ...entry, [field]: meanwhile };
+    const events = records.filter(({ at }) => at > after && at <= until).map(({ one }) => one);
+    return events.length === 0 ? entry : { ...entry, [field]: events };
   });
 }
 
-interface Look {
+interface HistoryTextOptions {
   paint?: Paint;
   now: number;
   detail: 'summary' | 'steps';
 }
 
-/** A table of operations, or a list of each with its steps. */
-export function historyText(entries: ToldEntry[], { paint = plain, now, detail }: Look): string {
+/** Formats the operations as a table. With `detail: 'steps'`, lists each operation with its steps instead. */
+export function historyText(entries: ToldEntry[], { paint = plain, now, detail }: HistoryTextOptions): string {
   if (entries.length === 0) return 'Nothing was done yet.\nNext: cke-client reconcile --wait';
   if (detail === 'steps') return entries.map((entry) => entryText(entry, { paint, now })).join('\n\n');
   const columns = ['ended', 'outcome', 'rev', 'by', 'reason', 'done'];
@@ -132,13 +135,13 @@ function answerText({ answer, spentAt, ...question }: ApprovalRecord): string {
 
 function accessText({ at, by, user, groups, opens, notAfter, serial }: IssuedRecord): string {
   const what =
-    opens === 'etcd' ? `a certificate of etcd's user ${user}` : `a kubeconfig for ${user} (${groups.join(', ')})`;
-  return `${at}  ${by} took ${what}, valid until ${notAfter}, serial ${serial}`;
+    opens === 'etcd' ? `a certificate for the etcd user ${user}` : `a kubeconfig for ${user} (${groups.join(', ')})`;
+  return `${at}  ${by} obtained ${what}, valid until ${notAfter}, serial ${serial}`;
 }
 
 function loginKeyText({ at, by, change, fingerprint }: LoginKeyRecord): string {
   const what = {
-    used: `switched logins to the nodes to the new SSH key ${fingerprint}`,
+    used: `switched node logins to the new SSH key ${fingerprint}`,
     alone: `removed the old SSH key from the nodes; the new key is ${fingerprint}`,
   };
   return `${at}  ${by} ${what[change]}`;

@@ -32,7 +32,7 @@ export async function pullOrPrintImages(file: string | undefined, options: Image
   return inSession(options, (session) => run(session, given, options));
 }
 
-/** The text output is YAML, too, and can be pasted into a declaration. */
+/** Prints the images with their digests. The default output is also YAML, so it can be pasted into a declaration. */
 async function printDigests(
   session: Session,
   given: GivenDeclaration | undefined,
@@ -50,7 +50,7 @@ async function pullImages(
   given: GivenDeclaration | undefined,
   options: ImagesOptions,
 ): Promise<ExitCode> {
-  const input = await wanted(session, given, options);
+  const input = await pullInput(session, given, options);
   const client = await session.temporal();
   await demandWorker(client);
   const handle = await startCampaign<PullImages, ImagesProgress>(client, 'pullImages', {
@@ -60,7 +60,7 @@ async function pullImages(
     summary: `pull images on ${count(input.nodes.length, 'node')}`,
   });
   const detached = interruption();
-  for (let told = -1; !detached.aborted;) {
+  for (let printedDone = -1; !detached.aborted;) {
     const { status } = await handle.describe();
     if (status.name !== 'RUNNING') {
       const result = await handle.result();
@@ -68,8 +68,9 @@ async function pullImages(
       return result.failed.length === 0 ? exitCodes.ok : exitCodes.failed;
     }
     const seen = await progressOf(handle);
-    if (seen !== undefined && seen.done !== told) stderr.write(`images: ${seen.done} of ${count(seen.of, 'node')}\n`);
-    told = seen?.done ?? told;
+    if (seen !== undefined && seen.done !== printedDone)
+      stderr.write(`images: ${seen.done} of ${count(seen.of, 'node')}\n`);
+    printedDone = seen?.done ?? printedDone;
     if (!options.wait && seen !== undefined) {
       const { cluster } = input;
       print({ data: { cluster, ...seen }, format: options.output, asText: () => begunText(cluster, given?.file) });
@@ -77,16 +78,16 @@ async function pullImages(
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
-  stderr.write(`Detached. The nodes go on pulling; repeat the command to see the progress\n`);
+  stderr.write(`Detached. The nodes continue pulling; repeat the command to see the progress\n`);
   return exitCodes.detached;
 }
 
 function begunText(cluster: string, file: string | undefined): string {
   const same = `cke-client images pull ${file === undefined ? '' : `${shellWord(file)} `}--cluster ${cluster}`;
-  return `${cluster}: images are being pulled.\nNext: ${same} shows how far it is`;
+  return `${cluster}: images are being pulled.\nNext: ${same} shows the progress`;
 }
 
-/** Undefined when the workflow has just ended. */
+/** Returns the workflow's progress, or undefined if the workflow has just ended. */
 async function progressOf(handle: Pick<WorkflowHandle, 'query'>): Promise<ImagesProgress | undefined> {
   try {
     return await handle.query(imagesProgress);
@@ -96,13 +97,16 @@ async function progressOf(handle: Pick<WorkflowHandle, 'query'>): Promise<Images
   }
 }
 
-/** The same images give the same id, so that a repeated command finds the running workflow. */
+/** Hashes the images for the workflow id, so that repeating the command with the same images finds the running workflow. */
 function digestOf({ images }: PullImages): string {
   return createHash('sha256').update(canonicalJson(images)).digest('hex').slice(0, 8);
 }
 
-/** The images come from the file. The nodes come from the accepted declaration, because it defines how to reach them. */
-async function wanted(
+/**
+ * Builds the workflow's input. The images come from the file, if one is given. The nodes always come from the accepted declaration,
+ * because the worker uses that declaration to connect to them.
+ */
+async function pullInput(
   session: Session,
   given: GivenDeclaration | undefined,
   options: ImagesOptions,
@@ -111,26 +115,26 @@ async function wanted(
   const cluster = wished?.name ?? (await chosenCluster(session, options));
   const latest = await session.store().declarations.get(cluster, 'latest');
   if (latest === undefined) throw unknownCluster(cluster);
-  const standing = declarationOf(cluster, latest);
-  const { images } = wished ?? standing;
-  return { cluster, revision: latest.revision, nodes: standing.nodes.map(({ name }) => name), images };
+  const accepted = declarationOf(cluster, latest);
+  const { images } = wished ?? accepted;
+  return { cluster, revision: latest.revision, nodes: accepted.nodes.map(({ name }) => name), images };
 }
 
 function unknownCluster(cluster: string): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',
     message: `${cluster} has no declaration yet`,
-    fix: 'cke-client apply cluster.yaml: a new node gets its images when it is prepared',
+    fix: 'cke-client apply cluster.yaml (this also pulls the images on new nodes)',
     remedy: 'never',
   });
 }
 
-/** A summary line, and one for each node that lacks an image. */
+/** Formats a summary line, followed by one line for each node that lacks an image. */
 export function resultText({ cluster, of, pulled, failed }: ImagesProgress & { cluster: string }): string {
-  const well = of - failed.length;
-  const said = failed.map(({ node, because }) => `${node}: ${because}`);
+  const complete = of - failed.length;
+  const failures = failed.map(({ node, because }) => `${node}: ${because}`);
   return [
-    `${cluster}: ${well} of ${count(of, 'node')} ${well === 1 ? 'has' : 'have'} every image, ${pulled} were pulled`,
-    ...said,
+    `${cluster}: ${complete} of ${count(of, 'node')} ${complete === 1 ? 'has' : 'have'} every image; ${count(pulled, 'image')} pulled`,
+    ...failures,
   ].join('\n');
 }

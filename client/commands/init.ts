@@ -42,9 +42,9 @@ interface InitResult {
   changes: string[];
   /** Whether Vault has a key for the nodes' SSH login. */
   sshKey: 'stored';
-  /** The public key, as a line of `authorized_keys`; absent when each node has a key of its own. */
+  /** The public key, as a line of `authorized_keys`. Absent if each node has its own key. */
   publicKey?: string;
-  /** Address of the codec server for the Web UI and the temporal CLI, if the settings have one. */
+  /** Address of the codec server for the Web UI and the temporal CLI, if a codec server is configured. */
   codecServer?: string;
 }
 
@@ -76,20 +76,21 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
   print({ data: result, format: options.output, asText: initText });
   const files = [...(options.sshKey === undefined ? [] : [options.sshKey]), ...Object.values(options.sshKeyFor)];
   if (files.length > 0)
-    stderr.write(`Vault has the SSH key now: delete ${list(files)}, unless you log in with it yourself.\n`);
+    stderr.write(`The SSH key is now in Vault. Delete ${list(files)}, unless you use the key for your own logins.\n`);
   return exitCodes.ok;
 }
 
 /**
- * `--import-cke` is always refused. `importFromCke` would move the CAs out of CKE's reach, but no plan would be possible afterwards: we
- * have no records of the etcd members that CKE has started (W-04). CKE keeps everything until those members can be taken over.
+ * `--import-cke` is always refused. `importFromCke` would move the CAs in Vault, so CKE could no longer manage the cluster. This program
+ * could not manage it either: it has no records of the etcd members that CKE started, and can't plan without them (W-04). So the cluster
+ * stays with CKE until taking over those members is implemented.
  */
 function cannotTakeOver(cluster: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${cluster}: a cluster that CKE runs can’t be taken over yet; nothing was changed`,
     got: '--import-cke',
-    want: 'a cluster of its own, on machines that CKE does not have',
+    want: 'a new cluster, on machines that CKE does not manage',
     fix: 'leave CKE running; build a new cluster beside it (cke-client init NEWNAME --ssh-key FILE) and move the workloads there',
     remedy: 'never',
   });
@@ -127,7 +128,7 @@ async function prepareVault(
   return { ...key, changes: [...changes, ...key.changes] };
 }
 
-/** Creates a key for the nodes' SSH login, unless Vault has one. The private key is never written to a file. */
+/** Creates a key for the nodes' SSH login, unless Vault already has such a key. The private key is never written to a file. */
 async function ensureSshKey(
   vault: VaultClientOptions & { cluster: string; token: string },
 ): Promise<Pick<InitResult, 'changes' | 'publicKey'>> {
@@ -138,25 +139,25 @@ async function ensureSshKey(
   if (isMissing) await storeSshKeys(call, { default: newSshKey(comment) });
   const { current } = await readSshKeys(call);
   return {
-    changes: isMissing ? ['made an SSH key for the nodes, whose private half is in Vault only'] : [],
+    changes: isMissing ? ['created an SSH key for the nodes; the private key is stored only in Vault'] : [],
     ...(current !== '' && { publicKey: publicLineOf(current, comment) }),
   };
 }
 
-/** The declared lifetime of certificates in hours; 0 for a cluster that was not declared yet. */
+/** Returns the declared lifetime of certificates in hours, or 0 if the cluster has no declaration yet. */
 async function declaredLifetime(session: Session, cluster: string): Promise<number> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   return stored === undefined ? 0 : declarationOf(cluster, stored).certificates.lifetime_hours;
 }
 
 async function initialiseWithCredentials(wanted: InitialiseOptions, place: { directory: string; cluster: string }) {
-  const initialised = await initialiseCluster({ ...wanted, credentials: await standingCredentials(place) });
+  const initialised = await initialiseCluster({ ...wanted, credentials: await existingCredentials(place) });
   await writeAppRoleCredentials(place, initialised.credentials);
   return initialised;
 }
 
-/** Credentials of an earlier init. A secret-id that still works is kept. */
-async function standingCredentials(place: { directory: string; cluster: string }) {
+/** Returns the AppRole credentials of an earlier `init`, if any, so that a secret-id that still works can be kept. */
+async function existingCredentials(place: { directory: string; cluster: string }) {
   return readAppRoleCredentials(place).catch((error: unknown) => {
     if (complaintOf(error).code === 'NotInitialised') return undefined;
     throw error;
@@ -172,7 +173,7 @@ export function privateKey(file: string): string {
       code: 'InvalidRequest',
       message: `${file}: the private key cannot be read`,
       got: fileTrouble(error, 'read'),
-      fix: 'name a private key file; ssh-keygen -t ed25519 makes one',
+      fix: 'name a private key file; ssh-keygen -t ed25519 creates one',
       remedy: 'never',
     });
   }
@@ -180,9 +181,9 @@ export function privateKey(file: string): string {
 
 export function initText({ cluster, changes, publicKey, codecServer }: InitResult): string {
   return [
-    changes.length === 0 ? `${cluster}: everything was there already.` : `${cluster}:`,
+    changes.length === 0 ? `${cluster}: everything was already set up.` : `${cluster}:`,
     ...changes.map((change) => `  ✓ ${change}`),
-    ...(codecServer === undefined ? [] : ["Temporal's Web UI, with readable pages: cke-client web-ui"]),
+    ...(codecServer === undefined ? [] : ["To open Temporal's Web UI with decrypted payloads: cke-client web-ui"]),
     ...(publicKey === undefined
       ? []
       : ['Each node needs this line in ~/.ssh/authorized_keys of its SSH user:', publicKey]),

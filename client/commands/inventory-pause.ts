@@ -12,7 +12,8 @@ export async function pauseInventory(session: Session, options: Options & { reas
   const { cluster } = await inventoryCluster(session, options);
   const because = `${operatorName(session)}: ${options.reason}`;
   await pauseInventorySchedule(await session.temporal(), { cluster, because });
-  const asText = () => `${cluster}: the inventory is not asked until: cke-client inventory resume --cluster ${cluster}`;
+  const asText = () =>
+    `${cluster}: inventory queries are paused. To resume: cke-client inventory resume --cluster ${cluster}`;
   print({ data: { cluster, because }, format: options.output, asText });
 }
 
@@ -20,5 +21,5 @@ export async function pauseInventory(session: Session, options: Options & { reas
 export async function resumeInventory(session: Session, options: Options): Promise<void> {
   const { cluster } = await inventoryCluster(session, options);
   await resumeInventorySchedule(await session.temporal(), cluster);
-  print({ data: { cluster }, format: options.output, asText: () => `${cluster}: the inventory is asked again` });
+  print({ data: { cluster }, format: options.output, asText: () => `${cluster}: inventory queries are resumed` });
 }

@@ -22,8 +22,8 @@ interface Preview {
 }
 
 /**
- * `cke-client inventory plan [TEMPLATE]`: previews an inventory run with the stored template, or with a template file. Exit code 0 if
- * nothing would change, 2 if there are changes, 3 if a person has to act.
+ * `cke-client inventory plan [TEMPLATE]`: previews an update of the declaration from the inventory, using the stored template or a
+ * template file. Exit code 0 if nothing would change, 2 if there are changes, 3 if a person has to act.
  */
 export async function planInventory(session: Session, file: string | undefined, options: Options): Promise<ExitCode> {
   const template = givenFile(file, options);

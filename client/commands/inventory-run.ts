@@ -18,8 +18,8 @@ import { requestTicket } from './reconcile.ts';
 type Options = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client inventory run`: updates the declaration from the inventory now, as the schedule does. This can also create the cluster. Exit
- * code 0, or 3 when a person has to act.
+ * `cke-client inventory run`: updates the declaration from the inventory without waiting for the schedule. This can also create the
+ * cluster. The exit code is 3 if a person has to act, otherwise 0.
  */
 export async function runInventory(session: Session, options: Options & { approve?: string }): Promise<ExitCode> {
   const { cluster } = await inventoryCluster(session, options);
@@ -36,7 +36,7 @@ export async function runInventory(session: Session, options: Options & { approv
   const result = await handle.result();
   if (result.outcome === 'changed') {
     await followDeclaration(session, await acceptedDeclaration(session, cluster));
-    // A new cluster has no entity yet that would notice its first declaration.
+    // Request a reconcile explicitly: a new cluster has no running workflow yet that would notice the first declaration.
     await requestTicket(session, {
       cluster,
       request: { requestedBy: by, because: `${by} ran an update from the inventory` },

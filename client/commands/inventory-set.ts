@@ -6,7 +6,7 @@ import { print } from '../output.ts';
 import { ensureInventorySchedule } from '../schedules.ts';
 import type { Session } from '../session.ts';
 
-/** `cke-client inventory set FILE`: from now on the cluster's nodes are generated from this template and the inventory. */
+/** `cke-client inventory set FILE`: stores a template. From now on, the cluster's nodes are generated from it and the inventory. */
 export async function setTemplate(session: Session, file: string, { output }: OutputOptions): Promise<void> {
   const { text, template, latest } = await judgeTemplate(session, file);
   const { declaration, inventory } = template;
@@ -17,6 +17,7 @@ export async function setTemplate(session: Session, file: string, { output }: Ou
   if (latest !== undefined) await followDeclaration(session, declaration);
   await ensureInventorySchedule(await session.temporal(), { cluster: name, everyMinutes: inventory.every_minutes });
   const asText = () =>
-    `${name}: the template is stored; the inventory is asked every ${inventory.every_minutes} min.\nNext: cke-client inventory plan --cluster ${name}`;
+    `${name}: the template is stored; the inventory is queried every ${inventory.every_minutes} min.\n` +
+    `Next: cke-client inventory plan --cluster ${name}`;
   print({ data: { cluster: name, everyMinutes: inventory.every_minutes }, format: output, asText });
 }

@@ -21,7 +21,7 @@ export async function showInventory(session: Session, options: Options): Promise
       `source     ${source?.sabakan?.url ?? source?.url ?? source?.command?.join(' ') ?? 'not readable by this release'}`,
       `template   set by ${by} ${ago(at, Date.now())}`,
       `schedule   ${schedule.state === 'running' ? `next at ${schedule.next ?? 'an unknown time'}` : `${schedule.state}: ${schedule.because}`}`,
-      lastRun === undefined ? 'last       never asked' : `last       ${ago(lastRun.at, Date.now())}`,
+      lastRun === undefined ? 'last       never queried' : `last       ${ago(lastRun.at, Date.now())}`,
       ...(lastRun === undefined ? [] : [inventoryRunText(lastRun, cluster)]),
     ].join('\n');
   const data = { cluster, source, by, at, schedule, ...(lastRun && { lastRun }), template: text };

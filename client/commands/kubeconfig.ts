@@ -39,7 +39,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
   const { record } = await session.store().records.getEtcdRecord(cluster);
   if (record.state === 'never')
     stderr.write(
-      `warning: ${cluster} is not built yet, so kubectl gets no answer: cke-client status --cluster ${cluster}\n`,
+      `warning: ${cluster} is not built yet, so kubectl cannot connect. See: cke-client status --cluster ${cluster}\n`,
     );
   stdout.write(kubeconfigText({ cluster, server, user, authority, ...pair }));
   if (administrators === boundAdministrators && groups.includes(administrators)) {
@@ -50,7 +50,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
     stderr.write(`valid until ${pair.issued.notAfter}. To keep it: umask 077; cke-client kubeconfig > FILE\n`);
 }
 
-/** The declaration in force with its trusted CAs. @throws CkeError DeclarationMissing */
+/** Returns the latest accepted declaration, including which CAs are trusted. @throws CkeError DeclarationMissing */
 export async function acceptedDeclaration(session: Session, cluster: string): Promise<Declaration> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   if (stored !== undefined) return declarationOf(cluster, stored);
@@ -78,7 +78,7 @@ export function unnamedServer(declaration: Declaration, server: string): string 
   if (named) return undefined;
   return (
     `the certificates of the API servers do not name ${host}, so kubectl will refuse the connection. ` +
-    `Add it to the declaration and apply: certificates: {sans: [${host}]}`
+    `Add this to the declaration, then apply it: certificates: {sans: [${host}]}`
   );
 }
 
@@ -92,7 +92,7 @@ interface Kubeconfig {
   privateKey: string;
 }
 
-/** The kubeconfig. Pure. */
+/** Renders a kubeconfig as YAML. Pure. */
 export function kubeconfigText({ cluster, server, user, authority, certificate, privateKey }: Kubeconfig): string {
   const context = `${user}@${cluster}`;
   return stringify(

@@ -27,27 +27,28 @@ type LoginFileOptions = ConnectionOptions &
     people?: string;
   };
 
-/** `cke-client login-file PERSON`, on the manager: prints a file with which a person uses the manager from another machine. */
+/** `cke-client login-file PERSON`: runs on the manager, and prints a file that lets the person use the manager from another machine. */
 export async function printLoginFile(person: string, options: LoginFileOptions): Promise<void> {
   const file = await makeLoginFile(person, options);
-  const unlimited = await unlimitedText(person, options);
+  const warning = await unenforcedRoleWarning(person, options);
   stdout.write(file);
   stderr.write(
     `the file is valid for ${options.ttl} days and gives access to the manager: send it as securely as a private key.\n`,
   );
   stderr.write('Next, on the other machine: cke-client login FILE\n');
-  stderr.write(unlimited);
+  stderr.write(warning);
 }
 
 /** Returns a warning if the management etcd does not enforce the person's role, with a fix if there is one. Otherwise returns ''. */
-async function unlimitedText(person: string, options: LoginFileOptions): Promise<string> {
+async function unenforcedRoleWarning(person: string, options: LoginFileOptions): Promise<string> {
   const settings = clientSettings(options);
   // With a manager on three machines, people connect through gateways, which enforce roles even if etcd does not.
   if (settings.vault.cert_file !== undefined) return '';
   const state = await withStore(settings, (store) => store.access.state());
   if (state === 'off')
-    return `the role of ${person} is not enforced yet: the management etcd gives each login all rights, as login files of release 0.1.0 may be in use.
-When everybody has a new login file: docker compose exec etcd etcdctl auth enable\n`;
+    return `the role of ${person} is not enforced yet.
+The management etcd gives every login all rights, because login files from release 0.1.0 may still be in use.
+When everybody has a new login file, run: docker compose exec etcd etcdctl auth enable\n`;
   return state === 'no roles' && options.role !== undefined
     ? `the management etcd has no roles, so --role limits only what ${person} gets from Vault\n`
     : '';
@@ -76,10 +77,13 @@ async function makeLoginFile(person: string, options: LoginFileOptions): Promise
   );
 }
 
-/** The person's role. Undefined when people log in to Vault with the client certificate: Vault gives every such login all rights. */
+/**
+ * Returns the person's role. Returns undefined if people log in to Vault by client certificate, because Vault gives every certificate
+ * login all rights.
+ */
 function roleFor({ vault }: Settings, { role }: LoginFileOptions): PersonRole | undefined {
   if (vault.cert_file === undefined) return role ?? 'administrator';
-  if (role !== undefined) throw oneForAll();
+  if (role !== undefined) throw rolesUnsupported();
   return undefined;
 }
 
@@ -89,7 +93,10 @@ async function admit(settings: Settings, person: string, role: PersonRole = 'adm
   return withStore(settings, (store) => store.access.admit(person, role, clusters));
 }
 
-/** The clusters for which the worker has AppRole credentials; all declared clusters if the worker logs in to Vault by certificate. */
+/**
+ * Returns the clusters for which the worker has AppRole credentials. If the worker logs in to Vault by certificate, returns all declared
+ * clusters.
+ */
 async function clustersOf(settings: Settings): Promise<string[]> {
   if (settings.vault.cert_file === undefined) return clustersWithCredentials(settings.credentials_directory);
   return withStore(settings, (store) => store.declarations.clusters());
@@ -104,35 +111,35 @@ async function withStore<T>(settings: Settings, use: (store: Store) => Promise<T
   }
 }
 
-/** Creates the person's own AppRole login for each cluster. Needs an operator's token. */
+/** Creates the person's own AppRole login for each cluster. Needs an operator's Vault token. */
 async function personLogins(
   settings: Settings,
   options: VaultTokenOptions,
   login: PersonLogin,
 ): Promise<Map<string, AppRoleCredentials>> {
-  if (!isDnsLabel(login.person) || login.person.length > longestName) throw noUsableName(login.person);
+  if (!isDnsLabel(login.person) || login.person.length > longestName) throw invalidPersonName(login.person);
   const token = await vaultToken(options);
   const client = createVaultClient(vaultServers(settings.vault));
-  const made = new Map<string, AppRoleCredentials>();
+  const logins = new Map<string, AppRoleCredentials>();
   for (const cluster of await clustersOf(settings))
-    made.set(cluster, await makePersonLogin({ client, token, cluster }, login));
-  return made;
+    logins.set(cluster, await makePersonLogin({ client, token, cluster }, login));
+  return logins;
 }
 
-function oneForAll(): CkeError {
+function rolesUnsupported(): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: 'this manager can’t limit what one person reads in Vault',
-    got: 'vault.cert_file in the settings: Vault lets in whoever has a certificate of the manager, with the same rights',
+    got: 'vault.cert_file is set, so Vault gives the same rights to everyone with a certificate from the manager’s CA',
     fix: 'leave out --role',
     remedy: 'never',
   });
 }
 
-/** A common name has at most 64 characters, of which 9 are the random suffix of the person's etcd user. */
+/** A certificate's common name has at most 64 characters. The person's etcd user name adds a random suffix of 9 characters. */
 const longestName = 55;
 
-function noUsableName(person: string): CkeError {
+function invalidPersonName(person: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: 'a person needs a name that Vault and a certificate can use',

@@ -8,12 +8,12 @@ import { demandFile, type FileOptions } from '../given-file.ts';
 import { readLoginFile } from '../login-file.ts';
 import { stdout } from '../terminal.ts';
 
-/** `cke-client login FILE`: from now on commands use this manager. */
+/** `cke-client login FILE`: saves a login file as the current context, so that later commands use its manager. */
 export async function login(argument: string | undefined, options: FileOptions): Promise<void> {
   const file = demandFile(argument, options, 'login.cke');
   const read = readLoginFile(file === '-' ? await text(stdin) : textOf(file), file);
   saveContext(read);
-  const left = file === '-' ? '' : `${file} is not needed any more, and gives access to the manager: delete it.\n`;
+  const left = file === '-' ? '' : `Delete ${file}: it is no longer needed, and it gives access to the manager.\n`;
   stdout.write(`logged in to ${read.context}.\n${left}Next: cke-client status\n`);
 }
 
@@ -25,7 +25,7 @@ function textOf(file: string): string {
       code: 'InvalidRequest',
       message: `${file}: cannot be read`,
       got: fileTrouble(error, 'read'),
-      fix: 'name the file that was made on the manager',
+      fix: 'name the file that cke-client login-file printed on the manager',
       remedy: 'never',
     });
   }

@@ -20,46 +20,51 @@ type NewOptions = FileOptions &
     hostKeys: boolean;
   };
 
-/** `cke-client new [FILE]`: writes a commented declaration from flags and questions, with the host keys of servers that answer. */
+/**
+ * `cke-client new [FILE]`: writes a commented declaration, based on the flags and the user's answers to prompts. It includes the SSH host
+ * keys of the servers that are reachable.
+ */
 export async function writeDeclaration(argument: string | undefined, options: NewOptions): Promise<void> {
   await write(givenFile(argument, options) ?? 'cluster.yaml', options);
 }
 
 async function write(file: string, options: NewOptions): Promise<void> {
-  if (existsSync(file)) throw notWritten(file, 'there is a file already, and it stays as it is');
+  if (existsSync(file)) throw notWritten(file, 'the file already exists, and is not overwritten');
   const cluster = await clusterOf(options);
   const draft = newDeclaration(cluster);
   const { parsing } = draft;
   if (parsing.outcome === 'refused')
     throw refusedFile(
-      'no cluster can be built like this; nothing was written',
+      'these values do not describe a valid cluster; nothing was written',
       parsing.problems.map((problem) => problemText(problem, file)),
       'run cke-client new again, with other flags or answers',
     );
-  const hostKeys = options.hostKeys ? await trustedOf(await shownBy(cluster), file, options) : new Map();
+  const hostKeys = options.hostKeys ? await confirmedHostKeys(await scanHostKeys(cluster), file, options) : new Map();
   const { text } = hostKeys.size === 0 ? draft : newDeclaration({ ...cluster, hostKeys });
   if (file === '-') return void stdout.write(text);
   writeNew(file, text);
-  const next = `cke-client init ${cluster.name}, unless that is done; then cke-client nodes prepare ${shellWord(file)}`;
+  const next = `cke-client init ${cluster.name} (if not yet run), then cke-client nodes prepare ${shellWord(file)}`;
   stderr.write(`${file} is written. Next: ${next}\n`);
 }
 
 async function clusterOf({ name, controlPlanes, workers, sshUser }: NewOptions): Promise<NewCluster> {
   return {
-    name: name ?? (await answered('Name of the cluster (it cannot be changed later): ', '--name')),
+    name: name ?? (await requiredAnswer('Name of the cluster (it cannot be changed later): ', '--name')),
     controlPlanes:
       controlPlanes ??
-      addressesIn(await answered('IP addresses of the control planes, 1, 3, 5 or 7: ', '--control-planes')),
+      addressesIn(
+        await requiredAnswer('IP addresses of the control planes (1, 3, 5 or 7 addresses): ', '--control-planes'),
+      ),
     workers: workers ?? addressesIn((await askPerson('IP addresses of the workers, if there are any: ')) ?? ''),
-    user: sshUser ?? (await answered('Who logs in to them by SSH? ', '--ssh-user')),
+    user: sshUser ?? (await requiredAnswer('SSH user for these servers: ', '--ssh-user')),
   };
 }
 
 /**
- * The host keys that the servers show, by address. Keys that cloned machines share are left out: a declaration may contain a key only
- * once.
+ * Returns the SSH host key that each server presents, by address. A key that several servers share (cloned machines) is left out, because
+ * a declaration may contain each key only once.
  */
-async function shownBy({ controlPlanes, workers }: NewCluster): Promise<Map<string, string>> {
+async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map<string, string>> {
   const addresses = [...controlPlanes, ...workers];
   const { shownHostKey } = await import('../../activities/node/shown-host-key.ts');
   const keys = await Promise.all(addresses.map((address) => shownHostKey({ address, port: 22 })));
@@ -74,10 +79,10 @@ async function shownBy({ controlPlanes, workers }: NewCluster): Promise<Map<stri
 }
 
 /**
- * The host keys that go into the file: all if the user confirms, else none. Confirmation is needed because a server with a trusted host
- * key can receive a control plane's private keys.
+ * Returns all of `keys` if the user confirms them, otherwise no keys. Confirmation is needed because a server with a trusted host key can
+ * be sent the private keys of a control plane.
  */
-async function trustedOf(
+async function confirmedHostKeys(
   keys: ReadonlyMap<string, string>,
   file: string,
   { yes }: YesOptions,
@@ -85,39 +90,42 @@ async function trustedOf(
   if (keys.size === 0) return keys;
   if (yes) {
     stderr.write(
-      `with --yes, these SSH host keys are trusted, though nobody has compared them:\n${hostKeysText(keys)}\n`,
+      `with --yes, these SSH host keys are trusted, though nobody has verified them:\n${hostKeysText(keys)}\n`,
     );
     return keys;
   }
   const answer = await askPerson(hostKeysQuestion(keys, file === '-' ? 'the file' : file));
   if (answer?.toLowerCase() === 'yes') return keys;
-  const because = answer === undefined ? 'nobody could compare them (--yes trusts them)' : 'the answer was not yes';
-  stderr.write(`no SSH host keys in the file: ${because}. nodes prepare and apply show them again.\n`);
+  const because =
+    answer === undefined ? 'there is no terminal to confirm them (--yes trusts them)' : 'the answer was not yes';
+  stderr.write(
+    `no SSH host keys in the file: ${because}. The commands nodes prepare and apply will show the keys again.\n`,
+  );
   return new Map();
 }
 
-async function answered(question: string, flag: string): Promise<string> {
+async function requiredAnswer(question: string, flag: string): Promise<string> {
   const answer = await askPerson(question);
   if (answer !== undefined && answer !== '') return answer;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${flag} is needed, and ${answer === undefined ? 'nobody can be asked' : 'the answer was empty'}`,
+    message: `${flag} is needed, and ${answer === undefined ? 'there is no terminal to prompt for it' : 'the answer was empty'}`,
     fix: 'cke-client new --name prod --control-planes 10.0.0.11 --ssh-user cke',
     remedy: 'never',
   });
 }
 
 function writeNew(file: string, text: string): void {
-  let place: number | undefined;
+  let descriptor: number | undefined;
   try {
-    place = openSync(file, 'wx');
-    writeFileSync(place, text);
+    descriptor = openSync(file, 'wx');
+    writeFileSync(descriptor, text);
   } catch (error) {
     // Removes an incomplete file, which would block the next attempt.
-    if (place !== undefined) rmSync(file, { force: true });
+    if (descriptor !== undefined) rmSync(file, { force: true });
     throw notWritten(file, fileTrouble(error, 'written'));
   } finally {
-    if (place !== undefined) closeSync(place);
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

@@ -28,25 +28,25 @@ test.each([
     'all are ready, perhaps before init',
     [ready],
     { sshKey: 'key' },
-    'cke-client init first --ssh-key key, unless that is done; then cke-client apply cluster.yaml',
+    'cke-client init first --ssh-key key (if not yet run), then cke-client apply cluster.yaml',
   ],
   [
     'one lacks something, perhaps before init',
     [ready, lacking],
     { sshKey: 'key' },
-    'see to the rest, then again: cke-client nodes prepare cluster.yaml --ssh-key key',
+    'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --ssh-key key',
   ],
   [
     'names have blanks',
     [ready],
     { file: 'my cluster.yaml', sshKey: 'my key' },
-    "cke-client init first --ssh-key 'my key', unless that is done; then cke-client apply 'my cluster.yaml'",
+    "cke-client init first --ssh-key 'my key' (if not yet run), then cke-client apply 'my cluster.yaml'",
   ],
   [
     'a runtime is old still',
     [lacking],
     { upgradeRuntime: true } as const,
-    'see to the rest, then again: cke-client nodes prepare cluster.yaml --upgrade-runtime',
+    'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --upgrade-runtime',
   ],
 ])('what comes next when %s', (_, nodes, given, next) => {
   expect(preparedText(nodes, { ...said, ...given }).split('\n')[1]).toBe(`Next: ${next}`);

@@ -32,8 +32,8 @@ export async function prepareServers(
   options: PrepareOptions,
 ): Promise<ExitCode> {
   const { file, names } = fileAndNames(first, others, options);
-  const wish = { given: await readGiven(file), names, options };
-  return inSession(options, (session) => prepare(session, wish));
+  const input = { given: await readGiven(file), names, options };
+  return inSession(options, (session) => prepare(session, input));
 }
 
 /** With `-f FILE` all arguments are names of nodes. */
@@ -46,13 +46,13 @@ function fileAndNames(
   return { file, names: first === undefined ? [] : [first, ...others] };
 }
 
-interface Wish {
+interface PrepareInput {
   given: GivenDeclaration;
   names: string[];
   options: PrepareOptions;
 }
 
-async function prepare(session: Session, { given, names, options }: Wish): Promise<ExitCode> {
+async function prepare(session: Session, { given, names, options }: PrepareInput): Promise<ExitCode> {
   const sshKey = sshKeyPort(session, options);
   const { declaration } = await judgeFile(session, given);
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
@@ -74,12 +74,12 @@ async function prepare(session: Session, { given, names, options }: Wish): Promi
     options.upgradeRuntime && first.some(needsDrain)
       ? await upgradeRuntimes(first, { ...ports, ...(await drainPorts(session, declaration.name)) })
       : first;
-  // Host keys are offered only for nodes that were reached: if a machine was replaced, declaring the stored host key would lock the new
-  // machine out.
+  // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
+  // declaring the stored key would lock that machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
   const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
   const seen = await seenHostKeys(session, declaration.name, undeclared);
-  // `--yes` does not confirm host keys, which somebody has to compare.
+  // `--yes` does not confirm host keys, because a person has to verify them.
   const isDeclared = options.yes !== true && (await offerHostKeys(given, seen)) === 'written';
   const hostKeys = isDeclared ? new Map<string, string>() : seen;
   print({
@@ -102,25 +102,28 @@ function sshKeyPort(session: Session, { sshKey }: PrepareOptions): ConnectionPor
   return () => Promise.resolve(key);
 }
 
-/** A node with its pinned host key, if `cluster.yaml` declares none. */
+/** A prepared node. `hostKey` is the stored host key of the node, and is set only if `cluster.yaml` declares no key for it. */
 export type MetNode = PreparedNode & { hostKey?: string };
 
 const withHostKey = (one: PreparedNode, hostKey: string | undefined): MetNode =>
   hostKey === undefined ? one : { ...one, hostKey };
 
-/** Lines for `cluster.yaml` that declare the host keys, so that no other server can pose as one of these. */
+/** Returns lines to add to `cluster.yaml` that declare the host keys, so that no other server can impersonate these nodes. */
 function missingHostKeys(nodes: MetNode[], file: string): string[] {
   const keys = nodes.flatMap(({ node, hostKey }): [string, string][] =>
     hostKey === undefined ? [] : [[node, hostKey]],
   );
   if (keys.length === 0) return [];
   return [
-    `Add these host keys to ${file}, once you have compared them with: ${fingerprintCommand}`,
+    `Add these host keys to ${file}, once you have compared them with the output of: ${fingerprintCommand}`,
     ...hostKeyLines(new Map(keys)),
   ];
 }
 
-/** The summary and the command to run next. If `--ssh-key` was given, `init` has probably not run yet, so it is suggested, too. Pure. */
+/**
+ * Formats the summary and the command to run next. If `--ssh-key` was given, `init` has probably not run yet, so the text also suggests
+ * `init`. Pure.
+ */
 export function preparedText(
   nodes: MetNode[],
   {
@@ -137,7 +140,7 @@ export function preparedText(
   ].join('\n');
   const key = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;
   const build = `cke-client apply ${shellWord(file)}`;
-  if (ready < nodes.length)
-    return `${summary}\nNext: see to the rest, then again: cke-client nodes prepare ${shellWord(file)}${key}${upgradeRuntime ? ' --upgrade-runtime' : ''}`;
-  return `${summary}\nNext: ${key === '' ? build : `cke-client init ${cluster}${key}, unless that is done; then ${build}`}`;
+  const rerun = `cke-client nodes prepare ${shellWord(file)}${key}${upgradeRuntime ? ' --upgrade-runtime' : ''}`;
+  if (ready < nodes.length) return `${summary}\nNext: fix the remaining problems, then rerun: ${rerun}`;
+  return `${summary}\nNext: ${key === '' ? build : `cke-client init ${cluster}${key} (if not yet run), then ${build}`}`;
 }

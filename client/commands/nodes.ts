@@ -9,7 +9,7 @@ import { nodeTable } from '../status-text.ts';
 
 type NodesOptions = ClusterOptions & OutputOptions;
 
-/** `cke-client nodes`: observes every node, and prints a table. Exit code 3 when one can't be reached or is not Ready. */
+/** `cke-client nodes`: observes every node, and prints a table. Exit code 3 when a node can't be reached or is not Ready. */
 export async function showNodes(session: Session, options: NodesOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const view = await askView(await session.temporal(), cluster);

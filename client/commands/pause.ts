@@ -21,42 +21,49 @@ export async function pauseClusterOrNode(session: Session, options: PauseOptions
 async function pause(session: Session, options: PauseOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const by = operatorName(session);
-  const standing = await session.store().pauses.set(cluster, { by, because: options.reason });
+  const stored = await session.store().pauses.set(cluster, { by, because: options.reason });
   await tellEntity(session, cluster, `${by} paused it`);
   const earlier = await earlierSteps(session, cluster, options);
   const asText = (data: Pause & { cluster: string }) =>
-    `${pauseText(data, by)}: ${nothingBegins[earlier]}.\nNext: cke-client resume --cluster ${cluster}`;
-  print({ data: { cluster, ...standing }, format: options.output, asText });
+    `${pauseText(data, by)}: ${pauseEffectText[earlier]}.\nNext: cke-client resume --cluster ${cluster}`;
+  print({ data: { cluster, ...stored }, format: options.output, asText });
 }
 
-/** Pauses one node by a lease. While a control plane is paused, no other control plane is changed either. */
+/**
+ * Pauses one node by taking its lease in the management etcd. While a control plane is paused, no other control plane is changed either.
+ */
 async function lease(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node, reason: because } = options;
   declaredNode(await acceptedDeclaration(session, cluster), node);
-  const standing = await session.store().leases.grant(cluster, node, { holder: operatorName(session), because });
-  await tellEntity(session, cluster, `${standing.holder} works on ${node}`);
+  const stored = await session.store().leases.grant(cluster, node, { holder: operatorName(session), because });
+  await tellEntity(session, cluster, `${stored.holder} works on ${node}`);
   const earlier = await earlierSteps(session, cluster, options);
   const asText = () =>
-    `${node} is yours: ${nothingBegins[earlier]}.\nNext: cke-client resume --node ${node} --cluster ${cluster}`;
-  print({ data: { cluster, node, ...standing }, format: options.output, asText });
+    `${node} is paused for you: ${pauseEffectText[earlier]}.\nNext: cke-client resume --node ${node} --cluster ${cluster}`;
+  print({ data: { cluster, node, ...stored }, format: options.output, asText });
 }
 
-/** Wakes the entity. This only saves time: each round reads the record anyway. */
+/**
+ * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because every round reads the
+ * stored state anyway.
+ */
 export async function tellEntity(session: Session, cluster: string, because: string): Promise<void> {
   try {
     await wakeCluster(await session.temporal(), cluster, because);
   } catch (error) {
-    stderr.write(`recorded, but the workflow of the cluster could not be notified: ${complaintOf(error).message}\n`);
+    stderr.write(
+      `the change is recorded, but the workflow of the cluster could not be notified: ${complaintOf(error).message}\n`,
+    );
   }
 }
 
-function pauseText({ cluster, by, because, at }: Pause & { cluster: string }, asker: string): string {
-  const what = by === asker ? 'paused' : `already paused by ${by}`;
+function pauseText({ cluster, by, because, at }: Pause & { cluster: string }, requester: string): string {
+  const what = by === requester ? 'paused' : `already paused by ${by}`;
   return `${cluster}: ${what} (${because}, ${at})`;
 }
 
-const nothingBegins = {
+const pauseEffectText = {
   over: 'no new step starts, and none is still running',
   unseen: 'no new step starts; running steps will finish',
 };

@@ -44,7 +44,7 @@ test('changed add-ons are changes, too: exit code 2', () => {
   ];
   expect(planText({ ...nothing, addons }, look)).toBe(
     [
-      'Add-ons, once it is applied:',
+      'Add-ons, once the declaration is applied:',
       '  metrics-server: 8 objects added',
       '  flannel: 1 object changed, 2 objects removed',
       'Next: cke-client apply cluster.yaml',
@@ -78,7 +78,7 @@ test('the end of support is shown with the edit that helps, newer versions in on
       'Phase components. Later phases follow when this one is done.',
       'support of Kubernetes 1.34 ended 52 days ago, on 2026-10-27',
       '    fix  kubernetes_version: 1.35.12  # one minor at a time',
-      'Newer versions: 1.34.4, 1.35.12, 1.36.8, 1.37.3 (one minor at a time; you may declare later patches, too)',
+      'Newer versions: 1.34.4, 1.35.12, 1.36.8, 1.37.3 (upgrade one minor version at a time; later patch versions work too)',
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
   );
@@ -126,7 +126,7 @@ test('steps that need approval, and what follows, with risk and disruption: exit
   };
   expect(planText(asks, look)).toBe(
     [
-      'Needs approval, once it is applied:',
+      'Needs approval, once the declaration is applied:',
       '  upgrade: etcd, v3.6.15 → v3.6.16 (version-upgrade): etcd goes from v3.6.15 to v3.6.16',
       '1 step for a person to approve.',
       'Then, if all goes well:',

@@ -45,7 +45,7 @@ async function showPlan(
   given: GivenDeclaration | undefined,
   options: PlanOptions,
 ): Promise<ExitCode> {
-  const wished = given && (await wishedBy(session, given, options));
+  const wished = given && (await checkProposed(session, given, options));
   const question = wished?.question ?? { cluster: await chosenCluster(session, options) };
   const temporal = await session.temporal();
   const [plan, prepared] = await Promise.all([
@@ -69,7 +69,7 @@ async function showPlan(
   return planExitCode(data);
 }
 
-interface Saving {
+interface PlanToSave {
   cluster: string;
   /** The text of the declaration; absent if the plan is for the accepted declaration. */
   text?: string;
@@ -77,35 +77,39 @@ interface Saving {
   file: string;
 }
 
-async function save(session: Session, { cluster, text, plan, file }: Saving): Promise<void> {
+async function save(session: Session, { cluster, text, plan, file }: PlanToSave): Promise<void> {
   const declaration = text ?? (await session.store().declarations.get(cluster, 'latest'))?.text ?? '';
   const { revision, identity } = plan;
   writePlan(file, { version: 1, cluster, madeAt: new Date().toISOString(), revision, declaration, identity });
   stderr.write(`saved as ${file}\n`);
 }
 
-interface Wished {
+interface ProposedDeclaration {
   question: { cluster: string; text: string };
   declaration: Declaration;
   isRefused: boolean;
 }
 
-async function wishedBy(session: Session, given: GivenDeclaration, { lost }: LostOptions): Promise<Wished> {
+async function checkProposed(
+  session: Session,
+  given: GivenDeclaration,
+  { lost }: LostOptions,
+): Promise<ProposedDeclaration> {
   const judged = await judgeFile(session, given);
   const isRefused = await warnOfRefusal(session, { ...judged, file: given.file, lost });
   const { declaration } = judged;
   return { question: { cluster: declaration.name, text: given.text }, declaration, isRefused };
 }
 
-interface Wish extends JudgedFile {
+interface FileToCheck extends JudgedFile {
   file: string;
   lost: LostOptions['lost'];
 }
 
-/** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown all the same. */
-async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: Wish): Promise<boolean> {
-  const is = latest && declaredBy(declaration.name, latest);
-  const problems = await changeProblems(session, { accepted: is, wished: declaration, lost });
+/** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown either way. */
+async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: FileToCheck): Promise<boolean> {
+  const accepted = latest && declaredBy(declaration.name, latest);
+  const problems = await changeProblems(session, { accepted, wished: declaration, lost });
   for (const problem of problems) stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
   return problems.length > 0;
 }
@@ -124,7 +128,7 @@ export function planExitCode({ steps, blockers, pending = [], addons = [] }: Pla
   return blockers.length > 0 ? exitCodes.attention : exitCodes.ok;
 }
 
-/** A table of the steps, then blockers and waits, and a line that counts them. */
+/** Formats a plan: a table of the steps, then the blockers and waits, then a summary line with their counts. */
 export function planText(
   plan: Plan & Partial<Pick<PlanPreview, 'forecast' | 'oldRuntimes'>> & WithAddons & WithSupport,
   { paint = plain, next }: { paint?: Paint; next: string },
@@ -135,8 +139,8 @@ export function planText(
   const idle = steps.length + pending.length === 0;
   return [
     rows.length === 0 ? '' : `${table({ columns, rows })}\n`,
-    section('Needs approval, once it is applied', pending.map(askedText)),
-    section('Add-ons, once it is applied', addons.map(addonChangeText)),
+    section('Needs approval, once the declaration is applied', pending.map(approvalText)),
+    section('Add-ons, once the declaration is applied', addons.map(addonChangeText)),
     section('In the way', blockers.map(blockerText)),
     section('Waiting for', waits.map(waitText)),
     section(losingSupportTitle, oldRuntimeTexts(oldRuntimes)),
@@ -146,14 +150,14 @@ export function planText(
     support?.warning === undefined ? '' : supportText(support.warning, paint),
     support === undefined || support.newer.length === 0
       ? ''
-      : `Newer versions: ${support.newer.join(', ')} (one minor at a time; you may declare later patches, too)`,
+      : `Newer versions: ${support.newer.join(', ')} (upgrade one minor version at a time; later patch versions work too)`,
     idle && addons.length === 0 ? '' : `Next: ${next}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
 }
 
-/** The forecast of the next rounds, and why the forecast stops there. */
+/** Formats the steps that are expected in later rounds, and the reason why the forecast ends where it does. */
 function forecastText({ rounds, ends }: Forecast): string[] {
   const lines = rounds.flatMap(({ phase, steps }, index) =>
     steps.map(({ title, disruption, risk }, at) => {
@@ -164,7 +168,7 @@ function forecastText({ rounds, ends }: Forecast): string[] {
   return lines.length === 0 ? [] : [section('Then, if all goes well', [...lines, `    ${ends}`])];
 }
 
-function askedText(one: PendingApproval): string {
+function approvalText(one: PendingApproval): string {
   return `${describeSubject(one)} (${one.risk}): ${one.because}`;
 }
 
@@ -177,7 +181,7 @@ function summary({ steps, blockers, waits, pending = [] }: Plan): string {
   return `${count(steps.length, 'step')} to do${blockers.length === 0 ? '' : `, ${count(blockers.length, 'obstacle')}`}.`;
 }
 
-/** One row for each reason; nodes with the same reason are listed together. */
+/** Returns the table rows of a step, one for each reason. Nodes with the same reason share a row. */
 function rowsOf(step: Step, paint: Paint): string[][] {
   const reasons = Object.entries(Object.groupBy(targetsOf(step), ({ because }) => because));
   const start = [disruptionText(step, paint), step.risk ?? '-', nameOf(step)];

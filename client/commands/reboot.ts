@@ -18,7 +18,7 @@ type RebootOptions = ClusterOptions &
   OutputOptions &
   WaitOptions & { all?: true; role?: 'worker' | 'control-plane'; selector?: Record<string, string> };
 
-/** `cke-client reboot NODE…`: adds nodes to the reboot queue. Reconcile drains and reboots them. */
+/** `cke-client reboot NODE…`: adds nodes to the reboot queue. The reconcile loop then drains and reboots them. */
 export async function askForReboots(session: Session, names: string[], options: RebootOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const nodes = chosenNodes(await acceptedDeclaration(session, cluster), names, options);
@@ -28,17 +28,17 @@ export async function askForReboots(session: Session, names: string[], options: 
   await warnOfPause(session, cluster, 'reboot');
   const cancelled = options.wait === true ? await untilRebooted(session, cluster, nodes) : [];
   const others = nodes.filter((node) => !cancelled.includes(node));
-  const said = [
+  const summaries = [
     ...(others.length > 0 ? [`${options.wait === true ? 'rebooted' : 'to be rebooted'}: ${others.join(', ')}`] : []),
     ...(cancelled.length > 0 ? [`cancelled: ${cancelled.join(', ')}`] : []),
   ];
-  const asText = () => `${cluster}: ${said.join('; ')}\nNext: cke-client reboot list --cluster ${cluster}`;
+  const asText = () => `${cluster}: ${summaries.join('; ')}\nNext: cke-client reboot list --cluster ${cluster}`;
   const data = { cluster, nodes, by, ...(cancelled.length > 0 && { cancelled }) };
   print({ data, format: options.output, asText });
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
 
-/** Starts the campaign, which records the request. */
+/** Starts the workflow that records the reboot request of one node. */
 export const startReboot = (client: Client, order: RebootOrder) =>
   startCampaign<RebootOrder, RebootProgress>(client, 'rebootNode', {
     cluster: order.cluster,
@@ -48,18 +48,19 @@ export const startReboot = (client: Client, order: RebootOrder) =>
     earlier: 'replaced',
   });
 
-/** The named nodes, or all nodes with `--all`, filtered by role and labels. */
+/** Returns the named nodes, or all nodes with `--all`. The result is filtered by `--role` and `--selector`. */
 function chosenNodes(declaration: Declaration, names: string[], options: RebootOptions): string[] {
   const { all, role, selector = {} } = options;
   if ((all === true) === names.length > 0)
     throw new CkeError({
       code: 'InvalidRequest',
-      message: all === true ? '--all and names of nodes exclude each other' : 'say which nodes are to be rebooted',
+      message: all === true ? '--all cannot be combined with node names' : 'specify the nodes to reboot',
       want: all === true ? 'names of nodes or --all, not both' : 'names of nodes, or --all',
       remedy: 'never',
     });
-  const some = all === true ? declaration.nodes : [...new Set(names)].map((name) => declaredNode(declaration, name));
-  const chosen = some.filter(
+  const candidates =
+    all === true ? declaration.nodes : [...new Set(names)].map((name) => declaredNode(declaration, name));
+  const chosen = candidates.filter(
     ({ control_plane: isControlPlane, labels }) =>
       (role === undefined || isControlPlane === (role === 'control-plane')) &&
       Object.entries(selector).every(([key, value]) => labels[key] === value),
@@ -67,8 +68,8 @@ function chosenNodes(declaration: Declaration, names: string[], options: RebootO
   if (chosen.length > 0) return chosen.map(({ name }) => name);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `none of ${declaration.name}’s ${some.length} nodes is of that kind`,
-    want: 'a role and labels that nodes have in the declaration',
+    message: `none of ${declaration.name}’s ${candidates.length} nodes matches the given role and labels`,
+    want: 'a role and labels that match at least one node in the declaration',
     fix: 'cke-client nodes',
     remedy: 'never',
   });
