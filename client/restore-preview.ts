@@ -8,38 +8,41 @@ import { operatorName } from './operator.ts';
 import { table } from './output.ts';
 import type { Session } from './session.ts';
 
-/** What etcd is restored from: a snapshot, or the data of a member. */
+/** The source of an etcd restore: a snapshot, or the data of a member. */
 export type Source = { snapshot: string } | { member: string };
 
-/** The source of a restore. Time and revision come from the snapshot's name. */
-type ToldSource = { snapshot: string; at?: string; revision?: string } | { member: string };
+/** The source of a restore, with the time and revision that are parsed from a snapshot's name. */
+type DescribedSource = { snapshot: string; at?: string; revision?: string } | { member: string };
 
 /** The effects of `etcd restore` and `etcd recover`. */
 export interface RestorePreview {
   cluster: string;
-  source: ToldSource;
-  /** Nodes that get new members. */
+  source: DescribedSource;
+  /** Nodes on which new etcd members will start. */
   nodes: string[];
-  /** The old members, with the state of their data. */
+  /** The old etcd members, with the state of their data. */
   members: Survivor[];
   /** Machines that a person has declared lost. */
   lost: string[];
 }
 
-interface Wish {
+interface RestoreRequest {
   cluster: string;
   source: Source;
   lost: string[] | undefined;
 }
 
 /** Previews a restore without changing anything. Throws if the restore would be refused. */
-export async function previewRestore(session: Session, { cluster, source, lost = [] }: Wish): Promise<RestorePreview> {
+export async function previewRestore(
+  session: Session,
+  { cluster, source, lost = [] }: RestoreRequest,
+): Promise<RestorePreview> {
   const declaration = await acceptedDeclaration(session, cluster);
   const from = 'member' in source ? { from: source.member } : { place: source.snapshot };
   const order = { cluster, by: operatorName(session), lost, ...from };
   const members = await askSurvivors(await session.temporal(), order);
-  const told = 'snapshot' in source ? toldByName(source.snapshot) : {};
-  return { cluster, source: { ...source, ...told }, nodes: controlPlaneNames(declaration), members, lost };
+  const parsed = 'snapshot' in source ? toldByName(source.snapshot) : {};
+  return { cluster, source: { ...source, ...parsed }, nodes: controlPlaneNames(declaration), members, lost };
 }
 
 export function previewText({ cluster, source, nodes, members, lost }: RestorePreview): string {
@@ -52,14 +55,14 @@ export function previewText({ cluster, source, nodes, members, lost }: RestorePr
     '',
     `All API servers of ${cluster} stop, and etcd starts again on ${nodes.join(', ')}, with ${sourceText(source)}.`,
     `Lost: ${lossText(source, members)}.`,
-    'Put aside: the directories above stay on their nodes, and etcd gets new ones beside them.',
+    'Kept: the directories above stay on their nodes, and etcd uses new directories next to them.',
     ...(lost.length === 0 ? [] : [`Given up: ${lost.join(', ')}. Keep these machines off.`]),
-    ...gentlerWay({ cluster, source, members, lost }),
+    ...recoverySuggestion({ cluster, source, members, lost }),
   ].join('\n');
 }
 
 /** Suggests the command that restores from a member that still has its data, unless the snapshot is known to be newer. */
-function gentlerWay({ cluster, source, members, lost }: Omit<RestorePreview, 'nodes'>): string[] {
+function recoverySuggestion({ cluster, source, members, lost }: Omit<RestorePreview, 'nodes'>): string[] {
   if ('member' in source) return [];
   const { revision: taken = '0' } = source;
   const intact = members.filter(({ data, revision = taken }) => data === 'there' && BigInt(revision) >= BigInt(taken));
@@ -68,18 +71,18 @@ function gentlerWay({ cluster, source, members, lost }: Omit<RestorePreview, 'no
   const { node } = best;
   const more = lost.length === 0 ? '' : ` --lost ${lost.map(shellWord).join(' ')}`;
   return [
-    `${node} still has its data. This loses only what ${node} has not received:`,
+    `${node} still has its data. Recovering from it loses only the writes that ${node} has not received:`,
     `  cke-client etcd recover --from ${shellWord(node)} --cluster ${cluster}${more}`,
   ];
 }
 
-function sourceText(source: ToldSource): string {
+function sourceText(source: DescribedSource): string {
   if ('member' in source) return `the data of ${source.member}`;
   const { snapshot, at, revision } = source;
   return `the snapshot ${snapshot}${at === undefined ? '' : ` (revision ${revision}, taken at ${at})`}`;
 }
 
-function lossText(source: ToldSource, members: Survivor[]): string {
+function lossText(source: DescribedSource, members: Survivor[]): string {
   if ('member' in source) return `writes that ${source.member} has not received`;
   const all = `everything written after ${source.at ?? 'the snapshot'}`;
   const newest = members.map(({ revision = '0' }) => BigInt(revision)).reduce((a, b) => (a > b ? a : b), 0n);

@@ -5,13 +5,13 @@ import { operationWorkflowId } from '../workflows/contracts.ts';
 
 /** A failed step that is being retried. The client prints retries, because an operator would otherwise see them only in the Web UI. */
 export interface Retry {
-  /** What failed, for people. */
+  /** A human-readable description of the failure. */
   because: string;
   code: string;
   fix?: string;
   /** Number of attempts so far. */
   attempts: number;
-  /** Number of steps with the same reason. */
+  /** Number of steps that failed for this reason. */
   steps: number;
 }
 
@@ -19,21 +19,21 @@ export interface Retry {
 const MOST_BATCHES = 5;
 const ASK_MS = 5000;
 
-type Described = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>;
+type WorkflowDescription = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>;
 
 interface Operation {
   /** The operation's run id; undefined when no operation is running. */
   run: string | undefined;
-  /** One entry per reason. */
+  /** One entry per failure reason. */
   retries: Retry[];
 }
 
-/** What Temporal itself knows about a cluster's operation: no worker is asked. */
+/** Reads the state of a cluster's operation from the Temporal server. Works without a running worker. */
 export async function askOperation(client: Client, cluster: string): Promise<Operation> {
   return client.connection.withDeadline(Date.now() + ASK_MS, async () => {
-    const operation = await described(client, operationWorkflowId(cluster));
+    const operation = await describeWorkflow(client, operationWorkflowId(cluster));
     const batches = (operation?.raw.pendingChildren ?? []).slice(0, MOST_BATCHES);
-    const parts = await Promise.all(batches.map(({ workflowId }) => described(client, workflowId ?? '')));
+    const parts = await Promise.all(batches.map(({ workflowId }) => describeWorkflow(client, workflowId ?? '')));
     const pending = [operation, ...parts].flatMap((part) => part?.raw.pendingActivities ?? []);
     return {
       run: operation?.status.name === 'RUNNING' ? operation.runId : undefined,
@@ -42,7 +42,7 @@ export async function askOperation(client: Client, cluster: string): Promise<Ope
   });
 }
 
-async function described(client: Client, workflowId: string): Promise<Described | undefined> {
+async function describeWorkflow(client: Client, workflowId: string): Promise<WorkflowDescription | undefined> {
   try {
     return await client.workflow.getHandle(workflowId).describe();
   } catch (error) {
@@ -51,7 +51,7 @@ async function described(client: Client, workflowId: string): Promise<Described 
   }
 }
 
-/** Activities that have failed at least once, grouped by reason. Pure. */
+/** Returns the activities that have failed at least once, grouped by failure reason. Pure. */
 export function retriesOf(activities: PendingActivity[]): Retry[] {
   const failed = activities.filter(({ lastFailure }) => lastFailure !== null && lastFailure !== undefined);
   const groups = Object.values(Object.groupBy(failed, ({ lastFailure }) => lastFailure?.message ?? ''));
@@ -75,7 +75,7 @@ function retryOf({ lastFailure, activityType }: PendingActivity, group: PendingA
 
 type Payload = Parameters<typeof defaultPayloadConverter.fromPayload>[0];
 
-/** Workers put the rest of the complaint into the details of the failure. */
+/** Returns the error's suggested fix, which the worker stores in the details of the Temporal failure. */
 function fixIn(payload: Payload | undefined): string | undefined {
   if (payload === undefined) return undefined;
   const rest: unknown = defaultPayloadConverter.fromPayload(payload);
@@ -84,7 +84,7 @@ function fixIn(payload: Payload | undefined): string | undefined {
     : undefined;
 }
 
-/** One line, with the fix below it. */
+/** Formats a retry as one line. The suggested fix, if any, follows on a second line. */
 export function retryText({ because, code, fix, attempts, steps }: Retry): string {
   const where = steps === 1 ? '' : `, in ${steps} steps`;
   const line = `${because} (${code}; tried ${attempts === 1 ? 'once' : `${attempts} times`}${where})`;

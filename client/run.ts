@@ -34,6 +34,6 @@ try {
   }
 }
 
-// Flushes the output and exits: open connections, such as one to a silent server, would keep the process alive.
+// Flush the output and exit explicitly. An open connection, for example to an unresponsive server, would keep the process alive.
 for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));
 process.exit();

@@ -24,14 +24,14 @@ test('what was written is read again', () => {
 
 describe('a file that is no plan is refused', () => {
   test.each([
-    ['no JSON', 'name: prod', 'no JSON'],
-    ['another form', '{"version":2}', 'plan.json is no plan'],
+    ['no JSON', 'name: prod', 'invalid JSON'],
+    ['another form', '{"version":2}', 'plan.json is not a plan file'],
   ])('%s', (_case, text, because) => {
     writeFileSync(file, text);
-    expect(() => readPlan(file)).toThrow(because === 'no JSON' ? 'is no plan' : because);
+    expect(() => readPlan(file)).toThrow(because === 'invalid JSON' ? 'is not a plan file' : because);
   });
 
   test('no such file', () => {
-    expect(() => readPlan(join(directory, 'absent.json'))).toThrow('is no plan');
+    expect(() => readPlan(join(directory, 'absent.json'))).toThrow('is not a plan file');
   });
 });

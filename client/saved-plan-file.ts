@@ -31,7 +31,7 @@ export function readPlan(file: string): SavedPlan {
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
-    throw unusable(file, 'is no plan that plan --out has written', reasonOf(error));
+    throw unusable(file, 'is not a plan file from plan --out', reasonOf(error));
   }
 }
 
@@ -40,12 +40,12 @@ function unusable(file: string, what: string, got: string): CkeError {
     code: 'InvalidRequest',
     message: `${file} ${what}`,
     got,
-    fix: 'cke-client plan cluster.yaml --out FILE writes one',
+    fix: 'write a plan file with: cke-client plan cluster.yaml --out FILE',
     remedy: 'never',
   });
 }
 
 function reasonOf(error: unknown): string {
-  if (error instanceof z.ZodError) return error.issues[0]?.message ?? 'another form';
-  return error instanceof SyntaxError ? 'no JSON' : fileTrouble(error, 'read');
+  if (error instanceof z.ZodError) return error.issues[0]?.message ?? 'unexpected format';
+  return error instanceof SyntaxError ? 'invalid JSON' : fileTrouble(error, 'read');
 }

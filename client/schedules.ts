@@ -20,10 +20,10 @@ import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 
 type Scheduled = (input: { cluster: string }) => Promise<unknown>;
 
-/** The Temporal Schedules of a cluster. People can see, pause and start them in the Web UI. */
-interface Plan {
+/** One Temporal Schedule of a cluster. Operators can view, pause and trigger it in the Web UI. */
+interface ScheduleDefinition {
   cluster: string;
-  /** Id of the schedule; ids of its runs begin with it. */
+  /** The schedule's id, which is also the prefix of the workflow ids of its runs. */
   id: string;
   workflowType: string;
   spec: ScheduleSpec;
@@ -39,20 +39,20 @@ export async function ensureSchedules(client: Client, declaration: Declaration):
   await ensureDrillSchedule(client, declaration);
 }
 
-/** Creates the schedule for the daily maintenance in Vault. An existing schedule is left unchanged, to keep people's edits. */
+/** Creates the schedule for the daily maintenance in Vault. An existing schedule is left unchanged, to keep manual edits. */
 export async function ensureVaultSchedule(client: Client, cluster: string): Promise<'made' | 'there'> {
-  return make(client, {
+  return createIfMissing(client, {
     cluster,
     id: vaultWorkflowId(cluster),
     workflowType: 'vaultUpkeep',
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
     summary: `daily upkeep of Vault for ${cluster}`,
     details: about.vault,
-    note: 'expired certificates are dropped, and the secret-id of the worker is exchanged before it ends',
+    note: 'removes expired certificates, and replaces the secret-id of the worker before it expires',
   });
 }
 
-/** Creates, updates or deletes the schedule of backups, as declared. It stays paused if a person has paused it. */
+/** Creates, updates or deletes the backup schedule to match the declaration. A paused schedule stays paused. */
 async function ensureBackupSchedule(
   client: Client,
   { name: cluster, etcd_backup: wanted }: Declaration,
@@ -60,7 +60,7 @@ async function ensureBackupSchedule(
   const id = backupWorkflowId(cluster);
   if (wanted === undefined) return deleteSchedule(client, id);
   const spec = { cronExpressions: [wanted.schedule] };
-  const made = await make(client, {
+  const made = await createIfMissing(client, {
     cluster,
     id,
     workflowType: 'backUpEtcd',
@@ -72,11 +72,11 @@ async function ensureBackupSchedule(
   if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
-/** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep people's edits. */
+/** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep manual edits. */
 async function ensureDrillSchedule(client: Client, { name: cluster, etcd_backup }: Declaration): Promise<void> {
   const id = drillWorkflowId(cluster);
   if (etcd_backup === undefined) return deleteSchedule(client, id);
-  await make(client, {
+  await createIfMissing(client, {
     cluster,
     id,
     workflowType: 'restoreDrill',
@@ -87,14 +87,14 @@ async function ensureDrillSchedule(client: Client, { name: cluster, etcd_backup 
   });
 }
 
-/** Creates or updates the schedule of the inventory. It stays paused if a person has paused it. */
+/** Creates or updates the schedule that syncs the cluster's nodes with the machine inventory. A paused schedule stays paused. */
 export async function ensureInventorySchedule(
   client: Client,
   { cluster, everyMinutes }: { cluster: string; everyMinutes: number },
 ): Promise<void> {
   const id = inventoryWorkflowId(cluster);
   const spec = { intervals: [{ every: `${everyMinutes} minutes` as const }] };
-  const made = await make(client, {
+  const made = await createIfMissing(client, {
     cluster,
     id,
     workflowType: 'applyInventory',
@@ -108,16 +108,16 @@ export async function ensureInventorySchedule(
 
 export type InventorySchedule = { state: 'running'; next?: string } | { state: 'paused' | 'missing'; because: string };
 
-/** The next run of the inventory's schedule, or why there is none. */
+/** Returns the time of the next inventory sync, or the reason why no sync is scheduled. */
 export async function inventorySchedule(client: Client, cluster: string): Promise<InventorySchedule> {
   try {
     const { state, info } = await client.schedule.getHandle(inventoryWorkflowId(cluster)).describe();
-    if (state.paused) return { state: 'paused', because: state.note ?? 'nobody said why' };
+    if (state.paused) return { state: 'paused', because: state.note ?? 'no reason given' };
     const [next] = info.nextActionTimes;
     return { state: 'running', ...(next && { next: next.toISOString() }) };
   } catch (error) {
     if (!(error instanceof ScheduleNotFoundError)) throw error;
-    return { state: 'missing', because: 'Temporal has no schedule: cke-client inventory set makes it again' };
+    return { state: 'missing', because: 'Temporal has no schedule: cke-client inventory set recreates it' };
   }
 }
 
@@ -132,11 +132,14 @@ export async function resumeInventorySchedule(client: Client, cluster: string): 
   await client.schedule.getHandle(inventoryWorkflowId(cluster)).unpause();
 }
 
-async function make(client: Client, { cluster, id, workflowType, ...plan }: Plan): Promise<'made' | 'there'> {
+async function createIfMissing(
+  client: Client,
+  { cluster, id, workflowType, ...definition }: ScheduleDefinition,
+): Promise<'made' | 'there'> {
   try {
     await client.schedule.create<Scheduled>({
       scheduleId: id,
-      spec: plan.spec,
+      spec: definition.spec,
       policies: { overlap: ScheduleOverlapPolicy.SKIP, catchupWindow: '1 day' },
       action: {
         type: 'startWorkflow',
@@ -145,11 +148,11 @@ async function make(client: Client, { cluster, id, workflowType, ...plan }: Plan
         taskQueue,
         args: [{ cluster }],
         workflowExecutionTimeout: '1 day',
-        staticSummary: inMarkdown`${plan.summary}`,
-        staticDetails: plan.details,
+        staticSummary: inMarkdown`${definition.summary}`,
+        staticDetails: definition.details,
         typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
       },
-      state: { note: plan.note },
+      state: { note: definition.note },
     });
     return 'made';
   } catch (error) {

@@ -4,7 +4,7 @@ import { searchAttributes } from '../workflows/contracts.ts';
 /** `INDEXED_VALUE_TYPE_KEYWORD` of Temporal's API: the type of all our search attributes. */
 const KEYWORD = 2;
 
-/** Search attributes that the namespace lacks. */
+/** Returns the names of our search attributes that are not registered in the Temporal namespace. */
 export async function missingSearchAttributes(client: Client): Promise<string[]> {
   const { namespace } = client.options;
   const { customAttributes } = await client.connection.operatorService.listSearchAttributes({ namespace });

@@ -39,7 +39,7 @@ test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
       nodes: [server('cp-1'), server('cp-2', 'unhealthy: starting')],
       etcd: { state: 'observed', members: [member('cp-1'), member('cp-2')] },
     },
-    'the API server on cp-2 does not serve',
+    'the API server on cp-2 is not healthy',
   ],
 ])('may cp-1 be stopped when %s?', (_question, view, why) => {
   expect(whyNotStop(view, 'cp-1')).toBe(why);

@@ -18,22 +18,25 @@ import type { Session } from './session.ts';
 
 const because = 'a new container runtime';
 
-/** Takes nodes of a running cluster out of service and back. Takes the same lease as `pause --node`, and records drains like reconcile. */
+/**
+ * Returns the functions that take a node of a running cluster out of service and put it back. They pause the node with the same lease as
+ * `pause --node`, and record drains in the store as reconcile does.
+ */
 export function servingNodes(session: Session, declaration: Declaration): Omit<DrainPorts, 'tell'> {
   const { name: cluster } = declaration;
   const { leases, records, epochs } = session.store();
   const kubernetes = createKubernetes();
   const credentials = ownCredentials(session.vault());
   const mayAct = () => Promise.resolve();
-  const onRecord = async (node: string) => {
+  const drainContext = async (node: string) => {
     const servers = await serversOf(credentials, declaration);
     return { servers, node, records, kubernetes, mayAct };
   };
   const current = () => epochs.current(cluster);
   return {
     async hold(node) {
-      const standing = await leases.grant(cluster, node, { holder: operatorName(session), because });
-      if (standing.because !== because) throw heldForOtherWork(node, standing.because);
+      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because });
+      if (lease.because !== because) throw heldForOtherWork(node, lease.because);
       await untilLastRoundIsOver(() => session.temporal(), cluster);
     },
     async giveBack(node) {
@@ -43,11 +46,11 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
     async whyNeeded(node) {
       if (!declaredNode(declaration, node).control_plane) return undefined;
       // Checked after our own lease is taken: if two commands run at the same time, at least one sees the other's lease.
-      const other = heldBeside(node, declaration, await records.all(cluster));
+      const other = otherPausedControlPlane(node, declaration, await records.all(cluster));
       return other ?? whyNotStop(await askView(await session.temporal(), cluster), node);
     },
     async evict(node) {
-      const drain = await onRecord(node);
+      const drain = await drainContext(node);
       return underNewestEpoch(current, (epoch) => evictOnRecord({ ...drain, purpose: 'upgrade', epoch }));
     },
     async observe(node) {
@@ -59,7 +62,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
       return { ready, runtime, pods: seen.podsToEvict?.[node] ?? [] };
     },
     async uncordon(node) {
-      const drain = await onRecord(node);
+      const drain = await drainContext(node);
       await underNewestEpoch(current, (epoch) => uncordonOnRecord({ ...drain, epoch }));
     },
     drainSeconds: drainSeconds(declaration.reboot),
@@ -67,11 +70,11 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
   };
 }
 
-const mostEpochs = 5;
+const maxAttempts = 5;
 
 /**
- * Writes with the newest epoch, and retries if an operation has begun meanwhile. Such an operation leaves a paused node alone, but it
- * takes a newer epoch.
+ * Calls `write` with the newest fencing epoch, and retries if the write is fenced. Every operation takes a new epoch when it starts, which
+ * fences our write. Retrying is safe, because operations do not touch a paused node.
  */
 export async function underNewestEpoch<T>(
   current: () => Promise<number>,
@@ -82,7 +85,7 @@ export async function underNewestEpoch<T>(
       return await write(await current());
     } catch (error) {
       const isFenced = error instanceof CkeError && error.complaint.code === 'Fenced';
-      if (!isFenced || attempt === mostEpochs) throw error;
+      if (!isFenced || attempt === maxAttempts) throw error;
     }
   }
 }
@@ -98,20 +101,27 @@ function heldForOtherWork(node: string, work: string): CkeError {
   });
 }
 
-/** Another paused control plane is a reason to wait: it may be stopped at any moment, even if it is healthy now. */
-function heldBeside(node: string, declaration: Declaration, { leases = {} }: ClusterRecords): string | undefined {
+/** Describes another control plane that is paused, if any. We must wait for that node, because it may be stopped at any moment. */
+function otherPausedControlPlane(
+  node: string,
+  declaration: Declaration,
+  { leases = {} }: ClusterRecords,
+): string | undefined {
   const others = Object.entries(leases).filter(([name]) => name !== node && isControlPlane(declaration, name));
   return others.map(([name, { holder, because: why }]) => `${name} is paused by ${holder}: ${why}`)[0];
 }
 
-/** Why a control plane must not be stopped: another control plane is unhealthy, and with both down, writes may stop. Pure. */
+/**
+ * Returns why the control plane `name` must not be stopped, or undefined if it may be. All other control planes must be healthy, because
+ * with two of them down the cluster may stop accepting writes. Pure.
+ */
 export function whyNotStop({ nodes, etcd }: Pick<ClusterView, 'nodes' | 'etcd'>, name: string): string | undefined {
   if (etcd.state === 'unobservable') return `etcd can't be observed: ${etcd.because}`;
   const behind = etcd.members.filter(({ node, sync }) => node !== name && sync !== 'synced').map(({ node }) => node);
   if (behind.length > 0) return `the etcd member on ${behind.join(', ')} is not in sync`;
-  const silent = nodes.filter((node) => node.name !== name && node.role === 'control-plane' && !hasApiServer(node));
-  return silent.length > 0
-    ? `the API server on ${silent.map((node) => node.name).join(', ')} does not serve`
+  const unhealthy = nodes.filter((node) => node.name !== name && node.role === 'control-plane' && !hasApiServer(node));
+  return unhealthy.length > 0
+    ? `the API server on ${unhealthy.map((node) => node.name).join(', ')} is not healthy`
     : undefined;
 }
 

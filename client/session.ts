@@ -14,18 +14,18 @@ import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
 import { warnOfWorkerVersion } from './worker-version.ts';
 
-/** The manager's servers for one command. Each is connected when first used. */
+/** One command's connections to the manager's Temporal, etcd and Vault. Each connection is opened on first use. */
 export interface Session {
   settings: Settings;
-  /** The person for whom the login was issued; absent on the manager. */
+  /** The person who logged in with `cke-client login`. Undefined when the client runs on the manager with the worker's credentials. */
   person?: Person | undefined;
   temporal(): Promise<Client>;
   store(): Store;
-  /** Vault, logged in as the person or as the worker. Used for everything that needs no operator's token. */
+  /** Vault, logged in as the person or as the worker. Used for all requests that do not need an operator's token. */
   vault(): Vault;
 }
 
-/** Runs one command and closes what it opened. */
+/** Runs one command in a new session, then closes the session's connections and its SSH tunnel. */
 export async function inSession<T>(options: ConnectionOptions, command: (session: Session) => Promise<T>): Promise<T> {
   const settings = clientSettings(options);
   const person = loggedInPerson(options, settings);
@@ -63,12 +63,13 @@ function openSession(settings: Settings, person: Person | undefined): { session:
   return { session, close };
 }
 
-/** Milliseconds to connect: a busy machine needs seconds, while a stopped server refuses at once. */
+/** Timeout for connecting to etcd. It is long because a busy machine needs seconds; a stopped server still refuses at once. */
 const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
   const credentials = etcdCredentials(etcd);
-  // If the store gets these files, its errors suggest a command that queries the etcd members. That would not work through an SSH tunnel.
+  // Given the paths of the TLS files, the store's errors suggest a command that queries the etcd members. That command would not work
+  // through an SSH tunnel, so the paths are omitted when a tunnel is used.
   const files = ssh === undefined ? etcd : undefined;
   return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });
 }

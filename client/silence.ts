@@ -1,9 +1,9 @@
 import { duration } from './output.ts';
 
-/** Milliseconds that a server may be down while a command waits: enough for a restart, short enough for scripts. */
+/** How long a command keeps waiting for a server that is down: long enough for a restart, short enough for scripts. */
 const longestMilliseconds = 120_000;
 
-/** Measures for how long nothing has answered. Pure except for its clock. */
+/** Measures how long requests have gone unanswered. Pure except for its clock. */
 export interface Silence {
   heard(): void;
   /** Called when a request got no answer. Returns whether to try again. */
@@ -23,7 +23,7 @@ export function createSilence(clock: () => number = () => performance.now()): Si
   };
 }
 
-/** Printed before the command ends with exit code 4. */
+/** The message that a command prints when it stops waiting and exits with code 4. */
 export function lostText(cluster: string): string {
-  return `Temporal (or every worker) has been silent for ${duration(longestMilliseconds)}: this command stops waiting. The work goes on; look again with: cke-client status --cluster ${cluster}`;
+  return `Temporal (or every worker) has not responded for ${duration(longestMilliseconds)}, so this command stops waiting. The work continues; check it with: cke-client status --cluster ${cluster}`;
 }

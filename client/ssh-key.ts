@@ -17,8 +17,8 @@ export interface SshKeyRotation {
 }
 
 /**
- * Replaces the SSH key for the nodes. Progress is read from Vault and the servers, so repeating the command resumes after any
- * interruption. At all times, the key in use can log in to every server.
+ * Replaces the SSH key for the nodes. Progress is read from Vault and the nodes, so repeating the command resumes after any
+ * interruption. At all times, the key in use can log in to every node.
  */
 export async function rotateSshKey({
   stage,

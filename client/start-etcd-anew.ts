@@ -10,25 +10,25 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 import { watchRun } from './watch-run.ts';
 
-/** What differs between a restore from a snapshot and a recovery from a member. */
-interface Restart {
+/** The parameters in which a restore from a snapshot differs from a recovery from a member's data. */
+interface RestoreVariant {
   cluster: string;
   source: Source;
-  /** Asks the person who has just read the preview. Throws unless the answer is yes. */
+  /** Asks for confirmation after the preview is printed. Throws unless the operator confirms. */
   confirm: () => Promise<void>;
   workflow: { type: 'restoreEtcdWorkflow' | 'recoverEtcdWorkflow'; id: string; input: object };
   /** One line for the Web UI. */
   summary: string;
-  /** Printed when a person detaches by Ctrl-C. */
+  /** The hint that is printed when the operator detaches with Ctrl-C. */
   later: string;
-  /** Verb phrase for the history, after the person's name: `restores etcd from a snapshot`. */
+  /** The verb phrase that follows the operator's name in the history, e.g. `restores etcd from a snapshot`. */
   deed: string;
 }
 
-/** Shows what will be done, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
+/** Previews an etcd restore, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
 export async function startEtcdAnew(
   session: Session,
-  { cluster, source, confirm, workflow, summary, later, deed }: Restart,
+  { cluster, source, confirm, workflow, summary, later, deed }: RestoreVariant,
   { dryRun, lost, output, wait }: DryRunOptions & LostOptions & OutputOptions & WaitOptions,
 ): Promise<ExitCode> {
   const preview = await previewRestore(session, { cluster, source, lost });

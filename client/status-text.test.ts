@@ -92,7 +92,7 @@ test('how is the cluster? Every node has its row, an unreachable one its reason'
   expect(statusText(calm, look)).toBe(
     [
       'cluster    prod, declaration revision 3',
-      'state      at rest; looks by itself every 1 min',
+      'state      at rest; checks the cluster every 1 min',
       'last       converged: nothing had to be done; the cluster is as declared (revision 3), 30 s ago',
       '',
       'NODE  ADDRESS    ROLE           REACHABLE  READY    KUBELET  COMPONENTS',
@@ -174,7 +174,7 @@ test('is the latest backup told, and does one that failed ask for a look?', () =
   const failed = { at: '2026-01-01T00:09:00Z', because: 'none of its voters is in sync' };
   const broken = { ...calm, backups: { kept: [latest], failed } };
   expect(statusText(broken, look)).toContain(
-    'backup     failed 1 min ago: none of its voters is in sync; the latest is 5 min ago',
+    'backup     failed 1 min ago: none of its voters is in sync; latest backup: 5 min ago',
   );
   expect(statusExitCode(broken)).toBe(3);
 });
@@ -191,11 +191,11 @@ test('the last restore drill is shown, and a failed one needs attention', () => 
   const drill = { outcome: 'failed' as const, at, because: 'etcd does not start on the restored data' };
   const failed = { ...passed, backups: { kept, drill } };
   expect(statusText(failed, look)).toContain(
-    'restore failed 5 min ago: etcd does not start on the restored data; none is known to have passed',
+    'restore failed 5 min ago: etcd does not start on the restored data; no drill is known to have passed',
   );
   expect(statusExitCode(failed)).toBe(3);
   const before = { ...failed, backups: { kept, drill: { ...drill, passedAt: '2026-01-01T00:01:00Z' } } };
-  expect(statusText(before, look)).toContain('; the last one passed 9 min ago\n');
+  expect(statusText(before, look)).toContain('; last passed 9 min ago\n');
   const uncompared = { ...passed.backups.drill, uncompared: 'nobody had counted them' };
   expect(statusText({ ...passed, backups: { kept, drill: uncompared } }, look)).toContain(
     'drill      restore passed 5 min ago, keys not compared: nobody had counted them\n',
@@ -205,7 +205,7 @@ test('the last restore drill is shown, and a failed one needs attention', () => 
 test('is the inventory told, and does what waits for a person ask for a look?', () => {
   const asked = { at: '2026-01-01T00:05:00Z', outcome: 'unchanged' as const, machines: 12, reasons: [] };
   const well = { ...calm, view: wellView, inventory: asked };
-  expect(statusText(well, look)).toContain('inventory  12 machines, asked 5 min ago');
+  expect(statusText(well, look)).toContain('inventory  12 machines, read 5 min ago');
   expect(statusExitCode(well)).toBe(0);
   const withheld = { fingerprint: '3f9c2a71d04be85c6a10', nodes: ['10.0.0.1'], because: ['a limit'] };
   const waiting = { ...well, inventory: { ...asked, withheld } };
@@ -214,7 +214,7 @@ test('is the inventory told, and does what waits for a person ask for a look?', 
   );
   expect(statusExitCode(waiting)).toBe(3);
   const failed = { ...well, inventory: { at: asked.at, outcome: 'failed' as const, because: 'ECONNREFUSED' } };
-  expect(statusText(failed, look)).toContain('inventory  not read 5 min ago: ECONNREFUSED');
+  expect(statusText(failed, look)).toContain('inventory  read failed 5 min ago: ECONNREFUSED');
 });
 
 test('old container runtimes are shown with the cure, and the cluster is fine: exit code 0', () => {

@@ -16,29 +16,29 @@ import { retryText } from './retries.ts';
 import { rotationLine } from './rotation-text.ts';
 import { blockerText, failedText, headline, section, supportText, waitText } from './report.ts';
 
-interface Look {
+interface RenderContext {
   paint: Paint;
   /** Milliseconds since 1970. */
   now: number;
 }
 
-/** What `cke-client status` prints for people. */
-export function statusText(situation: ClusterSituation, look: Look): string {
+/** Returns the human-readable output of `cke-client status`. */
+export function statusText(situation: ClusterSituation, context: RenderContext): string {
   const { status, progress, retries, view, support, rotations, unknown } = situation;
-  // A running operation has no blockers or waits to show until its first look has ended.
+  // A running operation has no blockers or waits to show until it has finished its first observation.
   const latest = progress !== undefined && progress.round > 0 ? progress : status?.lastReport;
   return [
-    ...stateLines(situation, look),
-    view === undefined ? '' : `\n${nodeTable(view, look.paint)}`,
-    view === undefined ? '' : `\n${etcdLine(view.etcd, look.paint)}`,
-    backupLine(situation, look),
-    drillLine(situation, look),
-    inventoryLine(situation, look),
-    view?.dns === undefined ? '' : dnsLine(view.dns, look.paint),
-    pausedQueueLine('reboot', view?.rebootPause, situation, look),
-    pausedQueueLine('repair', view?.repairPause, situation, look),
-    view?.encryption === undefined ? '' : encryptionLine(view.encryption, look.paint),
-    support?.warning === undefined ? '' : `version    ${supportText(support.warning, look.paint)}`,
+    ...stateLines(situation, context),
+    view === undefined ? '' : `\n${nodeTable(view, context.paint)}`,
+    view === undefined ? '' : `\n${etcdLine(view.etcd, context.paint)}`,
+    backupLine(situation, context),
+    drillLine(situation, context),
+    inventoryLine(situation, context),
+    view?.dns === undefined ? '' : dnsLine(view.dns, context.paint),
+    pausedQueueLine('reboot', view?.rebootPause, situation, context),
+    pausedQueueLine('repair', view?.repairPause, situation, context),
+    view?.encryption === undefined ? '' : encryptionLine(view.encryption, context.paint),
+    support?.warning === undefined ? '' : `version    ${supportText(support.warning, context.paint)}`,
     section('\nRotating', rotations.map(rotationText)),
     section(
       '\nReboots',
@@ -49,7 +49,7 @@ export function statusText(situation: ClusterSituation, look: Look): string {
       (view?.repairs ?? []).map(({ machine, stage, because }) => `${machine}: ${stage}, ${because}`),
     ),
     section(
-      '\nGoing on now',
+      '\nIn progress',
       (progress?.running ?? []).map(({ step, done, of }) => (of > 1 ? `${step} (${done} of ${of})` : step)),
     ),
     section('\nTrying again', retries.map(retryText)),
@@ -58,23 +58,23 @@ export function statusText(situation: ClusterSituation, look: Look): string {
     section('\nWaiting for', latest?.waits.map(waitText) ?? []),
     section(`\n${losingSupportTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
     section('\nFailed', status?.lastReport?.failed.map(failedText) ?? []),
-    section(`\n${look.paint.yellow('Not known')}`, unknown),
-    `\n${next(situation)}`,
+    section(`\n${context.paint.yellow('Not known')}`, unknown),
+    `\n${nextCommand(situation)}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
 }
 
-function backupLine({ backups }: ClusterSituation, { paint, now }: Look): string {
+function backupLine({ backups }: ClusterSituation, { paint, now }: RenderContext): string {
   const { kept, failed } = backups ?? { kept: [] };
   const [latest] = kept;
-  const told = latest === undefined ? 'none' : `${ago(latest.at, now)}: ${describeBackup(latest)}`;
+  const latestText = latest === undefined ? 'none' : `${ago(latest.at, now)}: ${describeBackup(latest)}`;
   const trouble = failed && paint.red(`failed ${ago(failed.at, now)}: ${failed.because}`);
-  if (trouble !== undefined) return `backup     ${trouble}; the latest is ${told}`;
-  return latest === undefined ? '' : `backup     ${told}`;
+  if (trouble !== undefined) return `backup     ${trouble}; latest backup: ${latestText}`;
+  return latest === undefined ? '' : `backup     ${latestText}`;
 }
 
-function drillLine({ backups }: ClusterSituation, { paint, now }: Look): string {
+function drillLine({ backups }: ClusterSituation, { paint, now }: RenderContext): string {
   if (backups?.drill === undefined) return '';
   const { drill } = backups;
   const ended = `restore ${drill.outcome} ${ago(drill.at, now)}`;
@@ -84,20 +84,20 @@ function drillLine({ backups }: ClusterSituation, { paint, now }: Look): string 
   }
   const colour = { skipped: paint.yellow, failed: paint.red }[drill.outcome];
   const passed =
-    drill.passedAt === undefined ? 'none is known to have passed' : `the last one passed ${ago(drill.passedAt, now)}`;
+    drill.passedAt === undefined ? 'no drill is known to have passed' : `last passed ${ago(drill.passedAt, now)}`;
   return `drill      ${colour(`${ended}: ${drill.because}`)}; ${passed}`;
 }
 
 /** The status line about the inventory. If a person has to decide something, the line refers to `inventory show` for the details. */
-function inventoryLine({ inventory, cluster }: ClusterSituation, { paint, now }: Look): string {
+function inventoryLine({ inventory, cluster }: ClusterSituation, { paint, now }: RenderContext): string {
   if (inventory === undefined) return '';
   const when = ago(inventory.at, now);
   const show = `cke-client inventory show --cluster ${cluster}`;
-  if (inventory.outcome === 'failed') return `inventory  ${paint.red(`not read ${when}`)}: ${inventory.because}`;
+  if (inventory.outcome === 'failed') return `inventory  ${paint.red(`read failed ${when}`)}: ${inventory.because}`;
   if (inventory.outcome === 'refused')
-    return `inventory  ${paint.yellow(`changes nothing, ${when}`)}: ${inventory.refusal.message}; ${show}`;
+    return `inventory  ${paint.yellow(`change refused ${when}`)}: ${inventory.refusal.message}; ${show}`;
   const { machines, withheld } = inventory;
-  if (withheld === undefined) return `inventory  ${count(machines, 'machine')}, asked ${when}`;
+  if (withheld === undefined) return `inventory  ${count(machines, 'machine')}, read ${when}`;
   return `inventory  ${paint.yellow(`the removal of ${count(withheld.nodes.length, 'node')} needs approval`)}: ${show}`;
 }
 
@@ -109,7 +109,7 @@ function rotationText({ of, rotation, progress }: ClusterSituation['rotations'][
 
 function stateLines(
   { cluster, revision, paused, status, unknown, webUi, destruction }: ClusterSituation,
-  { paint, now }: Look,
+  { paint, now }: RenderContext,
 ): string[] {
   const lines = [
     `cluster    ${paint.bold(cluster)}${revision === undefined ? '' : `, declaration revision ${revision}`}`,
@@ -126,7 +126,7 @@ function stateLines(
   return lines;
 }
 
-function destructionLines({ by, at, finishedAt, left = [] }: Destruction, { paint, now }: Look): string[] {
+function destructionLines({ by, at, finishedAt, left = [] }: Destruction, { paint, now }: RenderContext): string[] {
   const state =
     finishedAt === undefined
       ? `being destroyed: ${by} ordered it ${ago(at, now)}`
@@ -136,12 +136,12 @@ function destructionLines({ by, at, finishedAt, left = [] }: Destruction, { pain
 
 function stateOf(status: ClusterSituation['status'], now: number): string {
   if (status === undefined) return 'nothing was reconciled yet';
-  if (status.state === 'idle') return `at rest; looks by itself every ${duration(status.intervalSeconds * 1000)}`;
+  if (status.state === 'idle') return `at rest; checks the cluster every ${duration(status.intervalSeconds * 1000)}`;
   const since = status.runningSince === undefined ? '' : ` for ${duration(now - Date.parse(status.runningSince))}`;
   return `reconciling${since}: ${status.because}`;
 }
 
-/** One row per node; healthy components are only counted. */
+/** Returns a table with one row per node. Healthy components are only counted. */
 export function nodeTable({ nodes }: ClusterView, paint: Paint): string {
   const columns = ['node', 'address', 'role', 'reachable', 'ready', 'kubelet', 'components'];
   return table({ columns, rows: nodes.map((node) => nodeRow(node, paint)) });
@@ -164,12 +164,12 @@ export function nodeRow(node: NodeView, paint: Paint): string[] {
 /** `all 7 as declared`, or the names and states of the components that need attention. */
 function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
   if (reachable !== 'yes') return paint.red(reachable.because);
-  const odd = components.filter((component) => !isWell(component));
-  if (odd.length === 0) return `all ${components.length} as declared`;
-  return odd.map((component) => paint.yellow(oddity(component))).join(', ');
+  const unwell = components.filter((component) => !isWell(component));
+  if (unwell.length === 0) return `all ${components.length} as declared`;
+  return unwell.map((component) => paint.yellow(componentProblem(component))).join(', ');
 }
 
-function oddity({ component, state, health, drift, restarts }: ComponentView): string {
+function componentProblem({ component, state, health, drift, restarts }: ComponentView): string {
   const crashes = restarts === undefined || restarts === 0 ? '' : `, ${count(restarts, 'restart')}`;
   if (state !== 'running') return `${component} ${state}${crashes}`;
   if (health !== 'healthy') return `${component} ${health}${crashes}`;
@@ -190,7 +190,7 @@ function pausedQueueLine(
   queue: Queue,
   pause: Pause | undefined,
   { cluster }: ClusterSituation,
-  { paint, now }: Look,
+  { paint, now }: RenderContext,
 ): string {
   if (pause === undefined) return '';
   const paused = paint.yellow(`paused by ${pause.by} ${ago(pause.at, now)}: ${pause.because}`);
@@ -203,22 +203,22 @@ function dnsLine(dns: DnsHealth, paint: Paint): string {
   return `dns        ${isDnsWell(dns) ? text : paint.yellow(text)}`;
 }
 
-function next({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
+function nextCommand({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
   if (destruction) return nextOfDestruction(cluster, destruction);
-  const odd = view?.nodes.find((node) => node.reachable !== 'yes' || node.components.some((one) => !isWell(one)));
+  const unwell = view?.nodes.find((node) => node.reachable !== 'yes' || node.components.some((one) => !isWell(one)));
   if (paused) return 'Next: cke-client resume';
   if (unknown.length > 0) return 'Next: cke-client doctor';
   if (status === undefined) return 'Next: cke-client reconcile --wait';
   if (status.state === 'reconciling') return `Next: cke-client status --watch --cluster ${cluster}`;
-  if (odd !== undefined) return `Next: cke-client why ${odd.name}`;
+  if (unwell !== undefined) return `Next: cke-client why ${unwell.name}`;
   return (view && nextOfMachines(view)) ?? 'Next: cke-client history';
 }
 
 /** The command that continues after a failed reboot or repair, once a person has fixed the cause. */
 function nextOfMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
   const [repair, reboot] = [repairs.find(waitsForPerson), reboots.find(waitsForPerson)];
-  if (repair) return `Next: ${nextOfRepair(repair)} --cluster ${cluster} (once the cause is mended)`;
-  return reboot && `Next: cke-client reboot ${reboot.node} --cluster ${cluster} (once the cause is mended)`;
+  if (repair) return `Next: ${nextOfRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;
+  return reboot && `Next: cke-client reboot ${reboot.node} --cluster ${cluster} (once the cause is fixed)`;
 }
 
 function nextOfRepair({ machine, operation, machineType, stage }: RepairView): string {
@@ -227,6 +227,7 @@ function nextOfRepair({ machine, operation, machineType, stage }: RepairView): s
 }
 
 function nextOfDestruction(cluster: string, { finishedAt, left = [] }: Destruction): string {
-  if (finishedAt !== undefined && left.length === 0) return 'Next: cke-client apply cluster.yaml (it builds a new one)';
+  if (finishedAt !== undefined && left.length === 0)
+    return 'Next: cke-client apply cluster.yaml (builds a new cluster)';
   return `Next: cke-client destroy --cluster ${cluster}`;
 }

@@ -17,7 +17,7 @@ import { CkeError } from '../cluster/errors.ts';
 import { taskQueue } from '../workflows/contracts.ts';
 
 const CONNECT_MS = 3000;
-/** Milliseconds for a call without a deadline of its own: longer than the 20 s for which Temporal holds a long poll. */
+/** The default timeout of a call. It must exceed the 20 s for which Temporal holds a long poll. */
 const CALL_MS = 25_000;
 
 const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
@@ -25,7 +25,7 @@ const failureConverterPath = modulePath('../workflows/failure-converter', import
 /**
  * Connects to Temporal's frontend. Payloads are encrypted and decrypted with the namespace's keys, read from `vault`. Workflow histories
  * attribute this client's actions to `identity`.
- * @throws CkeError TemporalUnavailable with the reason that the network gave
+ * @throws CkeError TemporalUnavailable with the underlying network error
  */
 export async function connectTemporal(
   settings: Settings,
@@ -38,29 +38,32 @@ export async function connectTemporal(
   const options = {
     address,
     connectTimeout: CONNECT_MS,
-    interceptors: [inTime],
+    interceptors: [retryWithDeadline],
     ...(tls && { tls: temporalTls(tls) }),
   };
   const connection = await Connection.connect(options).catch((error: unknown) => {
-    if (isRefusal(error)) throw error;
+    if (isPermissionDenied(error)) throw error;
     throw unreachable(address, error instanceof Error ? error.message : 'no reason given');
   });
-  // Queries are only for running executions.
+  // Reject queries to workflows that are no longer running.
   const workflow = { queryRejectCondition: 'NOT_OPEN' } as const;
   const dataConverter = { payloadCodecs: [openPayloadCodec({ settings, vault })], failureConverterPath };
   return new Client({ connection, namespace, workflow, dataConverter, ...(identity !== undefined && { identity }) });
 }
 
-const isRefusal = (error: unknown): boolean =>
+const isPermissionDenied = (error: unknown): boolean =>
   error instanceof ServiceError && isGrpcServiceError(error.cause) && error.cause.code === status.PERMISSION_DENIED;
 
 const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 
-/** The SDK's own retries, plus a deadline. Without one, the SDK waits forever for a server that does not answer. */
-const inTime: typeof retry = (options, next) =>
+/** The SDK's own retries, plus a deadline. Without a deadline, the SDK waits forever for a server that does not answer. */
+const retryWithDeadline: typeof retry = (options, next) =>
   retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_MS }, next);
 
-/** Tests the port first, because the SDK reports every failure as "deadline". Returns why it does not answer, or undefined if it does. */
+/**
+ * Tries a TCP connection to `address`. Returns why the connection failed, or undefined if it succeeded. The probe is needed because the
+ * SDK reports every connection failure as an exceeded deadline.
+ */
 export async function probe(address: string): Promise<string | undefined> {
   const separator = address.lastIndexOf(':');
   const host = address.slice(0, separator).replaceAll(/[[\]]/gu, '');
@@ -92,7 +95,7 @@ function unreachable(address: string, got: string): CkeError {
     code: 'TemporalUnavailable',
     message: `Temporal at ${address} cannot be reached`,
     got,
-    fix: 'start Temporal (docker compose up --detach temporal), or correct temporal.address and temporal.tls in the settings; then the same command again',
+    fix: 'start Temporal (docker compose up --detach temporal), or correct temporal.address and temporal.tls in the settings; then repeat the command',
     remedy: 'retry',
   });
 }
@@ -117,7 +120,7 @@ export function noWorker(): CkeError {
   return new CkeError({
     code: 'TemporalUnavailable',
     message: `no worker picked this up yet`,
-    got: `nobody answers on Temporal's task queue ${taskQueue}`,
+    got: `no worker responds on Temporal's task queue ${taskQueue}`,
     want: 'a running worker, on a machine that is not overloaded',
     fix: 'start the worker (docker compose up --detach worker); pending requests then start automatically; check with: cke-client status',
     remedy: 'retry',

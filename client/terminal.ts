@@ -9,13 +9,13 @@ export interface Stream {
   columns?: number | undefined;
 }
 
-/** An output for people. Escapes all control characters except our colours, so that untrusted text can't control the terminal. */
+/** A human-readable output. Escapes all control characters except our colours, so that untrusted text can't control the terminal. */
 export interface Output {
   readonly isTTY: boolean;
-  /** Undefined without a terminal. */
+  /** The width of the terminal, or undefined if the output is not a terminal. */
   readonly columns: number | undefined;
   write(text: string): void;
-  /** Replaces the current line, cut to the width of the terminal. Only for a terminal. */
+  /** Replaces the current line with `text`, truncated to the terminal's width. Call this only if `isTTY` is true. */
   replaceLine(text: string): void;
   /** On a terminal, clears the screen before writing. Otherwise an empty line separates the text from the earlier output. */
   replaceScreen(text: string): void;
@@ -40,16 +40,16 @@ export function outputTo(stream: Stream): Output {
   };
 }
 
-/** The result of a command. */
+/** The output for a command's result. */
 export const stdout = outputTo(process.stdout);
 
-/** Warnings, errors and progress. */
+/** The output for warnings, errors and progress. */
 export const stderr = outputTo(process.stderr);
 
-/** Whether a person can be asked. */
+/** Whether standard input is a terminal, so that the user can be prompted. */
 export const canAsk = (): boolean => stdin.isTTY;
 
-/** A person's answer to a question, trimmed; undefined when nobody can be asked. Ctrl-D is an empty answer. */
+/** Prompts the user and returns the trimmed answer, or undefined if standard input is not a terminal. Ctrl-D gives an empty answer. */
 export async function askPerson(question: string): Promise<string | undefined> {
   if (!canAsk()) return undefined;
   const terminal = createInterface({ input: stdin, output: process.stderr });

@@ -5,50 +5,51 @@ import type { Settings } from '../activities/settings.ts';
 import { type Complaint, CkeError } from '../cluster/errors.ts';
 
 export interface Tunnel {
-  /** The same settings, with local addresses. */
+  /** The client's settings, with each server address replaced by its forwarded local port. */
   settings: Settings;
   close(): void;
 }
 
-/** The remote addresses behind local ports of this process. Entries are never removed, since errors outlive their tunnel. */
-const behind = new Map<string, { address: string; machine: string }>();
+/** Maps each forwarded local port to its remote address. Entries are never removed, because errors are printed after the tunnel closes. */
+const forwardedPorts = new Map<string, { address: string; machine: string }>();
 
-/** `127.0.0.1:7233 (through alice@manager)` for a local port of a tunnel; other text is returned unchanged. */
+/** Replaces forwarded local ports in `text` with the manager's addresses, e.g. `127.0.0.1:7233 (through alice@manager)`. */
 export function withManagersAddresses(text: string): string {
-  return renamed(text, (own, machine) => `${own} (through ${machine})`);
+  return withRemoteAddresses(text, (own, machine) => `${own} (through ${machine})`);
 }
 
 /**
- * Rewrites an error that came through a tunnel, because the user does not know the local ports and has to apply the fix on the manager.
+ * Rewrites an error from a tunnelled connection to show the manager's addresses. The local ports mean nothing to the user, who has to
+ * apply the fix on the manager.
  */
 export function asOnManager({ message, got, fix, ...rest }: Complaint): Complaint {
   return {
     ...rest,
     message: withManagersAddresses(message),
     ...(got !== undefined && { got: withManagersAddresses(got) }),
-    ...(fix !== undefined && { fix: renamed(fix, (own, machine) => `on ${machine}: ${own}`) }),
+    ...(fix !== undefined && { fix: withRemoteAddresses(fix, (own, machine) => `on ${machine}: ${own}`) }),
   };
 }
 
-function renamed(text: string, tell: (own: string, machine: string) => string): string {
-  const found = [...behind].filter(([local]) => text.includes(local));
+function withRemoteAddresses(text: string, format: (own: string, machine: string) => string): string {
+  const found = [...forwardedPorts].filter(([local]) => text.includes(local));
   const [, first] = found[0] ?? [];
   if (first === undefined) return text;
   const own = found.reduce((so, [local, { address }]) => so.replaceAll(local, address), text);
-  return tell(own, first.machine);
+  return format(own, first.machine);
 }
 
 /**
- * If the settings have `ssh`, forwards local ports to the manager's servers with the user's own `ssh`: its configuration, keys and agent
- * apply. This also reaches servers that listen only on the manager's loopback.
- * @throws CkeError ManagerUnreachable when ssh ends, or has not logged in after `loginSeconds` (enough to type a password)
+ * Forwards local ports to the manager's servers if `settings.ssh` is set. Runs the user's `ssh` program, so the user's SSH configuration,
+ * keys and agent apply. The tunnel also reaches servers that listen only on the manager's loopback interface.
+ * @throws CkeError ManagerUnreachable when ssh exits, or has not logged in after `loginSeconds` (enough to type a password)
  */
 export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}): Promise<Tunnel> {
   const { ssh, temporal, etcd, vault } = settings;
   if (ssh === undefined) return { settings, close: () => undefined };
   const remote = [temporal.address, ...[...etcd.endpoints, ...vault.addresses].map(hostAndPort)];
   const local = new Map(await Promise.all([...new Set(remote)].map(async (one) => [one, await freePort()] as const)));
-  for (const [address, port] of local) behind.set(`127.0.0.1:${port}`, { address, machine: ssh });
+  for (const [address, port] of local) forwardedPorts.set(`127.0.0.1:${port}`, { address, machine: ssh });
   const here = (address: string) => `127.0.0.1:${local.get(address)}`;
   const forwards = [...local].flatMap(([there]) => ['-L', `${here(there)}:${there}`]);
   const close = await startSsh(ssh, { forwards, loginSeconds });
@@ -89,7 +90,7 @@ async function startSsh(
     code: 'ManagerUnreachable',
     message: `the manager cannot be reached through ${machine}`,
     got: outcome,
-    want: 'a login by ssh that may forward ports',
+    want: 'an SSH login that is allowed to forward ports',
     fix: `make sure that this command works: ssh ${machine} true`,
     remedy: 'retry',
   });

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { nearest } from '../cluster/declaration/suggestion.ts';
 
 /**
- * Makes a group report mistyped commands by name. Without this, for a group that is also a command, such as `nodes`, commander would only
- * report too many arguments.
+ * Makes a command group report a mistyped subcommand by name. This is needed for groups that have an action of their own, such as `nodes`,
+ * because commander would only report "too many arguments".
  */
 export function withCommandsBelow(group: Command): Command {
   return group.allowExcessArguments().hook('preAction', (_, called) => {

@@ -7,8 +7,8 @@ import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from '
 const whenDrained: Cure['by'][] = ['commands', 'commands on a drained node'];
 
 /**
- * Applies fixes that need a drained node, one node after the other. Stops at the first failure, so that no second node fails in the same
- * way.
+ * Applies fixes that need a drained node, one node at a time. Stops at the first failure, so that the same problem cannot break a
+ * second node.
  */
 export async function upgradeRuntimes(
   prepared: PreparedNode[],
@@ -25,7 +25,8 @@ export async function upgradeRuntimes(
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);
-      // A kubelet with boot taints stays stopped after Docker's restart, and the manager does not start it on a paused node.
+      // If `boot_taints` are declared, Docker does not restart the kubelet after Docker itself restarts. The manager does not start the
+      // kubelet either, because the node is paused.
       await ports.run(name, 'docker start kubelet');
     };
     try {
@@ -45,7 +46,7 @@ function notUpgraded(node: string): CkeError {
     code: 'NotHealthy',
     message: `${node}: its container runtime could not be upgraded`,
     node,
-    fix: `${node} stays drained. Run the commands there, or leave it as it is; then: cke-client resume --node ${node}`,
+    fix: `${node} stays drained. Run the upgrade commands on the node, or keep the old runtime; then: cke-client resume --node ${node}`,
     remedy: 'never',
   });
 }

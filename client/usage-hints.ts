@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 
-/** Adds a hint to commander's messages about wrong arguments, which only name the mistake. */
+/** Adds a usage hint to commander's errors about wrong arguments, because those errors do not explain the correct usage. */
 export function withUsageHints(command: Command): Command {
   return command.configureOutput({
     outputError: (message, write) => {
@@ -15,7 +15,7 @@ function hintFor({ args, commands, options, registeredArguments }: Command, mess
   if (missing !== undefined) return `${missing.name()}: ${missing.description}`;
   const mayMeanCluster = registeredArguments.length === 0 && options.some(({ long }) => long === '--cluster');
   if (message.includes('too many arguments') && mayMeanCluster) return `To name a cluster: --cluster ${args.at(-1)}`;
-  // kubectl has the verb first: `get nodes`.
+  // Users of kubectl may type a verb first, as in `get nodes`.
   const [, noun] = args;
   const isCommand = commands.some((one) => one.name() === noun);
   return message.includes('unknown command') && isCommand ? `Did you mean ${noun}?` : undefined;

@@ -12,8 +12,8 @@ afterEach(() => {
 test.each([
   ['', 'VAULT_TOKEN is not set'],
   ['…', 'VAULT_TOKEN contains the … that stands for your token in the documentation'],
-  ['hvs.planted\r', 'VAULT_TOKEN contains the end of a line'],
-  ['hvs.plantéd', 'VAULT_TOKEN contains a character that no token has'],
+  ['hvs.planted\r', 'VAULT_TOKEN contains a line break'],
+  ['hvs.plantéd', 'VAULT_TOKEN contains a character that is invalid in a token'],
 ])('the token %j is refused before Vault is asked, and is not shown', (token, got) => {
   vi.stubEnv('VAULT_TOKEN', token);
   expect(operatorToken).toThrow(expect.objectContaining({ complaint: expect.objectContaining({ got }) }));

@@ -10,17 +10,18 @@ export interface VaultTokenOptions {
   vaultTokenStdin?: true;
 }
 
-/** For commands that need more rights in Vault than the manager has. */
+/** Adds `--vault-token-stdin` to a command that needs more permissions in Vault than the manager has. */
 export function withVaultToken(command: Command): Command {
   return command.option(
     '--vault-token-stdin',
-    "read the operator's token for Vault from standard input (default: $VAULT_TOKEN, or you are asked for it)",
+    "read the operator's token for Vault from standard input (default: $VAULT_TOKEN, or a prompt)",
   );
 }
 
 /**
- * The operator's token for Vault: from standard input with `--vault-token-stdin`, else from VAULT_TOKEN, else typed without an echo.
- * @throws CkeError InvalidRequest when there is none, or it has a character that an HTTP header can't carry
+ * Returns the operator's Vault token. Reads standard input if `--vault-token-stdin` is set, and VAULT_TOKEN otherwise. On a terminal,
+ * prompts without echo if the flag is set or the variable is empty.
+ * @throws CkeError InvalidRequest when the token is missing, or contains a character that an HTTP header can't carry
  */
 export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promise<string> {
   if (vaultTokenStdin && !canAsk()) return usable((await text(stdin)).replace(/\r?\n$/, ''), 'standard input');
@@ -35,7 +36,7 @@ export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promis
 const variableWarning =
   'the token is from VAULT_TOKEN. Docker keeps a container’s variables on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
 
-/** The operator's token in VAULT_TOKEN. @throws as `vaultToken` */
+/** Returns the operator's token from VAULT_TOKEN. @throws CkeError InvalidRequest when the token is missing or malformed */
 export function operatorToken(): string {
   return usable(env['VAULT_TOKEN'] ?? '', 'VAULT_TOKEN');
 }
@@ -55,7 +56,7 @@ function usable(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what 
 
 function strangeCharacter(token: string): string {
   if (token.includes('…')) return 'the … that stands for your token in the documentation';
-  return /[\r\n]/.test(token) ? 'the end of a line' : 'a character that no token has';
+  return /[\r\n]/.test(token) ? 'a line break' : 'a character that is invalid in a token';
 }
 
 /** Reads a line from the terminal without an echo. Ctrl-D is an empty answer. */

@@ -24,12 +24,12 @@ async function printedFor(...polls: PendingActivity[][]): Promise<string> {
 
 test('nothing more is printed when a retry has succeeded', async () => {
   expect(await printedFor([], [failing('Vault is sealed', 2)], [])).toBe(
-    'being tried again: Vault is sealed (NotHealthy; tried once)\n',
+    'retrying: Vault is sealed (NotHealthy; tried once)\n',
   );
 });
 
 test('a reason is printed once, with the number of attempts so far', async () => {
   expect(await printedFor([failing('Vault is sealed', 4)], [failing('Vault is sealed', 5)])).toBe(
-    'being tried again: Vault is sealed (NotHealthy; tried 3 times)\n',
+    'retrying: Vault is sealed (NotHealthy; tried 3 times)\n',
   );
 });

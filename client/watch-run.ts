@@ -7,19 +7,19 @@ import { stderr } from './terminal.ts';
 
 const pollMilliseconds = 1000;
 
-/** Prints retries until the workflow has ended. Ctrl-C only detaches, and prints the text `later`. */
+/** Prints retries until the workflow has ended. Ctrl-C stops watching and prints the hint `later`; the workflow keeps running. */
 export async function watchRun(client: Client, handle: WorkflowHandle, later: string): Promise<'ended' | 'detached'> {
   const detached = interruption();
-  let told = '';
+  let printedReasons = '';
   for (;;) {
     const { status, raw } = await handle.describe();
     if (status.name !== 'RUNNING') return 'ended';
     const retries = retriesOf(await inClear(client, raw.pendingActivities ?? []));
     // Another attempt that fails for the same reason is not printed again.
     const reasons = JSON.stringify(retries.map(({ attempts: _attempts, ...reason }) => reason));
-    if (retries.length > 0 && reasons !== told)
-      stderr.write(`being tried again: ${retries.map(retryText).join('\n')}\n`);
-    told = reasons;
+    if (retries.length > 0 && reasons !== printedReasons)
+      stderr.write(`retrying: ${retries.map(retryText).join('\n')}\n`);
+    printedReasons = reasons;
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
     if (detached.aborted) {
       stderr.write(`detached; ${later}\n`);

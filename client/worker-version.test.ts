@@ -7,8 +7,8 @@ test('a worker reports its version', () => {
 });
 
 test.each<[string, string[], string | undefined]>([
-  ['another version', ['cke-0.1.0@manager#7'], "client is version 0.2.0, the manager's worker 0.1.0:"],
-  ['two other versions', ['cke-0.1.0@a#7', 'cke-0.3.0-rc.1@b#7'], 'worker 0.1.0 and 0.3.0-rc.1:'],
+  ['another version', ['cke-0.1.0@manager#7'], "client is version 0.2.0, but the manager's worker is version 0.1.0:"],
+  ['two other versions', ['cke-0.1.0@a#7', 'cke-0.3.0-rc.1@b#7'], 'worker is version 0.1.0 and 0.3.0-rc.1:'],
   ['the same version', ['cke-0.2.0@manager#7'], undefined],
   ['just upgraded, the old worker still listed', ['cke-0.1.0@manager#7', 'cke-0.2.0@manager#8'], undefined],
   ['an old worker that tells nothing', ['cke@manager#7'], undefined],

@@ -4,18 +4,23 @@ import { workersOf } from './temporal.ts';
 import { stderr } from './terminal.ts';
 
 /** Longest wait for the workers' versions, in milliseconds. */
-const patience = 1_000;
+const timeoutMilliseconds = 1_000;
 
 /** Prints a warning to standard error when all known workers have a different version than this client. Never fails. */
 export async function warnOfWorkerVersion(client: Client): Promise<void> {
-  const workers = await client.connection.withDeadline(Date.now() + patience, () => workersOf(client)).catch(() => []);
+  const workers = await client.connection
+    .withDeadline(Date.now() + timeoutMilliseconds, () => workersOf(client))
+    .catch(() => []);
   const warning = versionWarning(version, workers);
   if (warning !== undefined) stderr.write(`${warning}\n`);
 }
 
-/** One worker of the same version is enough, because Temporal still lists replaced workers for some minutes. Pure. */
+/**
+ * Returns a warning if no worker has the client's version. One matching worker is enough, because Temporal keeps listing replaced workers
+ * for some minutes. Pure.
+ */
 export function versionWarning(own: string, workers: string[]): string | undefined {
   const versions = [...new Set(workers.flatMap((identity) => versionOfWorker(identity) ?? []))];
   if (versions.length === 0 || versions.includes(own)) return undefined;
-  return `warning: this cke-client is version ${own}, the manager's worker ${versions.join(' and ')}: install the same version of both`;
+  return `warning: this cke-client is version ${own}, but the manager's worker is version ${versions.join(' and ')}: install the same version of both`;
 }

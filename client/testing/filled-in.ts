@@ -5,14 +5,14 @@ const values: [placeholder: RegExp, value: string][] = [
   [/\$\{here\}|\bPLACE\b/gu, 'bastion:/x.db'],
   [/\$\{shown\}|SHA256:(?:Jd0yQ)?…|\bKEY\b/gu, `SHA256:${'A'.repeat(43)}`],
   [/"…"/gu, 'TEXT'],
-  // An interpolation directly after a word, without a space, is a flag or the next sentence.
+  // An interpolation that directly follows a word appends a flag or another sentence, so it needs no sample value.
   [/(?<=[a-z])\$\{[^}]*\}/gu, ' '],
   [/\$\{[^}]*\}/gu, 'abcdef12'],
   [/\b(?:ADDRESS|NEW)\b|(?<=--with )…/gu, '10.0.0.17'],
   [/\bCIDR\b/gu, '10.0.0.0/28'],
 ];
 
-/** A command as somebody would type it. */
+/** Replaces the placeholders in a command with sample values, so that the command can be parsed. */
 export function filledIn(text: string): string {
   return values.reduce((filled, [placeholder, value]) => filled.replaceAll(placeholder, value), text);
 }

@@ -2,13 +2,13 @@ import type { Command } from 'commander';
 import { program } from '../program.ts';
 
 export interface ParsedLine {
-  /** `nodes prepare` */
+  /** The command's full name, e.g. `nodes prepare`. */
   command: string;
   args: unknown[];
   options: Record<string, unknown>;
 }
 
-/** What a command would be called with, without running it. @throws CommanderError for words that cke-client does not accept */
+/** Parses a command line without running the command. @throws CommanderError if cke-client does not accept the line */
 export async function parsedLine(words: readonly string[]): Promise<ParsedLine> {
   let parsed: ParsedLine | undefined;
   const cke = program().configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
@@ -24,19 +24,19 @@ export async function parsedLine(words: readonly string[]): Promise<ParsedLine> 
   return parsed;
 }
 
-/** Every command below the program, groups included. */
+/** Returns all subcommands of `command` recursively, including command groups. */
 export function allCommands(command: Command): Command[] {
   return command.commands.flatMap((sub) => [sub, ...allCommands(sub)]);
 }
 
-/** These run, and have commands below them; other groups only hold commands. */
+/** Command groups that also have an action of their own. All other groups only contain subcommands. */
 const runningGroups = ['nodes', 'contexts', 'reboot'];
 
-/** Whether a command does something itself. */
+/** Whether a command has an action of its own. */
 export const runs = (command: Command): boolean =>
   command.commands.length === 0 || runningGroups.includes(command.name());
 
-/** `nodes prepare` */
+/** Returns a command's full name without `cke-client`, e.g. `nodes prepare`. */
 export function pathOf(command: Command): string {
   const { parent } = command;
   return parent === null || parent.parent === null ? command.name() : `${pathOf(parent)} ${command.name()}`;

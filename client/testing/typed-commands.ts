@@ -1,4 +1,4 @@
-/** The words after each call of a program in a line for a shell; quotes, comments, pipes and redirections are understood. */
+/** Returns the arguments of each call of `program` in a shell line. Handles quotes, comments, pipes and redirections. */
 export function typedCommands(line: string, program = 'cke-client'): string[][] {
   const commands: string[][] = [[]];
   const parts = /(\s+)|(^|(?<=\s))#.*|([|&;<>()]+)|((?:'[^']*'|"[^"]*"|[^\s'"|&;<>()])+)/gu;

@@ -8,10 +8,10 @@ export function applyCommand(): Command {
   const command = new Command('apply')
     .description('accept a declaration and make the cluster match it')
     .argument('[file]', 'cluster.yaml, or - for standard input')
-    .option('--plan <plan>', 'instead of a file: carry out exactly what plan --out has saved, or refuse')
+    .option('--plan <plan>', 'apply a plan saved by plan --out instead of a file; refuse if the plan is out of date')
     .action(calls(async () => (await import('../commands/apply.ts')).apply));
-  withYes(command, 'do not ask before nodes are taken out, or about host keys of new control planes');
-  withWait(command, { habit: 'waits', help: 'return as soon as it is accepted' });
+  withYes(command, 'do not ask before removing nodes or trusting the host keys of new control planes');
+  withWait(command, { habit: 'waits', help: 'return as soon as the declaration is accepted' });
   return withExamples(withOutput(withCluster(withFile(withLost(command)))), [
     'cke-client apply cluster.yaml',
     'cke-client apply cluster.yaml --no-wait',

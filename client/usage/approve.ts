@@ -5,8 +5,8 @@ import { callsManager } from './action.ts';
 
 export function approveCommand(): Command {
   const command = new Command('approve')
-    .description('approve a step that waits for approval; status lists them')
-    .argument('<fingerprint>', 'as status shows it; its first 8 digits are enough', fingerprint)
+    .description('approve a step that waits for approval; status lists these steps')
+    .argument('<fingerprint>', 'the step’s fingerprint from status; the first 8 digits are enough', fingerprint)
     .action(callsManager(async () => (await import('../answers.ts')).giveAnswer('approve')));
   return withExamples(withOutput(withCluster(command)), ['cke-client approve 3f9c2a71d04be85c6a10']);
 }

@@ -6,7 +6,7 @@ import { callsManager } from './action.ts';
 
 /** `cke-client certificates …`: certificates and CAs. Renewals happen automatically. */
 export function certificatesCommand(): Command {
-  const command = new Command('certificates').description('list, check and rotate certificates, rotate CAs');
+  const command = new Command('certificates').description('list, check and rotate certificates; rotate CAs');
   const subs = [listCertificatesCommand(), checkCertificatesCommand(), rotateCertificatesCommand(), rotateCaCommand()];
   for (const sub of subs) command.addCommand(sub);
   return withExamples(command, ['cke-client certificates list', 'cke-client certificates rotate-ca kubernetes']);
@@ -36,35 +36,37 @@ function checkCertificatesCommand(): Command {
 
 function rotateCertificatesCommand(): Command {
   const command = new Command('rotate')
-    .description('issue new certificates: all, or those of a kind or of a node (with the others of their file sets)')
+    .description(
+      'reissue all certificates, or only one kind or one node’s; certificates that are installed together are reissued together',
+    )
     .action(callsManager(async () => (await import('../commands/certificates-rotate.ts')).rotateCertificates));
-  withWait(command, { habit: 'waits', help: 'return as soon as the renewal is ordered' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the renewal is requested' });
   return withExamples(withOutput(withCluster(withScope(command))), [
     'cke-client certificates rotate',
     'cke-client certificates rotate --kind apiserver',
-    'cke-client certificates rotate --node worker-1   # somebody has seen its disk',
+    'cke-client certificates rotate --node worker-1   # the node’s disk was exposed',
   ]);
 }
 
 function rotateCaCommand(): Command {
   const command = new Command('rotate-ca')
     .description('replace a CA, or the key that signs tokens, without an outage')
-    .addArgument(new Argument('<name>', 'what is rotated').choices(rotatables))
-    .option('--rollback', 'roll a rotation back; possible until the old CA is being dropped')
+    .addArgument(new Argument('<name>', 'the CA or key to rotate').choices(rotatables))
+    .option('--rollback', 'roll a rotation back; possible until the removal of the old CA begins')
     .addOption(
       new Option('--without <node>', 'do not wait for this node; may be repeated').argParser(collect).default([]),
     )
     .option('--restart-pods', 'restart the workloads whose pods trust only the old CA')
-    .option('--leave-pods', 'do not wait for pods that know the old CA only')
+    .option('--leave-pods', 'do not wait for pods that trust only the old CA')
     .action(callsManager(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
-  withYes(command, 'do not ask, where the declaration demands approval for the rotation of a CA');
-  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun or reports what it waits for' });
+  withYes(command, 'do not ask for confirmation if the declaration requires approval for a CA rotation');
+  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun or reports why it is waiting' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates rotate-ca etcd-peer',
     'cke-client certificates rotate-ca server --no-wait',
     'cke-client certificates rotate-ca kubernetes --restart-pods',
     'cke-client certificates rotate-ca kubernetes --rollback',
-    'cke-client certificates rotate-ca kubernetes --without worker-7   # while it goes on',
+    'cke-client certificates rotate-ca kubernetes --without worker-7   # during a rotation',
   ]);
 }
 

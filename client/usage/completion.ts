@@ -5,8 +5,8 @@ import { calls } from './action.ts';
 
 export function completionCommand(): Command {
   const command = new Command('completion')
-    .description('print a script that has your shell complete commands and flags')
-    .addArgument(new Argument('<shell>', 'which shell').choices(shells))
+    .description('print a shell completion script for commands and flags')
+    .addArgument(new Argument('<shell>', 'the shell to print the script for').choices(shells))
     .action(calls(async () => (await import('../commands/completion.ts')).printCompletion));
   return withExamples(command, [
     'source <(cke-client completion bash)   # in ~/.bashrc',

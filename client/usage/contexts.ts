@@ -13,16 +13,16 @@ export function contextsCommand(): Command {
 
 function useCommand(): Command {
   const command = new Command('use')
-    .description('send the commands that follow to this manager')
-    .argument('<name>', 'as contexts lists it')
+    .description('send all later commands to this manager')
+    .argument('<name>', 'a name from the output of contexts')
     .action(calls(async () => (await import('../commands/contexts.ts')).chooseContext));
   return withExamples(command, ['cke-client contexts use staging']);
 }
 
 function removeCommand(): Command {
   const command = new Command('remove')
-    .description('forget a login, with its certificate and key')
-    .argument('<name>', 'as contexts lists it')
+    .description('delete a saved login, including its certificate and key')
+    .argument('<name>', 'a name from the output of contexts')
     .action(calls(async () => (await import('../commands/contexts.ts')).forgetContext));
   return withExamples(command, ['cke-client contexts remove staging']);
 }

@@ -6,9 +6,9 @@ import { callsManager } from './action.ts';
 export function destroyCommand(): Command {
   const command = new Command('destroy')
     .description('stop and remove all components of the cluster on its nodes')
-    .option('--purge', "delete etcd's data at once, instead of keeping them in the trash of each control plane")
+    .option('--purge', "delete etcd's data at once, instead of moving it to a trash directory on each control plane")
     .action(callsManager(async () => (await import('../commands/destroy.ts')).destroy));
-  withWait(command, { habit: 'waits', help: 'return as soon as it has begun' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the removal has begun' });
   return withExamples(withOutput(withCluster(withConfirm(command))), [
     'cke-client destroy --cluster staging',
     'cke-client destroy --cluster staging --confirm staging --no-wait',

@@ -4,7 +4,7 @@ import { calls } from './action.ts';
 
 export function doctorCommand(): Command {
   const command = new Command('doctor')
-    .description('check everything that the manager needs, one line each, with the fix')
+    .description('check everything that the manager needs, and suggest a fix for each problem')
     .action(calls(async () => (await import('../commands/doctor.ts')).examine));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client doctor',

@@ -7,8 +7,10 @@ import { callsManager } from './action.ts';
 
 /** `cke-client etcd …`: backups of a cluster's etcd, and access to it for people and applications. */
 export function etcdCommand(): Command {
-  const command = new Command('etcd').description("backups of a cluster's etcd, and access to it");
-  const user = new Command('user').description('users of applications, known by a certificate');
+  const command = new Command('etcd').description("back up and restore a cluster's etcd, and grant access to it");
+  const user = new Command('user').description(
+    'manage etcd users for applications, which authenticate with a certificate',
+  );
   withExamples(user.addCommand(addEtcdUserCommand()), [
     'umask 077; cke-client etcd user add backup --prefix /backup/ > backup.json',
   ]);
@@ -20,9 +22,9 @@ export function etcdCommand(): Command {
 
 function etcdBackupCommand(): Command {
   const command = new Command('backup')
-    .description('take a snapshot of etcd now, verify it, and keep it where the declaration says')
+    .description('take a snapshot of etcd now, verify it, and store it in the declared location')
     .action(callsManager(async () => (await import('../commands/etcd-backup.ts')).backUpEtcd));
-  withWait(command, { habit: 'waits', help: 'return as soon as it has begun' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the backup has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backup',
     'cke-client etcd backup --no-wait',
@@ -32,7 +34,7 @@ function etcdBackupCommand(): Command {
 
 function etcdBackupsCommand(): Command {
   const command = new Command('backups')
-    .description('list the snapshots of etcd that are kept, the latest first')
+    .description('list the stored etcd snapshots, newest first')
     .action(callsManager(async () => (await import('../commands/etcd-backups.ts')).listBackups));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backups',
@@ -42,7 +44,9 @@ function etcdBackupsCommand(): Command {
 
 function etcdDrillCommand(): Command {
   const command = new Command('drill')
-    .description('restore the newest snapshot into a temporary etcd on the manager, and compare its keys')
+    .description(
+      'restore the newest snapshot into a temporary etcd on the manager, and compare its keys with the cluster’s',
+    )
     .action(callsManager(async () => (await import('../commands/etcd-drill.ts')).drillRestore));
   return withExamples(withOutput(withCluster(command)), ['cke-client etcd drill']);
 }
@@ -52,7 +56,7 @@ function etcdRestoreCommand(): Command {
     .description('restore etcd from a snapshot; only if its quorum is permanently lost')
     .argument(
       '<snapshot>',
-      "as etcd backups lists it: machine:/path on the worker's machine, or s3://bucket/key",
+      "a location from etcd backups: machine:/path on the worker's machine, or s3://bucket/key",
       snapshotPlace,
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')
@@ -81,14 +85,16 @@ function etcdRecoverCommand(): Command {
 
 function addEtcdUserCommand(): Command {
   const command = new Command('add')
-    .description('make a user that may read and write the keys below a prefix, and print a certificate for it, as JSON')
+    .description(
+      'create a user that may read and write the keys under a prefix, and print the user’s certificate as JSON',
+    )
     .argument('<name>', 'name of the user')
     .requiredOption('--prefix <prefix>', 'prefix of the keys that the user may read and write')
-    .option('--role <role>', 'role with these rights (default: one with the name of the user)')
+    .option('--role <role>', 'name of the etcd role that grants this access (default: the name of the user)')
     .addOption(
       new Option(
         '--ttl <duration>',
-        'how long the certificate is valid (default: as long as the cluster’s own)',
+        'how long the certificate is valid (default: as long as the cluster’s own certificates)',
       ).argParser(durationHours),
     )
     .action(callsManager(async () => (await import('../commands/etcd-user-add.ts')).addEtcdUser));
@@ -100,7 +106,7 @@ function addEtcdUserCommand(): Command {
 
 function etcdRootCertCommand(): Command {
   const command = new Command('root-cert')
-    .description("print a certificate of etcd's user root, valid for two hours, as JSON")
+    .description("print a certificate for etcd's root user as JSON; it is valid for two hours")
     .action(callsManager(async () => (await import('../commands/etcd-root-cert.ts')).giveRootCertificate));
   return withExamples(withCluster(command), [
     'umask 077; cke-client etcd root-cert > root.json',

@@ -4,9 +4,9 @@ import { callsManager } from './action.ts';
 
 export function historyCommand(): Command {
   const command = new Command('history')
-    .description('list the operations that ended, the latest last')
-    .addOption(new Option('-n, --limit <number>', 'how many').argParser(positiveWhole).default(20))
-    .option('-s, --steps', 'with every step and its reason')
+    .description('list finished operations, oldest first')
+    .addOption(new Option('-n, --limit <number>', 'number of operations to list').argParser(positiveWhole).default(20))
+    .option('-s, --steps', 'also show every step and its reason')
     .action(callsManager(async () => (await import('../commands/history.ts')).showHistory));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client history',

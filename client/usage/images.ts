@@ -4,13 +4,13 @@ import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { calls } from './action.ts';
 
 export function imagesCommand(): Command {
-  const images = new Command('images').description('images of the components on the nodes');
+  const images = new Command('images').description('manage the component images on the nodes');
   const pull = new Command('pull')
-    .description('pull the images of a declaration on every node before it is applied; nothing is stopped')
+    .description('pull a declaration’s images on every node before you apply the declaration; nothing is stopped')
     .argument('[file]', 'cluster.yaml, or - for standard input (default: the accepted declaration)')
     .action(calls(async () => (await import('../commands/images.ts')).pullOrPrintImages))
-    .option('--digests', 'pull nothing: print the images with the digests of their tags, as cluster.yaml pins them');
-  withWait(pull, { habit: 'waits', help: 'return as soon as it has begun' });
+    .option('--digests', 'do not pull; print each image with its digest, in the form that pins it in cluster.yaml');
+  withWait(pull, { habit: 'waits', help: 'return as soon as the pull has begun' });
   withExamples(withOutput(withCluster(withFile(pull))), [
     'cke-client images pull cluster-1.34.yaml && cke-client apply cluster-1.34.yaml',
     'cke-client images pull --cluster prod --no-wait',

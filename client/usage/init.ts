@@ -18,7 +18,7 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--kms-from <cidr>',
-        'prepare the provider kms, whose plugin may log in from this network of control planes; may be repeated',
+        'prepare Vault for the kms encryption provider, and let its plugin log in from this control plane network; may be repeated',
       )
         .argParser(collectNetworks)
         .default([], 'none'),
@@ -26,14 +26,14 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--bound-cidr <cidr>',
-        'the manager may log in to Vault from this network only; may be repeated; without this flag, the earlier setting stays',
+        'let the manager log in to Vault only from this network; may be repeated; if omitted, the current setting is kept',
       )
         .argParser(collectNetworks)
         .default([], 'none'),
     )
     .option(
       '--import-cke <file>',
-      "take over CKE's cluster whose CAs this Vault has: not possible yet, it is refused and changes nothing",
+      'take over a CKE cluster whose CAs are in this Vault; not supported yet: the command fails and changes nothing',
     )
     .action(calls(async () => (await import('../commands/init.ts')).init));
   return withExamples(withOutput(withConfig(withVaultToken(command))), [

@@ -4,7 +4,7 @@ import { withFile } from '../given-file.ts';
 import { withCluster, withConfig, withExamples, withOutput } from '../options.ts';
 import { callsManager } from './action.ts';
 
-/** `cke-client inventory …`: nodes that follow an inventory of machines. */
+/** `cke-client inventory …`: keeps a cluster's nodes in sync with an inventory of machines. */
 export function inventoryCommand(): Command {
   const command = new Command('inventory').description('take the nodes of a cluster from an inventory of machines');
   const commands = [
@@ -33,7 +33,7 @@ function setInventoryCommand(): Command {
 function planInventoryCommand(): Command {
   const command = new Command('plan')
     .description('show which nodes the inventory would add, remove or change; changes nothing')
-    .argument('[template]', 'a template that is not stored yet; without it, the stored one')
+    .argument('[template]', 'a template that is not stored yet (default: the stored template)')
     .action(callsManager(async () => (await import('../commands/inventory-plan.ts')).planInventory));
   return withExamples(withOutput(withCluster(withFile(command))), [
     'cke-client inventory plan -f template.yaml   # before: cke-client inventory set template.yaml',
@@ -44,10 +44,10 @@ function planInventoryCommand(): Command {
 
 function runInventoryCommand(): Command {
   const command = new Command('run')
-    .description('ask the inventory now, and have the cluster follow it')
+    .description('query the inventory now, and update the cluster’s nodes to match')
     .option(
       '--approve <fingerprint>',
-      'also remove the nodes that wait for approval; inventory plan shows the fingerprint',
+      'also remove the nodes whose removal needs approval; inventory plan shows the fingerprint',
       fingerprint,
     )
     .action(callsManager(async () => (await import('../commands/inventory-run.ts')).runInventory));
@@ -69,7 +69,7 @@ function showInventoryCommand(): Command {
 
 function pauseInventoryCommand(): Command {
   const command = new Command('pause')
-    .description('do not ask the inventory until resume')
+    .description('stop querying the inventory until you run inventory resume')
     .requiredOption('-r, --reason <text>', 'shown to others while the inventory is paused')
     .action(callsManager(async () => (await import('../commands/inventory-pause.ts')).pauseInventory));
   return withExamples(withOutput(withCluster(command)), ['cke-client inventory pause --reason "rack 7 moves"']);
@@ -77,7 +77,7 @@ function pauseInventoryCommand(): Command {
 
 function resumeInventoryCommand(): Command {
   const command = new Command('resume')
-    .description('ask the inventory again')
+    .description('resume querying the inventory')
     .action(callsManager(async () => (await import('../commands/inventory-pause.ts')).resumeInventory));
   return withExamples(withOutput(withCluster(command)), ['cke-client inventory resume']);
 }

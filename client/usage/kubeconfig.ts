@@ -8,19 +8,19 @@ import { callsManager } from './action.ts';
 export function kubeconfigCommand(): Command {
   const command = new Command('kubeconfig')
     .description('print a kubeconfig with a short-lived administrator certificate')
-    .option('--user <name>', 'name that the API server sees', adminDefaults.user)
+    .option('--user <name>', 'user name that the API server sees', adminDefaults.user)
     .addOption(
       new Option(
         '--group <name>',
-        `its group; may be repeated (default: ${boundAdministrators}; with the first defaults, system:masters)`,
+        `group of the user; may be repeated (default: ${boundAdministrators}, or system:masters if cluster.yaml has "defaults: 1")`,
       ).argParser(collect),
     )
     .addOption(
-      new Option('--ttl <duration>', 'how long it is valid, 48h at most')
+      new Option('--ttl <duration>', 'how long the certificate is valid, 48h at most')
         .argParser(lifetimeHours)
         .default(adminDefaults.ttlHours, '2h'),
     )
-    .option('--server <url>', 'address of the API (default: the first control plane)', apiAddress)
+    .option('--server <url>', 'address of the API server (default: the first control plane)', apiAddress)
     .action(callsManager(async () => (await import('../commands/kubeconfig.ts')).issueKubeconfig));
   return withExamples(withCluster(command), [
     'umask 077; cke-client kubeconfig > admin.kubeconfig',

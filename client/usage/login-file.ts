@@ -9,25 +9,34 @@ const longestDays = 30;
 
 export function loginFileCommand(): Command {
   const command = new Command('login-file')
-    .summary('on the manager: let somebody use it from another machine')
+    .summary('on the manager: give a person access from another machine')
     .description(
       `print a file for cke-client login, which lets somebody use this manager from another machine
 
-It holds a certificate and logins to Vault that are made for it, and ends by itself. Whoever has the file may do what the
-role allows: without --role, that is everything. ${tokenNote}`,
+The file contains a new certificate and new Vault credentials, which expire after --ttl. Anyone who has the file has the
+permissions of its role. Without --role, the file grants all permissions. ${tokenNote}`,
     )
     .argument('<person>', 'name of the person, for the certificate')
     .addOption(new Option('--role <role>', 'what the person may do (default: administrator)').choices(personRoles))
-    .option('--ssh <user@host>', 'how the other machine reaches the manager by ssh, when its ports are closed')
-    .option('--address <host>', 'host of the manager’s servers for the other machine (default: as in the settings)')
+    .option(
+      '--ssh <user@host>',
+      'SSH login through which the other machine reaches the manager, if the manager’s ports are closed',
+    )
+    .option(
+      '--address <host>',
+      'host at which the other machine reaches the manager’s servers (default: as in the settings)',
+    )
     .option('--name <context>', 'context name of the manager on the other machine (default: the manager’s host name)')
     .addOption(
-      new Option('--ttl <duration>', 'how long it lasts, in whole days')
+      new Option('--ttl <duration>', 'how long the login is valid, in whole days')
         .argParser(wholeDays)
         .default(longestDays, `${longestDays}d`),
     )
-    .option('--ca <directory>', "the manager's own CA: ca.crt and ca.key", '/ca')
-    .option('--people <settings>', 'a settings file with ports for people alone, where everybody needs a role')
+    .option('--ca <directory>', "directory with ca.crt and ca.key of the manager's own CA", '/ca')
+    .option(
+      '--people <settings>',
+      'settings file with the separate ports for people; these ports require every login to have a role',
+    )
     .action(calls(async () => (await import('../commands/login-file.ts')).printLoginFile));
   return withExamples(withVaultToken(withConfig(command)), [
     'echo "$token" | docker compose run --rm -T login-file alice --ssh alice@manager.example.com --vault-token-stdin > login.cke',

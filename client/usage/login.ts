@@ -7,12 +7,12 @@ export function loginCommand(): Command {
   const command = new Command('login')
     .summary('use a manager from this machine')
     .description(
-      `use a manager from this machine, with a file that was made there
+      `use a manager from this machine, with a login file that was created on the manager
 
-It is kept in ~/.config/cke-client. --config and CKE_CONFIG win over it.`,
+The login is saved in ~/.config/cke-client. --config and CKE_CONFIG take precedence over the saved login.`,
     )
     .usage('[options] <file>')
-    .argument('[file]', 'made by login-file on the manager, or - for standard input')
+    .argument('[file]', 'the output of login-file on the manager, or - for standard input')
     .action(calls(async () => (await import('../commands/login.ts')).login));
   return withExamples(withFile(command), [
     'cke-client login login.cke',

@@ -5,7 +5,7 @@ import { callsManager } from './action.ts';
 
 export function pauseQueueCommand(queue: Queue, example: string): Command {
   const command = new Command('pause')
-    .description(`begin no ${queue} until resume`)
+    .description(`start no new ${queue}s until you run ${queue} resume`)
     .requiredOption('-r, --reason <text>', `shown to others while ${queue}s are paused`)
     .action(callsManager(async () => (await import('../machine-queue.ts')).pauseQueue(queue)));
   return withExamples(withOutput(withCluster(command)), [`cke-client ${queue} pause --reason "${example}"`]);
@@ -13,7 +13,7 @@ export function pauseQueueCommand(queue: Queue, example: string): Command {
 
 export function resumeQueueCommand(queue: Queue): Command {
   const command = new Command('resume')
-    .description(`let ${queue}s begin again`)
+    .description(`allow new ${queue}s to start again`)
     .action(callsManager(async () => (await import('../machine-queue.ts')).resumeQueue(queue)));
   return withExamples(withOutput(withCluster(command)), [`cke-client ${queue} resume`]);
 }

@@ -4,9 +4,9 @@ import { callsManager } from './action.ts';
 
 export function pauseCommand(): Command {
   const command = new Command('pause')
-    .description('change nothing on the cluster until resume; it is still observed')
-    .requiredOption('-r, --reason <text>', 'shown to others while it is paused')
-    .option('--node <name>', 'pause only this node, because you work on it')
+    .description('stop changing the cluster until you run resume; the cluster is still observed')
+    .requiredOption('-r, --reason <text>', 'shown to others during the pause')
+    .option('--node <name>', 'pause only this node, for example while you work on it')
     .action(callsManager(async () => (await import('../commands/pause.ts')).pauseClusterOrNode));
   withWait(command, { habit: 'waits', help: 'do not wait until the running steps are finished' });
   return withExamples(withOutput(withCluster(command)), [

@@ -7,8 +7,11 @@ import { calls } from './action.ts';
 export function planCommand(): Command {
   const command = new Command('plan')
     .description('show the next steps, their reasons and how disruptive they are; changes nothing')
-    .argument('[file]', 'a declaration that is not accepted yet; without it, the accepted one')
-    .option('--out <plan>', 'save the plan: apply --plan carries out exactly that, or refuses')
+    .argument('[file]', 'a declaration that is not accepted yet (default: the accepted declaration)')
+    .option(
+      '--out <plan>',
+      'save the plan to a file; apply --plan then runs exactly this plan, or refuses if it is out of date',
+    )
     .action(calls(async () => (await import('../commands/plan.ts')).previewPlan));
   return withExamples(withOutput(withCluster(withFile(withLost(command)))), [
     'cke-client plan cluster.yaml',

@@ -8,8 +8,8 @@ export function rebootCommand(): Command {
     .description('drain and reboot nodes, a few at a time')
     .argument('[nodes...]', 'names of nodes')
     .option('--all', 'all nodes of the cluster')
-    .addOption(new Option('--role <role>', 'only these of them').choices(['worker', 'control-plane']))
-    .option('-l, --selector <key=value,…>', 'only those with these labels in the declaration', labelsOf)
+    .addOption(new Option('--role <role>', 'only nodes with this role').choices(['worker', 'control-plane']))
+    .option('-l, --selector <key=value,…>', 'only nodes with these labels in the declaration', labelsOf)
     .action(callsManager(async () => (await import('../commands/reboot.ts')).askForReboots));
   const subcommands = [
     listRebootsCommand(),
@@ -19,7 +19,7 @@ export function rebootCommand(): Command {
     resumeQueueCommand('reboot'),
   ];
   for (const subcommand of subcommands) command.addCommand(subcommand);
-  withWait(command, { habit: 'returns', help: 'wait until all of them are back' });
+  withWait(command, { habit: 'returns', help: 'wait until all the nodes are back' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client reboot worker-1 worker-2 --wait',
     'cke-client reboot --all --role worker',

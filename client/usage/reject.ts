@@ -5,9 +5,9 @@ import { callsManager } from './action.ts';
 
 export function rejectCommand(): Command {
   const command = new Command('reject')
-    .description('reject a step that waits for approval; status lists them')
-    .argument('<fingerprint>', 'as status shows it; its first 8 digits are enough', fingerprint)
-    .requiredOption('-r, --reason <text>', 'shown to those who asked for the step')
+    .description('reject a step that waits for approval; status lists these steps')
+    .argument('<fingerprint>', 'the step’s fingerprint from status; the first 8 digits are enough', fingerprint)
+    .requiredOption('-r, --reason <text>', 'shown to the people who requested the step')
     .action(callsManager(async () => (await import('../answers.ts')).giveAnswer('reject')));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client reject 3f9c2a71d04be85c6a10 --reason "not before Monday"',

@@ -3,9 +3,11 @@ import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { callsManager } from './action.ts';
 import { pauseQueueCommand, resumeQueueCommand } from './machine-queue.ts';
 
-/** `cke-client repair`: machines that reconcile repairs by running commands from the declaration. */
+/** `cke-client repair`: manages the repair queue. Reconcile repairs the queued machines with commands from the declaration. */
 export function repairCommand(): Command {
-  const command = new Command('repair').description('repair machines by commands of cluster.yaml, a few at a time');
+  const command = new Command('repair').description(
+    'repair machines with the commands in cluster.yaml, a few at a time',
+  );
   const subcommands = [
     addCommand(),
     listRepairsCommand(),
@@ -35,7 +37,7 @@ function addCommand(): Command {
 
 function listRepairsCommand(): Command {
   const command = new Command('list')
-    .description('list repairs, also finished ones')
+    .description('list repairs, including finished ones')
     .action(callsManager(async () => (await import('../commands/repairs.ts')).listRepairs));
   return withExamples(withOutput(withCluster(command)), ['cke-client repair list']);
 }

@@ -5,11 +5,11 @@ import { callsManager } from './action.ts';
 
 export function replaceCommand(): Command {
   const command = new Command('replace')
-    .description('replace a node, dead or alive, by another machine')
+    .description('replace a node, dead or alive, with another machine')
     .argument('<old>', 'name of the node to replace')
     .requiredOption('--with <address>', 'IP address of the new machine', ipAddress)
-    .option('--hostname <name>', 'its Kubernetes node name (default: its address)')
-    .option('--ssh-user <name>', 'its SSH user (default: that of the old node)')
+    .option('--hostname <name>', 'Kubernetes node name of the new machine (default: its address)')
+    .option('--ssh-user <name>', 'SSH user of the new machine (default: the old node’s user)')
     .addOption(new Option('--user <name>', 'former name of --ssh-user').hideHelp())
     .action(callsManager(async () => (await import('../commands/replace.ts')).replace));
   withYes(command, 'do not ask about the host key of a new control plane');

@@ -5,7 +5,9 @@ import { callsManager } from './action.ts';
 
 /** `cke-client resource …`: Kubernetes objects that the manager applies and maintains. */
 export function resourceCommand(): Command {
-  const command = new Command('resource').description('define Kubernetes objects that the cluster keeps');
+  const command = new Command('resource').description(
+    'define Kubernetes objects that the manager applies and maintains',
+  );
   const subs = [
     setResourcesCommand(),
     diffResourcesCommand(),
@@ -24,7 +26,7 @@ function setResourcesCommand(): Command {
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
     .option('--prune', 'delete defined objects that are not in the sources')
     .action(callsManager(async () => (await import('../commands/resource-set.ts')).setResources));
-  withWait(command, { habit: 'returns', help: 'show progress and wait until they are applied' });
+  withWait(command, { habit: 'returns', help: 'show progress and wait until the objects are applied' });
   return withExamples(withOutput(withCluster(withSources(command))), [
     'cke-client resource set manifests/ --wait',
     'helm template web ./chart --namespace web | cke-client resource set -',
@@ -34,17 +36,17 @@ function setResourcesCommand(): Command {
 
 function diffResourcesCommand(): Command {
   const command = new Command('diff')
-    .description('what set would change, field by field; nothing is changed')
+    .description('show what resource set would change, field by field; changes nothing')
     .usage('[options] <source...>')
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
-    .option('--prune', 'also list what is defined and not in the sources')
+    .option('--prune', 'also list defined objects that are not in the sources')
     .action(callsManager(async () => (await import('../commands/resource-diff.ts')).diffResources));
   return withExamples(withOutput(withCluster(withSources(command))), ['cke-client resource diff manifests/ --prune']);
 }
 
 function listResourcesCommand(): Command {
   const command = new Command('list')
-    .description('what is defined, and whether it was applied')
+    .description('list the defined objects, and whether each was applied')
     .action(callsManager(async () => (await import('../commands/resource-list.ts')).listResources));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client resource list',
@@ -68,7 +70,7 @@ function deleteResourceCommand(): Command {
     .argument('[name]', '[NAMESPACE/]NAME')
     .option(
       '-f, --file <source...>',
-      'instead of kind and name: all objects of files or directories, or - for standard input',
+      'delete all objects in these files or directories (- for standard input); replaces kind and name',
     )
     .action(callsManager(async () => (await import('../commands/resource-delete.ts')).deleteResources));
   return withExamples(withOutput(withCluster(command)), [

@@ -4,7 +4,7 @@ import { callsManager } from './action.ts';
 
 export function resumeCommand(): Command {
   const command = new Command('resume')
-    .description('end a pause')
+    .description('end the pause of the cluster or of a node')
     .option('--node <name>', 'end the pause of this node')
     .action(callsManager(async () => (await import('../commands/resume.ts')).resumeClusterOrNode));
   return withExamples(withOutput(withCluster(command)), [

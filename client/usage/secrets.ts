@@ -4,7 +4,7 @@ import { callsManager } from './action.ts';
 
 /** `cke-client secrets …`: how Secrets are encrypted in etcd. */
 export function secretsCommand(): Command {
-  const command = new Command('secrets').description('the encryption of Secrets in etcd');
+  const command = new Command('secrets').description('manage the encryption of Secrets in etcd');
   command.addCommand(rotateKeyCommand());
   command.addCommand(secretsStatusCommand());
   return withExamples(command, ['cke-client secrets status', 'cke-client secrets rotate-key']);
@@ -12,9 +12,11 @@ export function secretsCommand(): Command {
 
 function rotateKeyCommand(): Command {
   const command = new Command('rotate-key')
-    .description('encrypt Secrets with a new key, or by the declared provider; they stay readable meanwhile')
+    .description(
+      're-encrypt Secrets with a new key, or switch to the declared provider; Secrets stay readable throughout',
+    )
     .action(callsManager(async () => (await import('../commands/secrets.ts')).rotateKey));
-  withWait(command, { habit: 'waits', help: 'return as soon as it has begun' });
+  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client secrets rotate-key',
     'cke-client secrets rotate-key --no-wait && cke-client secrets status',
@@ -23,7 +25,7 @@ function rotateKeyCommand(): Command {
 
 function secretsStatusCommand(): Command {
   const command = new Command('status')
-    .description('show which key encrypts Secrets, and how far a change has come')
+    .description('show which key encrypts Secrets, and the progress of a rotation')
     .action(callsManager(async () => (await import('../commands/secrets.ts')).showEncryption));
   return withExamples(withOutput(withCluster(command)), ['cke-client secrets status --output json']);
 }

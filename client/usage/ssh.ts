@@ -6,15 +6,17 @@ import { callsManager } from './action.ts';
 
 /** `cke-client ssh …`: the SSH login to the nodes. */
 export function sshCommand(): Command {
-  const command = new Command('ssh').description('the SSH key for the nodes, and their host keys');
+  const command = new Command('ssh').description('manage the SSH login key and the host keys of the nodes');
   for (const sub of [rotateSshKeyCommand(), acceptHostKeyCommand()]) command.addCommand(sub);
   return withExamples(command, ['cke-client ssh rotate-key']);
 }
 
 function rotateSshKeyCommand(): Command {
   const command = new Command('rotate-key')
-    .summary('log in to the nodes with a new key')
-    .description(`log in to the nodes with a new key: add it, try it, use it, and take the old one out\n\n${tokenNote}`)
+    .summary('replace the SSH key that logs in to the nodes')
+    .description(
+      `replace the SSH key that logs in to the nodes: add a new key, test it, switch to it, and remove the old key\n\n${tokenNote}`,
+    )
     .action(callsManager(async () => (await import('../commands/ssh-rotate-key.ts')).rotateLoginKey));
   return withExamples(withOutput(withCluster(withVaultToken(command))), [
     'cke-client ssh rotate-key',
@@ -26,7 +28,7 @@ function acceptHostKeyCommand(): Command {
   const command = new Command('accept-host-key')
     .description('accept the new host key of a node that was reinstalled')
     .argument('<node>', 'name of the node')
-    .argument('<key>', 'its new host key: SHA256:…, or a public key line in quotes', hostKey)
+    .argument('<key>', 'the node’s new host key: SHA256:…, or a public key line in quotes', hostKey)
     .action(callsManager(async () => (await import('../commands/ssh-accept-host-key.ts')).acceptHostKey));
   return withExamples(withOutput(withCluster(command)), [
     'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub   # on the console of the node',

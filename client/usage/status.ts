@@ -4,8 +4,8 @@ import { callsManager } from './action.ts';
 
 export function statusCommand(): Command {
   const command = new Command('status')
-    .description('show the cluster, each node, and what stands in the way')
-    .option('-w, --watch', 'again every 2 s, until Ctrl-C')
+    .description('show the state of the cluster and of each node, and any blockers')
+    .option('-w, --watch', 'refresh every 2 s, until Ctrl-C')
     .action(callsManager(async () => (await import('../commands/status.ts')).showStatus));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client status',

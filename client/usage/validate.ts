@@ -5,7 +5,7 @@ import { calls } from './action.ts';
 
 export function validateCommand(): Command {
   const command = new Command('validate')
-    .description('check a declaration: all problems at once, no server needed')
+    .description('check a declaration and report all problems at once; needs no server')
     .usage('[options] <file>')
     .argument('[file]', 'cluster.yaml, or - for standard input')
     .action(calls(async () => (await import('../commands/validate.ts')).validate));

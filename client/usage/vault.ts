@@ -6,7 +6,7 @@ import { callsManager } from './action.ts';
 /** `cke-client vault …`: the manager's own access to Vault. */
 export function vaultCommand(): Command {
   const command = new Command('vault')
-    .description("the manager's own access to Vault")
+    .description("manage the manager's own access to Vault")
     .addCommand(rotateSecretIdCommand())
     .addCommand(revokeAccessCommand())
     .addCommand(rotatePayloadKeyCommand());
@@ -22,15 +22,20 @@ function rotateSecretIdCommand(): Command {
 
 function revokeAccessCommand(): Command {
   const command = new Command('revoke-access')
-    .summary("end every login with the worker's AppRole")
+    .summary("revoke all logins of the worker's AppRole")
     .description(
-      `end every secret-id and every token of the worker's AppRole, and give this machine a new secret-id
+      `revoke every secret-id and every token of the worker's AppRole, and give this machine a new secret-id
 
-Use it when somebody may have copied a secret-id: they may have created more secret-ids with it, and rotate-secret-id does not end those. ${tokenNote}`,
+Use this command if a secret-id may have been stolen. The thief may have created more secret-ids, which rotate-secret-id does not revoke.
+
+${tokenNote}`,
     )
     .action(callsManager(async () => (await import('../commands/vault-revoke-access.ts')).revokeAccess));
-  command.option('--login <person>', "end only this person's logins, for every cluster unless --cluster names one");
-  withYes(command, 'do not ask before the logins are ended');
+  command.option(
+    '--login <person>',
+    "revoke only this person's logins; applies to all clusters unless --cluster is given",
+  );
+  withYes(command, 'do not ask before revoking the logins');
   return withExamples(withCluster(withVaultToken(command)), [
     'cke-client vault revoke-access --cluster prod',
     'cke-client vault revoke-access --login alice --vault-token-stdin < ~/.vault-token',

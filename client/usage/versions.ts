@@ -4,7 +4,7 @@ import { calls } from './action.ts';
 
 export function versionsCommand(): Command {
   const command = new Command('versions')
-    .description('list the versions of Kubernetes: until when each is supported, what it needs; no server needed')
+    .description('list the Kubernetes versions with their end of support and their requirements; needs no server')
     .action(calls(async () => (await import('../commands/versions.ts')).showVersions));
   return withExamples(withOutput(command), [
     'cke-client versions',

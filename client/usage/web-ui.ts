@@ -4,9 +4,9 @@ import { callsManager } from './action.ts';
 
 export function webUiCommand(): Command {
   const command = new Command('web-ui')
-    .summary("print a link that makes the pages of Temporal's Web UI readable")
+    .summary("print a link that shows Temporal's Web UI with decrypted data")
     .description(
-      "print a link to Temporal's Web UI. What Temporal stores is encrypted: the browser that opens this link shows it in clear text, for 12 hours",
+      "print a link to Temporal's Web UI. Temporal's data is encrypted; a browser that opens the link shows it decrypted for 12 hours",
     )
     .action(callsManager(async () => (await import('../commands/web-ui.ts')).printLink));
   return withExamples(withConfig(command), [

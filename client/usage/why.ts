@@ -4,8 +4,8 @@ import { callsManager } from './action.ts';
 
 export function whyCommand(): Command {
   const command = new Command('why')
-    .description('tell everything that is known about one node')
-    .argument('<node>', 'its Kubernetes node name')
+    .description('show everything that is known about one node')
+    .argument('<node>', 'Kubernetes name of the node')
     .action(callsManager(async () => (await import('../commands/why.ts')).explainNode));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client why worker-1',
