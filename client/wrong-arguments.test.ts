@@ -53,7 +53,7 @@ test.each<[string[], RegExp]>([
     ],
     /got +there is no such folder\n/,
   ],
-  [['apply', '--plan', missing], /no plan that plan --out has written[^]*got +there is no such file\n/],
+  [['apply', '--plan', missing], /not a plan file from plan --out[^]*got +there is no such file\n/],
   [['approve', '3f9c'], /first 8 digits/],
   [['reject', 'the-first-one', '--reason', 'x'], /first 8 digits/],
   [['certificates', 'rotate', '--kind', 'x'], /Allowed choices/],
@@ -96,7 +96,7 @@ describe.each(['apply', 'plan', 'images pull', 'nodes prepare'])('cke-client %s'
 
   test('prints a broken rule before it asks the management etcd whether this text is accepted already', async () => {
     expect(await given(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
-      /file that the settings name/,
+      /file is configured in the settings/,
     );
     expect(told).toMatch(/cluster\.yaml:\d+: \/service_subnet/);
   });

@@ -39,7 +39,7 @@ test.each<[string, Partial<InspectedContainer> | undefined, object]>([
   ['keeps crashing', { state: 'restarting', restarts: 3, exitCode: 1 }, { code: 'CrashLoop' }],
   ['has ended', { state: 'exited', exitCode: 1 }, { code: 'CrashLoop' }],
   ['could not be started', { state: 'created', startFailure: 'no such mount' }, { code: 'NotHealthy' }],
-  ['is gone', undefined, { code: 'NotHealthy', message: 'kube-apiserver on cp-1 does not serve: it is not there' }],
+  ['is gone', undefined, { code: 'NotHealthy', message: 'kube-apiserver on cp-1 is not healthy: it is not there' }],
 ])('an API server %s: fails at once', async (_, container, complaint) => {
   await expect(wait(container, hooks)).rejects.toMatchObject({ complaint });
 });

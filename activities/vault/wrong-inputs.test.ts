@@ -79,7 +79,7 @@ describe('67: the CA of Vault', () => {
   test.each([
     ['truncated', (pem: string) => pem.slice(0, -60), 'ca.crt', /truncated/],
     ['damaged', (pem: string) => pem.replace('MII', 'AAA'), 'ca.crt', /damaged/],
-    ['not a CA', (pem: string) => pem, 'leaf.crt', /not one of a CA/],
+    ['not a CA', (pem: string) => pem, 'leaf.crt', /not a CA certificate/],
     ['no certificate', () => 'hello', 'ca.crt', /no certificate/],
   ])('%s', (_what, spoil, name, says) => {
     writeFileSync(at('spoilt.crt'), spoil(readFileSync(at(name), 'utf8')));

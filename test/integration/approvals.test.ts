@@ -86,7 +86,7 @@ describe('an answer', () => {
   });
 
   test('to something that nobody asked is refused', async () => {
-    expect(await refusal(answer('q-9'))).toContain('nobody asked for it');
+    expect(await refusal(answer('q-9'))).toContain('no approval was requested');
   });
 
   test('holds for one time: used, it allows nothing, and can’t be given again', async () => {

@@ -139,7 +139,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
   });
 
   test('an init before the old CA is gone has it believed again: that is missing, and settled', async () => {
-    expect((await initialise('alpha')).changes).toEqual(['wrote who may log in as vault-kms, from 127.0.0.1/32']);
+    expect((await initialise('alpha')).changes).toEqual(['allowed vault-kms to log in from 127.0.0.1/32']);
     expect(await missing()).toHaveLength(1);
     await settle();
     expect([await missing(), await logins('root-1', 'root-2')]).toEqual([[], [400, 200]]);

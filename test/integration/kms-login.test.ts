@@ -61,7 +61,7 @@ describe('init', () => {
 
   test('other networks replace those that were there', async () => {
     const { changes } = await initialise('alpha', ['127.0.0.0/8']);
-    expect(changes).toEqual(['wrote who may log in as vault-kms, from 127.0.0.0/8']);
+    expect(changes).toEqual(['allowed vault-kms to log in from 127.0.0.0/8']);
   });
 
   test('without networks nothing is prepared, and what is missing is said with its cure', async () => {

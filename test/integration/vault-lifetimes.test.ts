@@ -117,7 +117,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const asked = { cluster, request: requestFor('scheduler') };
     await expect(worker().issue(asked)).rejects.toMatchObject({
       complaint: {
-        message: 'production: Vault issues no certificate by the role scheduler, which only an operator may write',
+        message:
+          'production: Vault cannot issue a certificate with the role scheduler, and only an operator may write that role',
         got: expect.stringContaining('unknown role') as string,
         fix: 'cke-client init production',
         remedy: 'retry',
@@ -201,7 +202,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const warnings = vi.spyOn(console, 'warn').mockReturnValue();
     await issueAll();
     expect((await own.cke(['kubeconfig'])).stdout).toContain('kind: Config');
-    expect(warnings.mock.calls.join()).toContain('To end that: cke-client init production');
+    expect(warnings.mock.calls.join()).toContain('To remove this right, run: cke-client init production');
     warnings.mockClear();
     expect(await init()).toEqual([
       'limited certificates of cke/production/ca-server to 8784 hours',

@@ -67,8 +67,8 @@ describe('what is signed is what was asked for and approved', () => {
   });
 
   test.each([
-    ['cke:administrators', 'is not given by request: cke-client kubeconfig gives it for some hours'],
-    ['cke:administrators-eu', 'is not given by request: cke-client kubeconfig gives it for some hours'],
+    ['cke:administrators', 'cannot be granted through a CertificateSigningRequest'],
+    ['cke:administrators-eu', 'cannot be granted through a CertificateSigningRequest'],
     ['a, b', 'whose name has a comma'],
   ])('the group %s is refused for good', async (group, because) => {
     const refused = sign(makeCsr(`/O=${group}/CN=eve`), client);

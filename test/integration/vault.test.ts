@@ -73,7 +73,7 @@ describe('init', () => {
     const lost = { roleId: known.get('beta')?.roleId ?? '', secretId: 'never-made-by-vault' };
     const second = await initialise({ cluster: 'beta', credentials: lost });
     expect(second.secretId).toBe('new');
-    expect(second.changes).toEqual(['made a secret-id for the AppRole cke-beta']);
+    expect(second.changes).toEqual(['created a secret-id for the AppRole cke-beta']);
   });
 
   test('does it say whether the SSH key is still missing?', async () => {
@@ -186,7 +186,7 @@ describe('certificates', () => {
 
   test.each([
     ['with wider usages', { server_flag: true }, 'usages: got client server, want client'],
-    ['with short lifetimes', { max_ttl: 3600 }, 'it ends in 1.0 hours, want 720'],
+    ['with short lifetimes', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
     ['for another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
     ['for another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
   ])('a role %s: nothing that it issues is used, and init puts it right', async (_, change, got) => {
@@ -217,7 +217,7 @@ describe('certificates', () => {
     const request = { ...requestFor('scheduler'), lifetimeHours: 100_000 };
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
     expect(complaint.code).toBe('VaultFailed');
-    expect(complaint.got).toMatch(/^it ends in 878[34]\.\d hours, want 100000$/);
+    expect(complaint.got).toMatch(/^it expires in 878[34]\.\d hours, want 100000$/);
     expect(complaint.fix).toBe('cke-client init alpha');
   });
 

@@ -78,7 +78,7 @@ test('reboots wait for an approval (reboots.md, approvals.md)', story, async () 
   const question = (index: number) => ({
     instead: [{ guide: '3f9c2a71d04be85c6a10', here: asked[index]?.[1] ?? '' }],
   });
-  expect(await typed(reject, question(0))).toContain('It is not done under this revision');
+  expect(await typed(reject, question(0))).toContain('It will not be carried out');
   expect(await typed(approve, question(1))).toContain('It begins now');
   expect(await typed(list)).toMatch(/worker-1 .*\n.*worker-2/u);
   expect(await typed(cancel)).toContain('cancelled: worker-1');
@@ -180,7 +180,7 @@ test('kubeconfigs and logins to Vault are taken back (keys.md)', story, async ()
   expect(await typed('kubectl get nodes', { code: 1 })).toContain('Forbidden');
   await typed('cke-client resume');
   await untilShown('kubectl auth can-i get nodes', /yes/u);
-  expect(await typed(exchange)).toContain('the secret-id is a new one');
+  expect(await typed(exchange)).toContain('the secret-id was replaced');
   const answers = { "Operator's token": lab.environment()['VAULT_TOKEN'] ?? '', ...yes };
   expect(await typed(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain('this machine has a new secret-id');
 });
@@ -294,7 +294,7 @@ async function declareProd(create: string): Promise<void> {
     'Name of the cluster': 'prod',
     'addresses of the control planes': lab.node('server-1').address,
     'addresses of the workers': '',
-    'Who logs in': 'kate',
+    'SSH user for': 'kate',
     ...yes,
   };
   await typed(forProd(create), { answers });

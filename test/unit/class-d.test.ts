@@ -136,11 +136,11 @@ const question: ApprovalRecord = {
 };
 const alice = { answer: 'approved', by: 'alice', at: '2026-01-01T01:00:00Z' } as const;
 test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
-  ['another fingerprint', undefined, /nobody asked for it/],
+  ['another fingerprint', undefined, /no approval was requested/],
   ['it has expired', { ...question, expiresAt: '2026-01-01T02:00:00Z' }, /expired at 2026-01-01T02/],
   ['the same approver twice', { ...question, answer: alice }, /you have approved it already/],
   ['somebody else has answered', { ...question, answer: { ...alice, by: 'bob' } }, /bob has approved it already/],
-  ['it was used', { ...question, answer: alice, spentAt: '2026-01-01T03:00:00Z' }, /used at .* holds for one time/],
+  ['it was used', { ...question, answer: alice, spentAt: '2026-01-01T03:00:00Z' }, /used at .* can be used only once/],
   ['nothing speaks against it', question, undefined],
 ])('76: does an answer count? %s', (_, value, says) => {
   const given = { fingerprint: 'f', answer: 'approved', by: 'alice' } as const;

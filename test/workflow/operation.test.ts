@@ -71,7 +71,7 @@ describe('an operation', () => {
     await onStage('fruitless', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport?.outcome).toBe('failed');
-      expect(lastReport?.failed[0]?.message).toContain('and still wanted');
+      expect(lastReport?.failed[0]?.message).toContain('but still needed');
       expect(performance.calls).toHaveLength(4);
     });
   });
