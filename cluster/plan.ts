@@ -4,7 +4,7 @@ import type { ErrorCode } from './errors.ts';
 import { describeResource, type ResourceKey } from './resources/user/resource-key.ts';
 import type { Step } from './steps/step.ts';
 
-/** Why something that is wanted is not being done. A plan with blockers is never `converged`. */
+/** Why a needed change is not being made. A plan with blockers is never `converged`. */
 export interface Blocker {
   /** Stable name of the rule or condition, e.g. `node-unreachable`, `crash-loop`, `I-01`. */
   gate: string;
@@ -19,25 +19,25 @@ export interface Blocker {
   others?: number;
 }
 
-/** Something that resolves without a step, and is observed again soon. */
+/** A condition that is expected to clear without a step. The cluster is observed again soon. */
 export interface Wait {
   on: string;
   because: string;
   /**
    * What ends the wait.
-   * - `approval`: a person approves another step. That may take long, so there is no early next look.
+   * - `approval`: a person approves another step. That may take long, so the next observation is not scheduled early.
    * - `started`: a component finishes starting. That takes minutes on a busy machine, and the operation waits for it.
    */
   until?: 'approval' | 'started';
 }
 
 export interface Plan {
-  /** What the round is about, for people: the first unfinished phase. */
+  /** The first unfinished phase. It shows operators what the round is working on. */
   phase: Phase;
   steps: Step[];
   blockers: Blocker[];
   waits: Wait[];
-  /** Information for people that blocks nothing, such as nodes that have left and could not be cleaned. */
+  /** Messages for operators that block nothing, such as that a removed node could not be cleaned up. */
   notes?: string[];
   /** Steps that wait for approval; they are not among `steps`. */
   pending?: PendingApproval[];
@@ -70,10 +70,12 @@ export type Phase =
 
 export function resourceListText(keys: ResourceKey[]): string {
   const [first = ''] = keys;
-  return keys.length === 1 ? describeResource(first) : `${keys.length} resources from ${describeResource(first)} on`;
+  return keys.length === 1
+    ? describeResource(first)
+    : `${keys.length} resources, starting with ${describeResource(first)}`;
 }
 
-/** The report of an operation that has ended. The history keeps it. */
+/** The report of an operation that has ended. The report is stored in the cluster's history. */
 export interface OperationReport {
   outcome: 'converged' | 'waiting' | 'blocked' | 'failed' | 'paused' | 'cancelled' | 'destroyed';
   rounds: number;

@@ -15,19 +15,19 @@ export function bootLimit({ constraints }: Pick<Declaration, 'constraints'>): nu
   return constraints.wait_seconds_to_repair_rebooting || bootSeconds;
 }
 
-interface Known {
+interface RebootInput {
   declaration: Pick<Declaration, 'constraints'>;
   observation: { records: Pick<ClusterRecords, 'reboots' | 'rebootPause' | 'drains'>; at: string };
 }
 
-/** The drain that the reboot of a node needs. A drain for other work, such as an upgrade, ends before the reboot begins. */
+/** Returns the node's drain, unless it is for other work such as an upgrade. A drain for other work ends before the reboot begins. */
 function drainOf({ drains }: Pick<ClusterRecords, 'drains'>, node: string): DrainRecord | undefined {
   const drain = drains?.[node];
   return drain?.purpose === undefined || drain.purpose === 'reboot' ? drain : undefined;
 }
 
-/** Undefined when no reboot of the node was requested. */
-export function rebootStage({ declaration, observation }: Known, node: string): RebootStage | undefined {
+/** Returns the stage of the node's reboot, or undefined if no reboot was requested. */
+export function rebootStage({ declaration, observation }: RebootInput, node: string): RebootStage | undefined {
   const { records, at } = observation;
   const record = records.reboots?.[node];
   if (record === undefined) return undefined;
@@ -38,16 +38,16 @@ export function rebootStage({ declaration, observation }: Known, node: string): 
 }
 
 /** Whether the machine got the reboot command, and is not known to be back. */
-export function isAwayForReboot(known: Known, node: string): boolean {
-  const stage = rebootStage(known, node);
+export function isAwayForReboot(input: RebootInput, node: string): boolean {
+  const stage = rebootStage(input, node);
   return stage === 'rebooting' || stage === 'absent';
 }
 
 /** Whether a reboot keeps the node out of service: it gets no pods and no client traffic. */
-export const isOutForReboot = (known: Known, node: string): boolean =>
-  rebootStage(known, node) === 'draining' || isAwayForReboot(known, node);
+export const isOutForReboot = (input: RebootInput, node: string): boolean =>
+  rebootStage(input, node) === 'draining' || isAwayForReboot(input, node);
 
-/** Names of nodes, in the order of the requests. */
+/** Returns the names of the nodes to reboot, oldest request first. */
 export function rebootQueue({ reboots = {} }: Pick<ClusterRecords, 'reboots'>): string[] {
   const byTime = ([, a]: [string, RebootRecord], [, b]: [string, RebootRecord]) => Date.parse(a.at) - Date.parse(b.at);
   return Object.entries(reboots)
@@ -60,27 +60,27 @@ export interface RebootView {
   node: string;
   stage: RebootStage;
   by: string;
-  /** When it was requested, RFC 3339. */
+  /** When the reboot was requested, RFC 3339. */
   at: string;
   because: string;
   /** Set when the reboot will be retried, but is unlikely to succeed unless a person acts. */
   needs?: 'person';
 }
 
-/** All reboots, in the order of the requests. */
-export function viewReboots(known: Known): RebootView[] {
-  const { reboots = {} } = known.observation.records;
-  return rebootQueue(known.observation.records).flatMap((node) => {
-    const [record, stage] = [reboots[node], rebootStage(known, node)];
+/** Returns all reboots, oldest request first. */
+export function viewReboots(input: RebootInput): RebootView[] {
+  const { reboots = {} } = input.observation.records;
+  return rebootQueue(input.observation.records).flatMap((node) => {
+    const [record, stage] = [reboots[node], rebootStage(input, node)];
     if (record === undefined || stage === undefined) return [];
-    const because = sentence(known, node, { record, stage });
+    const because = describeStage(input, node, { record, stage });
     const needs = stage === 'postponed' && record.postponed?.needs;
     return [{ node, stage, by: record.by, at: record.at, because, ...(needs && { needs }) }];
   });
 }
 
-function sentence(
-  { observation: { records, at } }: Known,
+function describeStage(
+  { observation: { records, at } }: RebootInput,
   node: string,
   { record, stage }: { record: RebootRecord; stage: RebootStage },
 ): string {
@@ -90,7 +90,8 @@ function sentence(
   if (stage === 'draining' && drain) return drainSentence(drain);
   if (begun) {
     const seconds = Math.round((Date.parse(at) - Date.parse(begun.at)) / 1000);
-    return stage === 'absent' ? `told to reboot ${seconds} s ago, and not back` : `told to reboot ${seconds} s ago`;
+    const sent = `the reboot command was sent ${seconds} s ago`;
+    return stage === 'absent' ? `${sent}, but the node is not back` : sent;
   }
   const { rebootPause } = records;
   return rebootPause ? `paused by ${rebootPause.by}: ${rebootPause.because}` : 'its turn has not come';

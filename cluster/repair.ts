@@ -6,12 +6,13 @@ import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
 /**
- * The stage of a machine's repair. `repairing` means that a command has run, and the machine is being watched or is due for the next step.
+ * The stage of a machine's repair. `repairing` means that a repair command has run: the manager is now waiting for the machine to become
+ * healthy, or is about to run the next repair step.
  */
 export type RepairStage =
   'queued' | 'postponed' | 'draining' | 'repairing' | NonNullable<RepairRecord['over']>['result'];
 
-interface Known {
+interface RepairInput {
   declaration: Pick<Declaration, 'repair' | 'nodes'>;
   observation: { records: Pick<ClusterRecords, 'repairs' | 'repairPause' | 'drains'>; at: string };
 }
@@ -21,12 +22,12 @@ export function machineName(declaration: Pick<Declaration, 'nodes'>, address: st
   return nodeAt(declaration, address)?.name ?? address;
 }
 
-/** The address of a machine that is given by node name or by address. */
+/** Returns the address of `machine`, which is either a node name or already an address. */
 export function machineAddress(declaration: Declaration, machine: string): string {
   return nodeNamed(declaration, machine)?.address ?? machine;
 }
 
-/** Undefined when the declaration has no such operation for this type of machine. */
+/** Returns the declared repair operation for this type of machine, or undefined if there is none. */
 export function operationOf(
   { repair }: Pick<Declaration, 'repair'>,
   { machineType, operation }: Pick<RepairRecord, 'machineType' | 'operation'>,
@@ -37,15 +38,18 @@ export function operationOf(
     .find((one) => one.operation === operation);
 }
 
-/** The step that comes next, or whose command has begun. */
+/** Returns the current repair step: the step whose command has started, or else the step that runs next. */
 export const stepOf = (declaration: Pick<Declaration, 'repair'>, record: RepairRecord): RepairStep | undefined =>
   operationOf(declaration, record)?.repair_steps[record.step];
 
-/** Whether it is this repair's turn: its machine was seen unhealthy, and no drain was given up since then. */
+/**
+ * Whether it is this repair's turn. The turn starts when a health check finds the machine unhealthy. It ends when the repair finishes, or
+ * when the node's drain is abandoned.
+ */
 export const hasTurn = ({ over, unhealthyAt }: RepairRecord): boolean =>
   over === undefined && unhealthyAt !== undefined;
 
-export function repairStage({ declaration, observation }: Known, record: RepairRecord): RepairStage {
+export function repairStage({ declaration, observation }: RepairInput, record: RepairRecord): RepairStage {
   const { records, at } = observation;
   if (record.over) return record.over.result;
   if (record.command) return 'repairing';
@@ -56,33 +60,33 @@ export function repairStage({ declaration, observation }: Known, record: RepairR
   return record.step > 0 ? 'repairing' : 'queued';
 }
 
-const repairOf = ({ declaration, observation }: Known, node: string): RepairRecord | undefined => {
+const repairOf = ({ declaration, observation }: RepairInput, node: string): RepairRecord | undefined => {
   const address = nodeNamed(declaration, node)?.address;
   return address === undefined ? undefined : observation.records.repairs?.[address];
 };
 
-/** Whether a command of a repair has run on this node's machine, which may be off now. */
-export function isAwayForRepair(known: Known, node: string): boolean {
-  const record = repairOf(known, node);
+/** Whether an unfinished repair has started the command of its current step on this node's machine. The machine may be powered off now. */
+export function isAwayForRepair(input: RepairInput, node: string): boolean {
+  const record = repairOf(input, node);
   return record?.command !== undefined && record.over === undefined;
 }
 
 /** Whether a repair keeps the node out of service: it gets no pods and no client traffic. */
-export function isOutForRepair(known: Known, node: string): boolean {
-  const record = repairOf(known, node);
-  return record !== undefined && isUnderWay(known.observation.records, record);
+export function isOutForRepair(input: RepairInput, node: string): boolean {
+  const record = repairOf(input, node);
+  return record !== undefined && isUnderWay(input.observation.records, record);
 }
 
 /**
- * Whether a repair is under way, which means that it is this repair's turn. While repairs are paused, a repair counts only if its command
- * has run.
+ * Whether a repair is in progress, which normally means that it has its turn (see `hasTurn`). While repairs are paused, the command of its
+ * current step must also have started.
  */
 export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
   hasTurn(record) && (record.command !== undefined || repairPause === undefined);
 
 /**
- * End of the period for which the machine is watched after a step's command, RFC 3339. If the worker crashed during the command, the
- * command may still run until its timeout, so the timeout is added.
+ * Returns the deadline (RFC 3339) for the machine to become healthy after a step's command. If the Temporal worker crashed during the
+ * command, the command may keep running until its timeout, so the timeout is added.
  */
 function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, step: RepairStep): string {
   const seconds = step.watch_seconds + (endedAt === undefined ? step.command_timeout_seconds : 0);
@@ -91,7 +95,7 @@ function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, ste
 
 /**
  * Updates a repair record after a health check at `at` (RFC 3339) found the machine unhealthy. The repair keeps watching the machine,
- * moves to the next step, or fails. A step whose command was interrupted by a crash of the worker is repeated once.
+ * moves to the next step, or fails. A step whose command was interrupted by a crash of the Temporal worker is repeated once.
  */
 export function afterUnhealthy(record: RepairRecord, operation: RepairOperation, at: string): RepairRecord {
   const { command, repeated, ...rest } = { ...record, unhealthyAt: at };
@@ -116,7 +120,7 @@ export interface RepairView {
   serial?: string;
   stage: RepairStage;
   by: string;
-  /** When it was requested, RFC 3339. */
+  /** When the repair was requested, RFC 3339. */
   at: string;
   because: string;
   /** Set when retries can't succeed until a person has acted. */
@@ -127,20 +131,20 @@ export interface RepairView {
 export const isOpenOrFailed = ({ stage }: RepairView): boolean => stage !== 'succeeded' && stage !== 'cancelled';
 
 /** All repairs as people see them, in the order of `repairQueue`. */
-export function viewRepairs(known: Known): RepairView[] {
-  const { declaration, observation } = known;
+export function viewRepairs(input: RepairInput): RepairView[] {
+  const { declaration, observation } = input;
   return repairQueue(observation.records).map((record) => {
     const { address, operation, machineType, serial, by, at } = record;
-    const stage = repairStage(known, record);
-    const because = sentence(known, record, stage);
+    const stage = repairStage(input, record);
+    const because = describeStage(input, record, stage);
     const machine = machineName(declaration, address);
-    const needs = troubleOf(record, observation.at)?.needs;
+    const needs = postponementNeedingPerson(record, observation.at)?.needs;
     const view = { machine, address, operation, machineType, ...(serial && { serial }), stage, by, at, because };
     return { ...view, ...(needs && { needs }) };
   });
 }
 
-/** All repairs: first the repairs whose turn it is, then the others in the order of the requests. */
+/** Returns all repairs, oldest request first, except that repairs that have their turn come before all others. */
 export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): RepairRecord[] {
   return Object.values(repairs).toSorted(
     (a, b) => Number(hasTurn(b)) - Number(hasTurn(a)) || Date.parse(a.at) - Date.parse(b.at),
@@ -148,17 +152,17 @@ export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): 
 }
 
 /** The repair's postponement, if it needs a person to act and has not expired. */
-function troubleOf({ over, postponed }: RepairRecord, at: string): Postponement | undefined {
+function postponementNeedingPerson({ over, postponed }: RepairRecord, at: string): Postponement | undefined {
   return over === undefined && postponed?.needs && postponed.until > at ? postponed : undefined;
 }
 
-function sentence({ declaration, observation }: Known, record: RepairRecord, stage: RepairStage): string {
+function describeStage({ declaration, observation }: RepairInput, record: RepairRecord, stage: RepairStage): string {
   const { records, at } = observation;
   const operation = operationOf(declaration, record);
   if (record.over) return record.over.because;
   if (operation === undefined) return undeclared(record);
-  const trouble = stage === 'postponed' ? record.postponed : troubleOf(record, at);
-  if (trouble) return `until ${trouble.until}: ${trouble.because}`;
+  const postponement = stage === 'postponed' ? record.postponed : postponementNeedingPerson(record, at);
+  if (postponement) return `until ${postponement.until}: ${postponement.because}`;
   const step = `step ${record.step + 1} of ${operation.repair_steps.length}`;
   if (record.command) {
     const seconds = Math.round((Date.parse(at) - Date.parse(record.command.at)) / 1000);
@@ -171,26 +175,30 @@ function sentence({ declaration, observation }: Known, record: RepairRecord, sta
   return hasTurn(record) ? `${step} comes next` : 'its turn has not come';
 }
 
-type Wish = Pick<RepairRecord, 'machineType' | 'operation'>;
+type RepairKind = Pick<RepairRecord, 'machineType' | 'operation'>;
 
-export const isSameRepair = (one: Wish, other: Wish): boolean =>
+export const isSameRepair = (one: RepairKind, other: RepairKind): boolean =>
   one.operation === other.operation && one.machineType === other.machineType;
 
-/** Refuses a request that differs from the machine's unfinished repair, `standing`: a machine has one repair at a time. */
-export function demandSameRepair(place: { cluster: string; machine: string }, standing: Wish, wish: Wish): void {
-  if (isSameRepair(standing, wish)) return;
-  const { cluster, machine } = place;
+/** Throws if the requested repair differs from `current`, the machine's unfinished repair. A machine has only one repair at a time. */
+export function demandSameRepair(
+  target: { cluster: string; machine: string },
+  current: RepairKind,
+  requested: RepairKind,
+): void {
+  if (isSameRepair(current, requested)) return;
+  const { cluster, machine } = target;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${machine}: the repair ${wish.operation} is refused, because another repair is queued or running`,
-    got: `${standing.operation}, for machines of type ${standing.machineType}`,
-    fix: `wait for it, or: cke-client repair cancel ${machine} --cluster ${cluster}`,
+    message: `${machine}: the repair ${requested.operation} is refused, because another repair is queued or running`,
+    got: `${current.operation}, for machines of type ${current.machineType}`,
+    fix: `wait for the other repair to finish, or cancel it: cke-client repair cancel ${machine} --cluster ${cluster}`,
     remedy: 'never',
   });
 }
 
-/** Why a repair that the declaration does not describe can't begin. */
-export function undeclared({ operation, machineType }: Pick<Wish, 'operation'> & Partial<Wish>): string {
+/** Returns the error message for a repair operation that is missing from the declaration. */
+export function undeclared({ operation, machineType }: Pick<RepairKind, 'operation'> & Partial<RepairKind>): string {
   const machines = machineType === undefined ? '' : ` for machines of type ${machineType}`;
   return `repair.repair_procedures has no operation ${operation}${machines}`;
 }

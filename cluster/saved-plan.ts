@@ -16,7 +16,7 @@ export interface PlanPreview extends Plan {
 export interface PlanIdentity {
   /** Digest of the declaration's text. */
   text: string;
-  /** The steps of the first round and those that wait for approval, with their fingerprints. */
+  /** The steps of the first round and the steps that wait for approval, with their fingerprints. */
   steps: { title: string; fingerprint: string }[];
   /** Digests of the parts of the observation. The keys are the node names, `etcd`, `Kubernetes` and `records`. */
   observed: Record<string, string>;
@@ -35,11 +35,11 @@ export interface SavedPlan {
 }
 
 /**
- * A saved plan as an operation receives it. If the plan is still the same, the operation accepts the plan's declaration and carries it
- * out.
+ * A saved plan as input to an operation. If planning again gives the same plan, the operation stores the saved declaration and carries out
+ * the plan.
  */
 export interface PlannedChange extends SavedPlan {
-  /** Who applies it, e.g. `alice@bastion`. */
+  /** Who applies the plan, e.g. `alice@bastion`. */
   by: string;
 }
 
@@ -65,7 +65,7 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
   ];
 }
 
-/** Maximum number of differences that a refusal shows. */
+/** Maximum number of differences that the StalePlan error lists. */
 const mostShown = 20;
 
 /** Pure. @throws CkeError StalePlan, with the differences, if the saved plan differs from the current plan */
@@ -81,7 +81,7 @@ export function demandUnchanged(saved: SavedPlan, now: Pick<PlanPreview, 'revisi
       ...shown,
       ...more,
     ].join('\n'),
-    got: `a plan of ${saved.madeAt} for revision ${saved.revision}`,
+    got: `a plan saved at ${saved.madeAt} for revision ${saved.revision}`,
     fix: 'save and read a new plan: cke-client plan FILE --out PLAN; then: cke-client apply --plan PLAN',
     remedy: 'never',
   });

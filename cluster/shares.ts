@@ -2,20 +2,26 @@ import type { Declaration, NodeDeclaration } from './declaration/declaration.ts'
 
 type WithNodes = Pick<Declaration, 'nodes'>;
 
-/** Up to this many nodes, every look queries all nodes. They are queried in parallel, so skipping some would save little time. */
+/**
+ * In a cluster of up to this many nodes, every observation queries all nodes. The queries run in parallel, so skipping some nodes would
+ * save little time.
+ */
 const smallCluster = 50;
 
 const nodesPerShare = 200;
 
-/** Whether looks skip quiet nodes, and are split among Temporal workers. */
+/**
+ * Whether the cluster counts as large. Observations of a large cluster are split among Temporal workers, and skip worker nodes that have
+ * had no Docker event since they were last observed.
+ */
 export const isLarge = ({ nodes }: WithNodes): boolean => nodes.length > smallCluster;
 
-/** Number of shares into which a look at all nodes of a large cluster is split. */
+/** Number of shares for a full observation of a large cluster. A share is a group of nodes that one Temporal worker observes. */
 export const countShares = ({ nodes }: WithNodes): number => Math.max(2, Math.ceil(nodes.length / nodesPerShare));
 
 /**
- * The worker nodes of a share; shares are numbered from 0. Neighbouring nodes are in different shares, so a rack without power delays all
- * shares equally.
+ * Returns the worker nodes of a share; shares are numbered from 0. Nodes that are adjacent in the declaration belong to different shares,
+ * so a rack that loses power delays all shares equally.
  */
 export function nodesOfShare(
   { nodes }: WithNodes,
@@ -25,7 +31,8 @@ export function nodesOfShare(
 }
 
 /**
- * An operation begins with a look at all nodes, unless an event has reported which nodes have changed. Only the first round has no epoch.
+ * Whether this round must query all nodes. The first round of an operation must, unless the operation was triggered by an event, which
+ * reports the changed nodes. The first round is the only round without an `epoch`.
  */
 export const wantsFullLook = ({ epoch, requestedBy }: { epoch?: number; requestedBy?: string }): boolean =>
   epoch === undefined && requestedBy !== 'event';

@@ -15,7 +15,11 @@ test.each([
   ['1.35.12', '2026-12-30', 'support of Kubernetes 1.35 ends in 60 days, on 2027-02-28'],
   ['1.35.12', '2026-12-29', undefined],
   ['1.37.3', '2026-12-18', undefined],
-  ['1.38.0', '2026-12-18', 'Kubernetes 1.38.0 is newer than this release was tested with (1.37.3)'],
+  [
+    '1.38.0',
+    '2026-12-18',
+    'Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
+  ],
 ])('is there something to say of the support of %s on %s? %s', (version, day, because) => {
   expect(supportOf(versionOf(version), on(day)).warning?.because).toBe(because);
 });

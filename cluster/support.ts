@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 /** People are warned this many days before support ends. */
 const WARNING_DAYS = 60;
 
-/** How long upstream supports one version of Kubernetes, and what comes after it. */
+/** How long upstream supports one version of Kubernetes, and which newer versions are available. */
 export interface Support {
   /** `1.34.4` */
   version: string;
@@ -15,11 +15,11 @@ export interface Support {
    * release of the manager.
    */
   supportedUntil?: string;
-  /** Days until then; negative when support has ended. */
+  /** Days until `supportedUntil`; negative when support has ended. */
   daysLeft?: number;
-  /** Newer versions that this release was tested with, the oldest first. */
+  /** Newer Kubernetes versions that this release of the manager was tested with, oldest first. */
   newer: string[];
-  /** Absent while support lasts for more than 60 days. */
+  /** Absent if more than 60 days of support remain. */
   warning?: SupportWarning;
 }
 
@@ -31,7 +31,7 @@ export interface SupportWarning {
 
 const testedVersions = Object.values(minors).flatMap(({ tested }) => parseVersion(tested) ?? []);
 
-/** Pure. `now` in milliseconds since 1970. */
+/** Returns the support status of a Kubernetes version. `now` is in milliseconds since 1970. Pure. */
 export function supportOf(version: Version, now: number): Support {
   const later = testedVersions.filter((tested) => compareVersions(tested, version) > 0);
   const support = { version: textOf(version), newer: later.map(textOf) };
@@ -47,7 +47,7 @@ export function supportOf(version: Version, now: number): Support {
 }
 
 function untestedText(version: Version): string {
-  return `Kubernetes ${textOf(version)} is newer than this release was tested with (${newestTested()})`;
+  return `Kubernetes ${textOf(version)} is newer than the latest version that this release was tested with (${newestTested()})`;
 }
 
 function upgradeText(next: Version): string {
@@ -60,7 +60,7 @@ function newerReleaseText(): string {
 
 const newestTested = () => testedVersions.map(textOf).at(-1) ?? '';
 
-/** `ended 52 days ago`, `ends today`, `ends in 72 days`. */
+/** Formats the end of support, e.g. `ended 52 days ago`, `ends today` or `ends in 72 days`. */
 export function endText(daysLeft: number): string {
   const amount = Math.abs(daysLeft);
   const days = `${amount} day${amount === 1 ? '' : 's'}`;
@@ -68,7 +68,7 @@ export function endText(daysLeft: number): string {
   return daysLeft === 0 ? 'ends today' : `ends in ${days}`;
 }
 
-/** Whole days from the day of `now` (UTC) to a day such as `2027-02-28`. `now` in milliseconds since 1970. */
+/** Whole days from the day of `now` (UTC) to a day such as `2027-02-28`. `now` is in milliseconds since 1970. */
 export function daysUntil(day: string, now: number): number {
   return Date.parse(day) / DAY_MS - Math.floor(now / DAY_MS);
 }
@@ -77,7 +77,7 @@ export function daysUntil(day: string, now: number): number {
 export function runningVersion({ nodes }: Pick<ClusterView, 'nodes'>): Version | undefined {
   const versions = nodes.flatMap(({ components, kubeletVersion = '' }) => {
     const server = components.find(({ component, state }) => component === 'kube-apiserver' && state === 'running');
-    // An image that is pinned by its digest alone has no tag; the kubelet on the same node has the same minor.
+    // An image pinned only by digest has no tag. Fall back to the node's kubelet, which has the same minor version.
     return server === undefined ? [] : (parseVersion(server.version ?? '') ?? parseVersion(kubeletVersion) ?? []);
   });
   return versions.toSorted(compareVersions)[0];

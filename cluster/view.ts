@@ -21,13 +21,13 @@ import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import { driftOnNode } from './decide/node-drift.ts';
 import { wantedSpec } from './decide/wanted-spec.ts';
 
-/** Summary of an observation, small enough for a payload: what `status`, `nodes` and `why` print. */
+/** Summary of an observation, small enough for a Temporal payload. The commands `status`, `nodes` and `why` print it. */
 export interface ClusterView {
   at: string;
   cluster: string;
   revision: number;
   nodes: NodeView[];
-  /** Nodes that are not declared any more, and not cleaned yet; absent when there are none. */
+  /** Nodes that are not declared any more, and are not cleaned up yet; absent when there are none. */
   leaving?: NodeView[];
   etcd: EtcdView;
   kubernetes: 'observed' | { because: string };
@@ -49,7 +49,10 @@ export interface NodeView {
   name: string;
   address: string;
   role: 'control-plane' | 'worker';
-  /** `because` includes the fix; `error` has message and fix separately, and is absent when the node was not looked at. */
+  /**
+   * For an unreachable node, `because` is the error message together with the fix. `error` holds the same message and fix as separate
+   * fields; it is absent if the node was not queried.
+   */
   reachable: 'yes' | { because: string; error?: Pick<Complaint, 'code' | 'message' | 'fix'> };
   ready: 'true' | 'false' | 'unknown';
   kubeletVersion?: string;
@@ -57,7 +60,7 @@ export interface NodeView {
   runtime?: string;
   /** Name of the operating system, such as `Debian GNU/Linux 13 (trixie)`. */
   system?: string;
-  /** Cgroup version, `1` or `2`; only present while a later minor of kubelet may not support it. */
+  /** Cgroup version, `1` or `2`. Present only if a Kubernetes upgrade may depend on the cgroup version. */
   cgroupVersion?: string;
   components: ComponentView[];
 }
@@ -129,7 +132,7 @@ function viewNode({ declaration, node, observation }: NodeInput): NodeView {
   const declared = componentsOf(declaration, node);
   return {
     ...viewMachine({ node, seen, observation }),
-    components: [...declared, ...leftOn(seen, declared)].map((component) => {
+    components: [...declared, ...leftoverComponents(seen, declared)].map((component) => {
       if (seen?.state !== 'observed') return { component, state: 'unknown', upSeconds: 0, health: 'unknown' };
       const container = seen.containers[component];
       if (container === undefined) return { component, state: 'absent', upSeconds: 0, health: 'absent' };
@@ -149,8 +152,8 @@ function whyNotReachable(seen: UnreachableNode | undefined): Exclude<NodeView['r
   return { because, error: { code, message, ...(fix !== undefined && { fix }) } };
 }
 
-/** Components of a node's former role, which are shown until they are removed. */
-function leftOn(seen: Observation['nodes'][string] | undefined, declared: Component[]): Component[] {
+/** Returns the components that still have a container on the node but no longer belong to its role. They are shown until removed. */
+function leftoverComponents(seen: Observation['nodes'][string] | undefined, declared: Component[]): Component[] {
   if (seen?.state !== 'observed') return [];
   return components.filter((one) => !declared.includes(one) && seen.containers[one]?.spec !== undefined);
 }
@@ -161,12 +164,12 @@ interface ViewedNode {
   observation: Observation;
 }
 
-/** A node that is to be cleaned. No component is wanted there, so none is shown as different. */
+/** Summarises a node that is no longer declared and awaits cleanup. Its components have no wanted spec, so no drift is shown. */
 function viewLeaving({ node, seen, observation }: ViewedNode): NodeView {
-  const standing = seen?.state === 'observed' ? components.map((one) => [one, seen.containers[one]] as const) : [];
+  const containers = seen?.state === 'observed' ? components.map((one) => [one, seen.containers[one]] as const) : [];
   return {
     ...viewMachine({ node, seen, observation }),
-    components: standing.flatMap(([component, container]) =>
+    components: containers.flatMap(([component, container]) =>
       container === undefined ? [] : [viewContainer(component, container, undefined)],
     ),
   };

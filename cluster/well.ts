@@ -2,9 +2,9 @@ import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**
- * Whether all nodes, their components, etcd, Kubernetes and DNS work; anything that can't be observed counts as not well. A healthy
- * component that differs from the declaration is still well. Updating it is left to reconcile, and reconcile keeps an outdated kubelet
- * while `in_place_update` is off.
+ * Whether all nodes, their components, etcd, Kubernetes and DNS are healthy. Anything that can't be observed counts as unhealthy. Drift
+ * from the declaration is ignored: fixing drift is the job of reconciliation, which deliberately keeps an outdated kubelet while
+ * `in_place_update` is off.
  */
 export function isClusterWell({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
   return nodes.every(isNodeWell) && isEtcdWell(etcd) && kubernetes === 'observed' && (!dns || isDnsWell(dns));
@@ -15,15 +15,15 @@ export const waitsForPerson = ({ stage, needs }: { stage: string; needs?: 'perso
   stage === 'failed' || needs === 'person';
 
 function isNodeWell({ reachable, ready, components }: NodeView): boolean {
-  return reachable === 'yes' && ready === 'true' && components.every(serves);
+  return reachable === 'yes' && ready === 'true' && components.every(isRunningAndHealthy);
 }
 
 /** Whether a component is running and healthy, and matches the declaration. */
 export function isWell(component: ComponentView): boolean {
-  return serves(component) && component.drift === undefined;
+  return isRunningAndHealthy(component) && component.drift === undefined;
 }
 
-function serves({ state, health }: ComponentView): boolean {
+function isRunningAndHealthy({ state, health }: ComponentView): boolean {
   return state === 'running' && health === 'healthy';
 }
 
@@ -31,7 +31,7 @@ function isEtcdWell(etcd: EtcdView): boolean {
   return etcd.state === 'observed' && etcd.members.every(({ role, sync }) => role !== 'voter' || sync === 'synced');
 }
 
-/** Whether all pods of cluster DNS and node DNS are ready. Each needs at least one pod. */
+/** Whether all pods of cluster DNS and node DNS are ready. Both must have at least one ready pod. */
 export function isDnsWell({ cluster, nodes }: DnsHealth): boolean {
   return [cluster, nodes].every(({ ready, wanted }) => ready > 0 && ready >= wanted);
 }

@@ -9,7 +9,7 @@ export const apiService: BareService = {
   port: { name: 'https', port: ports.apiServer },
 };
 
-/** The Endpoints object default/kubernetes, with the label that disables mirroring, since we write the EndpointSlice ourselves. */
+/** The Endpoints object default/kubernetes. Its label disables EndpointSlice mirroring, because we write the EndpointSlice ourselves. */
 export function apiEndpointsObject({ ready, notReady }: Endpoints): KubernetesObject {
   return {
     apiVersion: 'v1',

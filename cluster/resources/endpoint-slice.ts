@@ -9,17 +9,17 @@ export interface Endpoints {
   draining?: string[];
 }
 
-/** Whether both have the same addresses in the same states. */
+/** Whether `a` and `b` have the same addresses in the same states. */
 export function sameEndpoints(a: Endpoints, b: Endpoints): boolean {
   return sameSet(a.ready, b.ready) && sameSet(a.notReady, b.notReady) && sameSet(a.draining ?? [], b.draining ?? []);
 }
 
-/** Only the addresses, from a value that may have more fields. */
+/** Copies only the address lists from an object that may have more fields, such as a step. */
 export function endpointsIn({ ready, notReady, draining = [] }: Endpoints): Endpoints {
   return { ready, notReady, ...(draining.length > 0 && { draining }) };
 }
 
-/** A Service without a selector: its addresses are set by us. */
+/** A Service without a selector: we maintain its endpoints. */
 export interface BareService {
   namespace: string;
   name: string;

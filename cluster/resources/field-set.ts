@@ -1,8 +1,13 @@
 import { isMapping } from '../declaration/mapping.ts';
 
 /**
- * The fields of one manager, as an object's `metadata.managedFields` has them (FieldsV1): `f:name` is a field, `k:{…}` the list entry that
- * has these keys, `v:…` a value of a set, and `.` the field itself. A field with nothing below it is owned as a whole.
+ * The fields that one field manager owns, in the FieldsV1 format of `metadata.managedFields`. Each key is called a token here:
+ * - `f:name` is a field.
+ * - `k:{…}` is the list entry that has these keys.
+ * - `v:…` is a value in a set.
+ * - `.` is the enclosing field itself.
+ *
+ * A field without children is owned as a whole.
  */
 export interface FieldSet {
   [token: string]: FieldSet;
@@ -15,7 +20,7 @@ export interface ManagedFields {
   fieldsV1?: FieldSet;
 }
 
-/** Who manages which fields of a live object. */
+/** Returns the `managedFields` entries of a live object. */
 export function managersOf(live: unknown): ManagedFields[] {
   if (!isMapping(live) || !isMapping(live['metadata'])) return [];
   const entries = live['metadata']['managedFields'];
@@ -32,14 +37,14 @@ export function isKeyed(fields: FieldSet | undefined): fields is FieldSet {
   return Object.keys(fields ?? {}).some((token) => token.startsWith('k:'));
 }
 
-/** The item of a list that a token `k:{…}` or `v:…` names. */
+/** Returns the list item that a `k:{…}` or `v:…` token identifies. */
 export function itemOf(list: unknown, token: string): unknown {
   if (!Array.isArray(list)) return undefined;
   if (token.startsWith('v:')) return list.find((item) => JSON.stringify(item) === token.slice(2));
   return list.find((item) => hasKeys(item, keysOf(token)));
 }
 
-/** Whether the field at the end of a path of tokens is in a set. */
+/** Whether `fields` contains the field at `path`, which is a list of tokens. */
 export function owns(fields: FieldSet | undefined, path: readonly string[]): boolean {
   let at = fields;
   for (const token of path) {
@@ -54,7 +59,7 @@ function keysOf(token: string): Record<string, unknown> {
   return isMapping(keys) ? keys : {};
 }
 
-/** A key that the item lacks matches any value: the API server has filled in its default. */
+/** Whether `item` has these key values. A key that the item omits matches any value, because the API server fills in a default. */
 function hasKeys(item: unknown, keys: Record<string, unknown>): boolean {
   return (
     isMapping(item) && Object.entries(keys).every(([key, value]) => item[key] === undefined || item[key] === value)

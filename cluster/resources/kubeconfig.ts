@@ -5,15 +5,18 @@ interface KubeconfigInput {
   cluster: string;
   /** URL of the API. */
   server: string;
-  /** The user that the certificate names. */
+  /** The user name in the client certificate. */
   user: string;
-  /** PEM: the CA that verifies the API, the client certificate with its chain, and its key. */
+  /** The next three fields are PEM: the CA that verifies the API server, the client certificate with its chain, and the client's key. */
   authority: string;
   certificate: string;
   privateKey: string;
 }
 
-/** A kubeconfig of one cluster, one user and one context called `default`, everything embedded. Contains a secret: the key. */
+/**
+ * Renders a self-contained kubeconfig with one cluster, one user, and one context called `default`. The result is secret, because it
+ * contains the private key.
+ */
 export function renderKubeconfig({
   cluster,
   server,
@@ -34,7 +37,7 @@ export function renderKubeconfig({
   });
 }
 
-/** PEM is ASCII. */
+/** `btoa` is safe here, because PEM is ASCII. */
 function base64(pem: string): string {
   return btoa(pem);
 }

@@ -2,14 +2,14 @@ import { isMapping } from '../declaration/mapping.ts';
 import { entryToken, isKeyed, itemOf, managersOf, owns, type FieldSet, type ManagedFields } from './field-set.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
-/** Our name in the managed fields of objects. */
+/** Our field manager name for server-side apply. */
 export const fieldManager = 'cke';
 
 /** Whether an entry of `managedFields` comes from our server-side apply. */
 export const isApplied = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
-/** A place in an object: as text for people, and as tokens of managed fields. */
+/** The path of a field in an object, both as readable text and as `managedFields` tokens. */
 interface ObjectField {
   text: string;
   tokens: readonly string[];
@@ -23,16 +23,18 @@ interface Difference {
 const root: ObjectField = { text: '', tokens: [] };
 
 /**
- * Why a live object differs from the wanted one; undefined if it does not. Either a field that we set has another value (the text then
- * names who wrote it), or a field that we once set is not wanted any more. Fields of other managers are ignored, including entries that
- * they add to a keyed list.
+ * Describes how a live object differs from the wanted object, or returns undefined if they match. There are two kinds of drift:
+ * - A field that we set has a different value. The text then names the field manager that changed it.
+ * - We still own a field that the wanted object no longer has.
+ *
+ * Fields of other managers are ignored, including entries that those managers add to a keyed list.
  */
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';
   const managers = managersOf(live);
   const ours = managers.find(isApplied)?.fieldsV1;
   if (ours === undefined) return 'it was made by somebody else';
-  // Managed fields don't include the fields that identify the object, and the items in a list response don't repeat their kind.
+  // Skip `apiVersion` and `kind`: `managedFields` never lists them, and the items in a list response omit them.
   const { apiVersion: _version, kind: _kind, ...fields } = wanted;
   const found = difference(fields, { live, ours }, root) ?? superfluous(fields, ours, root);
   if (found === undefined) return undefined;
@@ -42,30 +44,32 @@ export function objectDrift(wanted: KubernetesObject, live: unknown): string | u
 
 interface LiveValue {
   live: unknown;
-  /** Our fields at this place. */
+  /** The part of our field set that describes this value. */
   ours: FieldSet | undefined;
 }
 
-function difference(wanted: unknown, seen: LiveValue, place: ObjectField): Difference | undefined {
-  const { live } = seen;
-  const { text, tokens } = place;
-  if (Array.isArray(wanted)) return listDifference(wanted, seen, place);
+function difference(wanted: unknown, actual: LiveValue, field: ObjectField): Difference | undefined {
+  const { live } = actual;
+  const { text, tokens } = field;
+  if (Array.isArray(wanted)) return listDifference(wanted, actual, field);
   if (isMapping(wanted)) {
     if (!isMapping(live)) return { because: `${text} is missing`, tokens };
-    return first(Object.entries(wanted), ([key, value]) =>
+    return firstDifference(Object.entries(wanted), ([key, value]) =>
       value === undefined
         ? undefined
-        : difference(value, { live: live[key], ours: seen.ours?.[`f:${key}`] }, below(place, key)),
+        : difference(value, { live: live[key], ours: actual.ours?.[`f:${key}`] }, childField(field, key)),
     );
   }
-  return wanted === live ? undefined : { because: `${text} is ${shown(live)} instead of ${shown(wanted)}`, tokens };
+  return wanted === live
+    ? undefined
+    : { because: `${text} is ${formatValue(live)} instead of ${formatValue(wanted)}`, tokens };
 }
 
-function listDifference(wanted: unknown[], { live, ours }: LiveValue, place: ObjectField): Difference | undefined {
-  const { text, tokens } = place;
+function listDifference(wanted: unknown[], { live, ours }: LiveValue, field: ObjectField): Difference | undefined {
+  const { text, tokens } = field;
   if (!Array.isArray(live)) return { because: `${text} is missing`, tokens };
   if (isKeyed(ours))
-    return first([...wanted.entries()], ([index, value]) => {
+    return firstDifference([...wanted.entries()], ([index, value]) => {
       const token = entryToken(ours, value);
       const item = token && itemOf(live, token);
       if (token === undefined || item === undefined) return { because: `${text}[${index}] is missing`, tokens };
@@ -74,38 +78,38 @@ function listDifference(wanted: unknown[], { live, ours }: LiveValue, place: Obj
     });
   if (live.length !== wanted.length)
     return { because: `${text} has ${live.length} entries instead of ${wanted.length}`, tokens };
-  return first([...wanted.entries()], ([index, value]) =>
+  return firstDifference([...wanted.entries()], ([index, value]) =>
     difference(value, { live: live[index], ours: undefined }, { text: `${text}[${index}]`, tokens }),
   );
 }
 
-/** A field that we own and don't set any more: applying removes it. */
-function superfluous(wanted: unknown, ours: FieldSet, place: ObjectField): Difference | undefined {
-  return first(Object.keys(ours), (token) => {
+/** Finds a field that we still own but no longer set. The next apply removes that field. */
+function superfluous(wanted: unknown, ours: FieldSet, field: ObjectField): Difference | undefined {
+  return firstDifference(Object.keys(ours), (token) => {
     if (token === '.') return undefined;
     const isField = token.startsWith('f:');
     const value = isField ? (isMapping(wanted) ? wanted[token.slice(2)] : undefined) : itemOf(wanted, token);
-    const text = isField ? below(place, token.slice(2)).text : `${place.text}[${token.slice(2)}]`;
-    const tokens = [...place.tokens, token];
+    const text = isField ? childField(field, token.slice(2)).text : `${field.text}[${token.slice(2)}]`;
+    const tokens = [...field.tokens, token];
     if (value === undefined) return { because: `${text} is not wanted any more`, tokens };
     return superfluous(value, ours[token] ?? {}, { text, tokens });
   });
 }
 
-const below = ({ text, tokens }: ObjectField, key: string): ObjectField => ({
+const childField = ({ text, tokens }: ObjectField, key: string): ObjectField => ({
   text: text === '' ? key : `${text}.${key}`,
   tokens: [...tokens, `f:${key}`],
 });
 
-function first<T>(items: T[], look: (item: T) => Difference | undefined): Difference | undefined {
+function firstDifference<T>(items: T[], compare: (item: T) => Difference | undefined): Difference | undefined {
   for (const item of items) {
-    const found = look(item);
+    const found = compare(item);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined) return 'missing';
   const text = JSON.stringify(value);
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;

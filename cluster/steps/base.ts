@@ -3,7 +3,7 @@ import type { ApprovalReason } from '../declaration/maintenance.ts';
 /** How much of the running cluster a step disturbs. */
 export type Disruption = 'none' | 'reload' | 'restart' | 'drain' | 'outage';
 
-/** A node that a step touches, and why, down to the field that differs. */
+/** A node that a step changes. `because` gives the reason and names the field that differs, if there is one. */
 export interface Target {
   node: string;
   because: string;
@@ -13,13 +13,13 @@ export interface Target {
 export interface ContainerTarget extends Target {
   /** Id of the present container; absent when there is none. */
   containerId?: string;
-  /** What has to be on the Node object before the container starts. */
+  /** Set when the boot taints (taints for a freshly booted node) must be added to the Node object before the container starts. */
   first?: 'boot taints';
 }
 
 export interface StepBase {
   disruption: Disruption;
-  /** The reason for which the policy may demand an approval; decide() adds it. */
+  /** The risk for which the approval policy may require an approval of this step. Set by decide(). */
   risk?: ApprovalReason;
   /** Fingerprints of the approvals that allow the step, if it needed any. */
   approvals?: string[];

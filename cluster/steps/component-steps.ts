@@ -3,7 +3,10 @@ import type { Phase } from '../plan.ts';
 import type { ContainerTarget, StepBase, Target } from './base.ts';
 import { nodesAndReasons, nodesIn, onEachNode } from './definition.ts';
 
-/** Checks what a node lacks, pulls the images, and creates the file container. Changes nothing that belongs to the user. */
+/**
+ * Checks a node's prerequisites, pulls the images, and creates the file container (a helper container through which files are written to
+ * the node). Changes nothing that belongs to the user.
+ */
 export interface PrepareNodes extends StepBase {
   kind: 'prepare-nodes';
   targets: Target[];
@@ -16,7 +19,7 @@ export interface RunComponent extends StepBase {
   targets: ContainerTarget[];
 }
 
-/** Installs new files of a component, which loads them without a restart. */
+/** Installs new certificate files for a component. The component loads them without a restart. */
 export interface RenewCertificates extends StepBase {
   kind: 'renew-certificates';
   component: Component;
@@ -30,7 +33,7 @@ export interface StartComponent extends StepBase {
   targets: ContainerTarget[];
 }
 
-/** Stops and removes a container that should not be there. */
+/** Stops and removes a container that should no longer run on the node. */
 export interface StopComponent extends StepBase {
   kind: 'stop-component';
   component: Exclude<Component, 'etcd'>;
@@ -54,11 +57,11 @@ export const componentSteps = {
     phase: phaseOfComponent('components'),
     title: (step) => `run ${step.component} on ${nodesAndReasons(step)}`,
     async run({ step: { component }, target: { containerId, first }, place, activities }) {
-      const there = { ...place, component };
-      await activities.installFiles(there);
+      const onComponent = { ...place, component };
+      await activities.installFiles(onComponent);
       if (first === 'boot taints') await activities.taintBootedNode(place);
-      await activities.replaceContainer({ ...there, ...(containerId !== undefined && { containerId }) });
-      await activities.awaitHealthy(there);
+      await activities.replaceContainer({ ...onComponent, ...(containerId !== undefined && { containerId }) });
+      await activities.awaitHealthy(onComponent);
     },
     after: (seen, { node }, { serving }, { component }) => serving(seen, node, component),
   }),
@@ -93,9 +96,9 @@ export const componentSteps = {
   }),
 };
 
-function phaseOfComponent(otherwise: Phase): (step: { component: Component }) => Phase {
+function phaseOfComponent(defaultPhase: Phase): (step: { component: Component }) => Phase {
   return ({ component }) => {
     if (component === 'rivers' || component === 'etcd-rivers') return 'proxies';
-    return component === 'kube-apiserver' ? 'api-servers' : otherwise;
+    return component === 'kube-apiserver' ? 'api-servers' : defaultPhase;
   };
 }

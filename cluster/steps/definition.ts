@@ -5,7 +5,7 @@ import type { Draft, Effects } from '../decide/predict.ts';
 import type { Phase } from '../plan.ts';
 import type { StepBase, Target } from './base.ts';
 
-/** A part of a step that succeeds or fails by itself: the work on one node, or the whole step. */
+/** A part of a step that succeeds or fails independently. A unit is either the work on one node or the whole step. */
 export interface Unit {
   title: string;
   node?: string;
@@ -13,7 +13,7 @@ export interface Unit {
   run(activities: StepActivities): Promise<void>;
 }
 
-/** Everything about one kind of step. Created by `onEachNode` or `asAWhole`. */
+/** Defines how one kind of step is described, run and forecast. Created by `onEachNode` or `asAWhole`. */
 export interface StepDefinition<S extends StepBase> {
   phase(step: S): Phase;
   /** One line for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
@@ -34,7 +34,7 @@ interface OnNode<S, T> {
   activities: StepActivities;
 }
 
-/** A step that runs on each target node separately: a failure on one does not stop the others. */
+/** A step that runs on each target node separately: a failure on one node does not stop the others. */
 export function onEachNode<S extends StepBase & { targets: Target[]; component?: Component }>({
   phase,
   title,
@@ -90,10 +90,10 @@ export function asAWhole<S extends StepBase & { target?: Target }>({
 const phaseFrom = <S>(phase: Common<S>['phase']): ((step: S) => Phase) =>
   typeof phase === 'function' ? phase : () => phase;
 
-/** `cp-1, cp-2` */
+/** Formats the step's nodes, e.g. `cp-1, cp-2`. */
 export const nodesIn = ({ targets }: { targets: Target[] }): string => listNames(targets.map(({ node }) => node));
 
-/** `cp-1, cp-2: extra_args changed` */
+/** Formats the step's nodes and up to three reasons, e.g. `cp-1, cp-2: extra_args changed`. */
 export function nodesAndReasons(step: { targets: Target[] }): string {
   const reasons = new Set(step.targets.map(({ because }) => because));
   return `${nodesIn(step)}: ${[...reasons].slice(0, 3).join('; ')}`;

@@ -16,8 +16,8 @@ export interface EnableEtcdAuthentication extends StepBase {
 }
 
 /**
- * Recreates one member with its settled spec, or starts a stopped one. Leadership moves to another member first. With a settled spec a
- * member does not start on an emptied directory (W-06).
+ * Recreates one member with its settled spec, or starts a stopped member. Leadership is moved to another member first. The settled spec is
+ * the container spec for every start after the member's first; it makes etcd exit if the data directory is empty (W-06).
  */
 export interface RestartEtcdMember extends StepBase {
   kind: 'restart-etcd-member';
@@ -25,7 +25,7 @@ export interface RestartEtcdMember extends StepBase {
   /**
    * Set when etcd has no quorum. The step then does not wait for the member to be in sync.
    * - `start` starts the stopped container as it is, whatever its spec.
-   * - `settle` recreates the container of a departing voter with the settled spec.
+   * - `settle` recreates the container with the settled spec; it is used for a voter that is leaving the cluster.
    */
   manner?: 'start' | 'settle';
 }
@@ -41,7 +41,7 @@ export const etcdSteps = {
     async run({ targets, restore }, mandate, activities) {
       const places = targets.map(({ node }) => ({ ...mandate, node, component: 'etcd' as const }));
       if (restore === undefined) {
-        // Token and memberships are recorded before the first process runs (W-04).
+        // The cluster token and the members are recorded before any etcd process starts (W-04).
         await activities.recordBootstrap(mandate);
         await onAll(places, async (place) => {
           await activities.createDataDirectory(place);
@@ -49,8 +49,8 @@ export const etcdSteps = {
           await activities.replaceContainer(place);
         });
       } else {
-        // The old cluster is stopped everywhere before the first directory is written, and no member starts before all directories are
-        // complete (W-09).
+        // All old members are stopped before any data directory is restored. No member starts until all data directories are restored
+        // (W-09).
         await onAll(places, (place) => activities.stopForRestore(place));
         await onAll(places, (place) => activities.restoreDirectory(place));
         await onAll(places, async (place) => {
@@ -77,18 +77,18 @@ export const etcdSteps = {
     async run({ target: { node, containerId }, manner }, mandate, activities) {
       const place = { ...mandate, node };
       if (manner === 'start') return activities.startMember({ ...place, containerId: containerId ?? '' });
-      const there = { ...place, ...(containerId !== undefined && { containerId }) };
-      if (manner === 'settle') return activities.restartMember(there);
+      const withContainerId = { ...place, ...(containerId !== undefined && { containerId }) };
+      if (manner === 'settle') return activities.restartMember(withContainerId);
       await activities.installFiles({ ...place, component: 'etcd' });
       await activities.moveLeaderAway(place);
-      await activities.restartMember(there);
+      await activities.restartMember(withContainerId);
       await activities.awaitMemberSynced(place);
     },
     after: ({ target }, seen, { withContainer }) => withContainer(seen, target.node, 'etcd'),
   }),
 };
 
-/** Visits all items at the same time, and throws the first failure after all visits have ended. */
+/** Calls `visit` for all items in parallel. Waits for every call to finish, and then throws the first error, if any. */
 async function onAll<T>(items: readonly T[], visit: (item: T) => Promise<void>): Promise<void> {
   const results = await Promise.allSettled(items.map(visit));
   for (const result of results) if (result.status === 'rejected') throw result.reason;

@@ -2,34 +2,37 @@ import type { StepBase, Target } from './base.ts';
 import { asAWhole } from './definition.ts';
 
 /**
- * Changes of etcd's members. Each activity below has one irreversible effect, checks its rules against the current state, and can be
- * repeated. Work that has to wait (for a learner to catch up, or for the pause before the next change) is a step of its own in a later
- * round.
+ * Steps that change etcd's membership. Each activity that they call has one irreversible effect, checks its safety rules against the
+ * current state, and is safe to retry. Work that has to wait runs as a separate step in a later round: for example, a learner must catch
+ * up first, and a minimum time must pass between two changes.
  */
 
-/** Adds a learner with a data directory of its own, and starts it (I-05). Continues an interrupted attempt. */
+/** Adds a learner with a data directory of its own, and starts it (I-05). Resumes an earlier attempt that was interrupted. */
 export interface AddEtcdMember extends StepBase {
   kind: 'add-etcd-member';
   target: Target;
 }
 
-/** Gives a learner its settled spec once it is in sync. With that spec it does not start on an emptied directory (W-06). */
+/**
+ * Restarts a learner with its settled spec once the learner is in sync. The settled spec is the container spec for every start after the
+ * member's first; it makes etcd exit if the data directory is empty (W-06).
+ */
 export interface SettleEtcdMember extends StepBase {
   kind: 'settle-etcd-member';
   target: Target;
 }
 
-/** Makes a settled learner a voter (I-07). */
+/** Promotes a learner that already runs with its settled spec to a voter (I-07). */
 export interface PromoteEtcdMember extends StepBase {
   kind: 'promote-etcd-member';
   target: Target;
   memberId: string;
 }
 
-/** Kinds of removals, each with rules of its own (I-08, I-09, I-13). A member that lost its data is added again as a new one (W-05). */
+/** The kinds of removal; each has its own safety rules (I-08, I-09, I-13). A member that lost its data rejoins as a new member (W-05). */
 export type RemovalManner = 'healthy-voter' | 'failed-voter' | 'lost-data' | 'learner';
 
-/** Removes a member from the member list, by its id. Its data are not touched yet (W-08). */
+/** Removes a member from the member list, by its id. The member's data directory is not touched yet (W-08). */
 export interface RemoveEtcdMember extends StepBase {
   kind: 'remove-etcd-member';
   target: Target;
@@ -49,7 +52,7 @@ export const membershipSteps = {
   'add-etcd-member': asAWhole<AddEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `add an etcd learner on ${target.node}: ${target.because}`,
-    // Records the membership first, then adds the member, and only then starts its process (W-04).
+    // Writes our own record of the member first, then adds the member to etcd, and only then starts its process (W-04).
     async run({ target: { node } }, mandate, activities) {
       const place = { ...mandate, node };
       await activities.pullImages(place);
@@ -92,7 +95,7 @@ export const membershipSteps = {
       if (manner === 'healthy-voter') await activities.moveLeaderAway(removal);
       await activities.removeMember(removal);
       await activities.recordRemoval(removal);
-      // The process of a removed member exits by itself, and Docker would restart it again and again, which would delay every observation.
+      // A removed member's process exits, and Docker would keep restarting it. That restart loop would slow down every observation.
       if (manner === 'healthy-voter') await activities.stopRemovedMember(removal);
     },
     after: ({ target, memberId }, seen, { removedMember }) => removedMember(seen, memberId, target.node),

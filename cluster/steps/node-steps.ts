@@ -10,19 +10,19 @@ export interface DrainNode extends StepBase {
   targets: Target[];
 }
 
-/** Uncordons a drained node, unless a person had cordoned it before the drain. */
+/** Uncordons a drained node, unless a person had already cordoned it before the drain. */
 export interface UncordonNode extends StepBase {
   kind: 'uncordon-node';
   targets: Target[];
 }
 
-/** Removes our containers and files from a node that has left, and deletes its Node object and its records. */
+/** Cleans up a node that is no longer declared: removes our containers and files, and deletes its Node object and our records of it. */
 export interface RemoveNode extends StepBase {
   kind: 'remove-node';
   targets: Target[];
 }
 
-/** Deletes the Node object of a node that has left and can't be reached. The machine is cleaned once it answers. */
+/** Deletes the Node object of a node that is no longer declared and is unreachable. The machine is cleaned up once it is reachable. */
 export interface DeleteNodeObject extends StepBase {
   kind: 'delete-node-object';
   targets: Target[];
@@ -41,8 +41,8 @@ export interface InstallCniConfiguration extends StepBase {
 }
 
 /**
- * Components in the order in which they are removed from a node: the kubelet first, since it would register the node again, and the others
- * in the reverse order of their start. The etcd member was removed before, by rules of its own.
+ * The order in which components are removed from a node. The kubelet is first, because it would otherwise register the node again. The
+ * other components follow in reverse start order. etcd is not listed, because separate steps have already removed the member.
  */
 export const dismantlingOrder = [
   'kubelet' as const,
@@ -74,7 +74,7 @@ export const nodeSteps = {
   'remove-node': onEachNode<RemoveNode>({
     phase: 'departures',
     title: (step) => `remove ${nodesAndReasons(step)}`,
-    // The file container is removed last, because files are removed through it.
+    // The file container is the helper container through which the node's files are deleted, so it is removed after the files.
     async run({ place, activities }) {
       for (const component of dismantlingOrder) await activities.removeContainer({ ...place, component });
       await activities.deleteNodeObject(place);

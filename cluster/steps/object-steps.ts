@@ -11,14 +11,14 @@ export interface ApplyObjects extends StepBase {
   objects: { key: string; because: string }[];
 }
 
-/** Applies users' objects in the order of their ranks. The activity itself reads the definitions. */
+/** Applies user-defined objects in dependency order (see `rankOf`). The step holds only the keys; the activity reads the definitions. */
 export interface ApplyResources extends StepBase {
   kind: 'apply-resources';
   keys: ResourceKey[];
   because: string;
 }
 
-/** Deletes objects whose definitions users have deleted. */
+/** Deletes user-defined objects whose definitions were deleted. */
 export interface DeleteResources extends StepBase {
   kind: 'delete-resources';
   keys: ResourceKey[];
@@ -43,8 +43,8 @@ export interface SignRequests extends StepBase {
   requests: ApprovedRequest[];
 }
 
-/** Objects per activity, so that the activity ends in time even when an API server is slow. */
-const largestPart = 100;
+/** Maximum number of objects per activity, so that the activity does not time out even when an API server is slow. */
+const batchSize = 100;
 
 const phase = 'kubernetes-objects';
 
@@ -60,10 +60,10 @@ export const objectSteps = {
   'apply-resources': asAWhole<ApplyResources>({
     phase,
     title: ({ keys, because }) => `apply ${resourceListText(keys)}: ${because}`,
-    // One part after the other, since later objects may need earlier ones.
+    // Batches are applied sequentially, because later objects may depend on earlier objects.
     async run({ keys }, mandate, activities) {
-      for (let at = 0; at < keys.length; at += largestPart)
-        await activities.applyResources({ ...mandate, keys: keys.slice(at, at + largestPart) });
+      for (let at = 0; at < keys.length; at += batchSize)
+        await activities.applyResources({ ...mandate, keys: keys.slice(at, at + batchSize) });
     },
     after: (_step, seen, { withResources }) => withResources(seen),
   }),
@@ -77,8 +77,7 @@ export const objectSteps = {
 
   'sign-requests': asAWhole<SignRequests>({
     phase,
-    title: ({ requests }) =>
-      `answer approved CertificateSigningRequests: ${listNames(requests.map(({ name }) => name))}`,
+    title: ({ requests }) => `sign approved CertificateSigningRequests: ${listNames(requests.map(({ name }) => name))}`,
     run: ({ requests }, mandate, activities) =>
       activities.signRequests({ ...mandate, names: requests.map(({ name }) => name) }),
     after: (_step, seen, { inKubernetes }) => inKubernetes(seen, { approvedRequests: [] }),

@@ -7,13 +7,13 @@ export interface RebootNode extends StepBase {
   targets: (Target & { runs?: 'etcd' })[];
 }
 
-/** Checks whether a node has booted since the reboot command. If so, its reboot is over. */
+/** Checks whether a node has booted since the reboot command. If so, the reboot is complete. */
 export interface CheckBoot extends StepBase {
   kind: 'check-boot';
   targets: Target[];
 }
 
-/** Gives up a drain that takes too long. The node accepts pods again, and is drained later. */
+/** Abandons a drain that takes too long. The node becomes schedulable again, and the drain is retried later. */
 export interface PostponeReboot extends StepBase {
   kind: 'postpone-reboot';
   targets: Target[];

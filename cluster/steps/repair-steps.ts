@@ -2,7 +2,7 @@ import type { StepBase, Target } from './base.ts';
 import { nodesAndReasons, onEachNode } from './definition.ts';
 
 /**
- * Checks whether a machine is healthy. If so, its repair is over. Targets are names of nodes, or addresses of machines outside of the
+ * Checks whether a machine is healthy. If so, the repair is complete. Targets are names of nodes, or addresses of machines outside of the
  * cluster.
  */
 export interface CheckRepair extends StepBase {
@@ -16,7 +16,7 @@ export interface RepairMachine extends StepBase {
   targets: (Target & { runs?: 'etcd' })[];
 }
 
-/** Gives up a drain that takes too long. The node accepts pods again, and is drained later. */
+/** Abandons a drain that takes too long. The node becomes schedulable again, and the drain is retried later. */
 export interface PostponeRepair extends StepBase {
   kind: 'postpone-repair';
   targets: Target[];
@@ -27,7 +27,7 @@ const phase = 'repairs';
 export const repairSteps = {
   'check-repair': onEachNode<CheckRepair>({
     phase,
-    title: (step) => `see whether the machine is healthy: ${nodesAndReasons(step)}`,
+    title: (step) => `check the health of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.checkRepair(place),
     after: (seen, { node }, { repaired }) => repaired(seen, node),
   }),

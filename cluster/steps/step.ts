@@ -23,8 +23,8 @@ type Definitions = typeof definitions;
 type StepOf<D> = D extends StepDefinition<infer S> ? S : never;
 
 /**
- * One thing to do next. The steps of a plan are independent of each other and run at the same time; a step that depends on another one
- * comes in a later round. Each kind is defined in one place: its title, its activities, and its result.
+ * One action of a plan. The steps of a plan are independent of each other and run in parallel. A step that depends on another step comes
+ * in a later round. Each kind of step has one definition, which holds its title, its activities and its predicted result.
  */
 export type Step = { [K in keyof Definitions]: StepOf<Definitions[K]> }[keyof Definitions];
 
@@ -35,8 +35,8 @@ export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definition
 export const describeStep = (step: Step): string => stepDefinitionOf(step).title(step);
 
 /**
- * Kinds of steps that repeat the same request on purpose. The operation's limit on repetitions does not apply to them; they have their own
- * limits.
+ * Kinds of steps that are expected to recur unchanged in several rounds. An operation normally limits how often the same step may recur;
+ * these kinds are exempt, and have their own limits.
  */
 export const asksAgain: ReadonlySet<Step['kind']> = new Set([
   'drain-node',
@@ -45,7 +45,9 @@ export const asksAgain: ReadonlySet<Step['kind']> = new Set([
   'repair-machine',
 ] as const);
 
-/** Divides a step into units that run at the same time. The simulator calls this function, too, with activities of its own. */
+/**
+ * Divides a step into units that run at the same time. The test simulator also uses these units, and runs them with simulated activities.
+ */
 export const unitsOf = (step: Step, mandate: Mandate): Unit[] => stepDefinitionOf(step).units(step, mandate);
 
 export const phaseOf = (step: Step): Phase => stepDefinitionOf(step).phase(step);

@@ -4,8 +4,8 @@ import type { KubernetesObject } from '../kubernetes-object.ts';
 import { builtIn } from './labels.ts';
 
 /**
- * Binds the group in our kubeconfigs to cluster-admin, if the cluster's defaults use such a group. Without this binding the group has no
- * rights.
+ * Binds the administrators' group, which our kubeconfigs use, to cluster-admin. Without this binding the group has no permissions. Returns
+ * no object if the cluster's defaults use a different group.
  */
 export function administratorsBinding({ defaults }: Pick<Declaration, 'defaults'>): KubernetesObject[] {
   if (defaultsOf(defaults).administrators !== boundAdministrators) return [];

@@ -20,7 +20,10 @@ const apiserverToKubelet: KubernetesObject = {
   ],
 };
 
-/** CKE's binding has the same name, but binds a different user: our API servers use a separate certificate for kubelets. */
+/**
+ * Cybozu's CKE has a binding with the same name. Ours binds a different user, because our API servers use a separate client certificate
+ * for kubelets.
+ */
 const apiserverBinding: KubernetesObject = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',
@@ -29,7 +32,7 @@ const apiserverBinding: KubernetesObject = {
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: kubeletClientUser }],
 };
 
-/** The rights that API servers need on kubelets. */
+/** The RBAC objects that allow API servers to access kubelets. */
 export function apiServerAccess(): KubernetesObject[] {
   return [apiserverToKubelet, apiserverBinding];
 }

@@ -6,7 +6,7 @@ import { clusterDns } from './cluster-dns.ts';
 import { etcdServiceObject } from './etcd-service.ts';
 import { nodeDns } from './node-dns.ts';
 
-/** What the built-in objects are made from. */
+/** The input from which the built-in objects are generated. */
 export interface BuiltInInput {
   declaration: Declaration;
   /**
@@ -16,7 +16,7 @@ export interface BuiltInInput {
   upstreams: readonly string[];
 }
 
-/** The objects that every cluster has. Those that run pods come last, after the objects that they refer to. */
+/** The objects that every cluster has. Workloads come last, after the objects that they refer to. */
 export function builtInObjects(input: BuiltInInput): KubernetesObject[] {
   const objects = [
     ...apiServerAccess(),

@@ -7,7 +7,10 @@ import { bootstrapping, builtIn, corednsSelector, dnsNames } from './labels.ts';
 const namespace = 'kube-system';
 const rbac = 'rbac.authorization.k8s.io';
 
-/** DNS for the cluster's own names: CoreDNS, with two replicas if there are two nodes, behind the Service `cluster-dns`. */
+/**
+ * The objects of CoreDNS, which resolves in-cluster names behind the Service `cluster-dns`. CoreDNS has two replicas, or one in a
+ * single-node cluster.
+ */
 export function clusterDns(input: BuiltInInput): KubernetesObject[] {
   return [
     {

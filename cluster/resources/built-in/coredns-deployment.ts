@@ -4,13 +4,13 @@ import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsPorts } from './corefile.ts';
 import { builtIn, corednsSelector, dnsNames } from './labels.ts';
 
-/** User and group id of the image: an unprivileged user. */
+/** UID and GID of the image's unprivileged user. */
 const user = 65532;
 
-/** Seconds that a pod stays on a node that does not answer any more. DNS has to recover sooner than after the default 300 s. */
+/** Seconds before a pod is evicted from a not-ready or unreachable node. The default of 300 s is too long for DNS. */
 const absenceSeconds = 30;
 
-/** CoreDNS. Its replicas never share a node, and are spread over zones if nodes have them. */
+/** The CoreDNS Deployment. Its replicas never share a node, and are spread over zones if the nodes have zone labels. */
 export function corednsDeployment({ declaration }: BuiltInInput): KubernetesObject {
   const labels = { ...corednsSelector, 'k8s-app': 'coredns' };
   return {
@@ -94,7 +94,7 @@ function coredns(image: string): Json {
       runAsNonRoot: true,
       runAsUser: user,
     },
-    // The last log lines become the termination message, which an operator reads when no name resolves.
+    // The last log lines become the termination message, which helps an operator to diagnose a DNS outage.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [{ name: 'config', mountPath: '/etc/coredns', readOnly: true }],
   };

@@ -1,13 +1,13 @@
 import { clusterDomain } from '../../declaration/cluster-addresses.ts';
 import type { BuiltInInput } from './built-in-objects.ts';
 
-/** Where CoreDNS listens: not below 1024, so that it needs no privilege. */
+/** The ports of CoreDNS. None is below 1024, so CoreDNS needs no privilege to bind them. */
 export const corednsPorts = { dns: 1053, metrics: 9153, health: 8080, ready: 8181 } as const;
 
 /**
- * Configuration of CoreDNS: it answers for the cluster's domain and reverse lookups. It forwards other names only when upstreams are
- * declared, since the nodes' DNS caches resolve those names themselves. Negative answers are not logged: search paths cause several for
- * every query.
+ * Returns the CoreDNS configuration. CoreDNS answers queries for the cluster's domain, and reverse lookups. It forwards other queries only
+ * if upstreams are declared; pods don't depend on this, because each node's DNS cache resolves external names itself. Negative answers are
+ * not logged, because search paths cause several of them for every lookup.
  */
 export function corefile({ declaration, upstreams }: BuiltInInput): string {
   const reverse = 'in-addr.arpa ip6.arpa';

@@ -3,16 +3,16 @@ import { dnsNames } from './labels.ts';
 
 /** How many DNS pods are ready, and how many are wanted. */
 export interface DnsHealth {
-  /** CoreDNS: the cluster's own names. */
+  /** CoreDNS, which resolves in-cluster names. */
   cluster: PodCounts;
-  /** Unbound: the cache of each node. */
+  /** Unbound, the DNS cache on each node. */
   nodes: PodCounts;
 }
 
 export interface PodCounts {
   ready: number;
   wanted: number;
-  /** The pod that best explains why names don't resolve, everywhere or on a Ready node. Absent when names resolve. */
+  /** The pod that best explains why DNS is down, either in the whole cluster or on a Ready node. Absent when DNS works. */
   idle?: IdlePod;
 }
 
@@ -20,17 +20,17 @@ export interface PodCounts {
 export interface IdlePod {
   /** The pod's name, or the workload's name while the pod is missing. */
   name: string;
-  /** Absent until it is scheduled. */
+  /** Absent until the pod is scheduled. */
   node?: string;
   /** RFC 3339. */
   since: string;
-  /** `missing`: it was not created. `pulling`: its image can't be pulled. `running`: it has started and is not ready. */
+  /** `missing`: the pod was not created. `pulling`: its image can't be pulled. `running`: the pod has started but is not ready. */
   state: 'missing' | 'unscheduled' | 'creating' | 'pulling' | 'crashing' | 'running';
   /** Message of the API server, the scheduler, the kubelet or the container runtime. */
   because: string;
 }
 
-/** Read from the status of the live Deployment and DaemonSet; a missing workload counts as zero pods. */
+/** Reads the pod counts from the status of the live Deployment and DaemonSet; a missing workload counts as zero pods. */
 export function dnsHealth(live: ReadonlyMap<string, unknown>): DnsHealth {
   const deployment = live.get(`Deployment/kube-system/${dnsNames.app}`);
   const daemonSet = live.get(`DaemonSet/kube-system/${dnsNames.cache}`);

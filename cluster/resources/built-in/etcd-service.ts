@@ -4,8 +4,8 @@ import type { KubernetesObject } from '../kubernetes-object.ts';
 import { builtIn } from './labels.ts';
 
 /**
- * The Service by which applications with their own etcd user (`cke-client etcd user add`) reach the cluster's etcd. CKE uses the same
- * name.
+ * The Service by which applications with their own etcd user (`cke-client etcd user add`) reach the cluster's etcd. Cybozu's CKE uses the
+ * same Service name.
  */
 const etcdService: BareService = {
   namespace: 'kube-system',

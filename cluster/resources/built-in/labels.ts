@@ -1,10 +1,10 @@
 /** Label of every built-in object, so that one list call per kind finds all of them. */
 export const builtIn = { 'cke.cybozu.com/built-in': 'true' } as const;
 
-/** Label of roles that the API server's own controller reconciles. Ours have it, too, as in CKE. */
+/** Kubernetes puts this label on the default roles that the API server reconciles. Our roles have it too, like those of Cybozu's CKE. */
 export const bootstrapping = { ...builtIn, 'kubernetes.io/bootstrapping': 'rbac-defaults' } as const;
 
-/** The names that CKE uses, so that its runbooks and dashboards still work. */
+/** The object names are the same as in Cybozu's CKE, so that runbooks and dashboards written for CKE still work. */
 export const dnsNames = {
   app: 'cluster-dns',
   cache: 'node-dns',

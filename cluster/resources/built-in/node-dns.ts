@@ -24,8 +24,8 @@ export function nodeDns(input: BuiltInInput): KubernetesObject[] {
 }
 
 /**
- * In an update, the new pod of a node starts before the old one ends, and both listen (SO_REUSEPORT), so that no query is refused. The pod
- * template does not contain the configuration, which changes without a restart.
+ * During a rolling update, a node's new pod starts before the old pod stops. Both listen on the same port (SO_REUSEPORT), so no query is
+ * refused. The configuration is not part of the pod template, so changing it does not restart the pods.
  */
 function daemonSet({ declaration }: BuiltInInput): KubernetesObject {
   return {
@@ -88,15 +88,15 @@ function containers({ images, dns_exporter }: Declaration): Json[] {
 }
 
 /**
- * The exporters of a node's old and new pod share a port, too. The port is not declared in the pod spec; otherwise the scheduler would not
- * place the new pod beside the old one.
+ * The metrics exporter. During a rolling update, the exporters of a node's old and new pod listen on the same port. The pod spec does not
+ * declare that port, because the scheduler would then refuse to put both pods on one node.
  */
 const exporter = (image: string): Json => ({
   name: 'exporter',
   image,
   args: [`-unbound.host=unix://${unboundPaths.control}`, '-web.reuse-port=true'],
   resources: { requests: { cpu: '5m', memory: '20Mi' } },
-  // The image's own user may not use Unbound's control socket.
+  // Runs as root, because the image's default user has no access to Unbound's control socket.
   securityContext: { ...securityContext([]), runAsGroup: 0, runAsUser: 0 },
   volumeMounts: [runMount],
 });

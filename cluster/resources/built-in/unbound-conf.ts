@@ -11,7 +11,7 @@ export const unboundPaths = {
   control: '/run/unbound/control.sock',
 } as const;
 
-/** Private address ranges. Only they and the declared pod subnet may query the cache. */
+/** Private address ranges. Only clients in these ranges or in the declared pod subnet may query the cache. */
 const privateRanges = [
   '127.0.0.0/8',
   '10.0.0.0/8',

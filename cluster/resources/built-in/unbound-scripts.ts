@@ -4,9 +4,9 @@ import { unboundPaths as paths } from './unbound-conf.ts';
 export const nodeAddressVariable = 'NODE_ADDRESS';
 
 /**
- * Starts Unbound on the address of its node only, so that it can run alongside other resolvers, such as the distribution's on 127.0.0.53.
- * Without declared upstreams Unbound queries the node's own DNS servers, except this cache itself. If no server is left, it queries the
- * root servers.
+ * Shell script that starts Unbound. Unbound listens only on the node's address, so it can run alongside other resolvers, such as
+ * systemd-resolved on 127.0.0.53. If no upstreams are declared, Unbound forwards to the name servers in the node's resolv.conf, skipping
+ * loopback addresses and its own address. If that leaves no server, Unbound queries the root servers.
  */
 export const startUnbound = `own=$${nodeAddressVariable}
 printf 'server:\\n  interface: %s\\n  access-control: %s allow\\n' "$own" "$own" >${paths.own}
@@ -23,8 +23,8 @@ exec unbound -d -p -c ${paths.running}
 `;
 
 /**
- * Makes Unbound load a changed ConfigMap without a restart of the pod; Unbound keeps its cache if its version supports that. A
- * configuration with which Unbound would not start is not loaded.
+ * Shell script that reloads Unbound when the ConfigMap changes, without restarting the pod. Unbound keeps its cache if its version
+ * supports `reload_keep_cache`. The script ignores a configuration that fails `unbound-checkconf`.
  */
 export const reloadUnbound = `control() { unbound-control -q -c ${paths.running} "$@"; }
 while sleep 2; do

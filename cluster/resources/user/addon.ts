@@ -4,12 +4,12 @@ import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
 /**
- * Annotation on every object of an add-on, with the add-on's name. It is stripped from objects that people define; otherwise those objects
- * would be deleted with the add-on.
+ * Annotation on every object of an add-on; its value is the add-on's name. The annotation is stripped from user-defined objects, which
+ * would otherwise be deleted together with the add-on.
  */
 export const addonAnnotation = 'cke.cybozu.com/addon';
 
-/** A second annotation on every object of an add-on: what the add-on's objects were generated from, and their number. */
+/** Annotation on every object of an add-on. Its value identifies the add-on's manifest, its image overrides, and its number of objects. */
 export const addonPinAnnotation = 'cke.cybozu.com/addon-pin';
 
 /** The add-on that an object belongs to; undefined for an object that a person has defined. */
@@ -21,7 +21,7 @@ export function addonPinOf({ metadata }: Pick<KubernetesObject, 'metadata'>): st
   return metadata.annotations?.[addonPinAnnotation];
 }
 
-/** The object as part of an add-on: annotated, and with its images replaced as declared. */
+/** Returns the object with the add-on's annotations added and the declared image overrides applied. */
 export function ofAddon(
   object: KubernetesObject,
   { name, images, pin }: Pick<Addon, 'name' | 'images'> & { pin: string },
@@ -47,7 +47,7 @@ function withImages(value: unknown, images: Readonly<Record<string, string>>): u
   );
 }
 
-/** The images that the objects refer to. */
+/** Returns the value of every `image` field in `value`, at any depth. */
 export function imagesIn(value: Json | object | undefined): string[] {
   if (Array.isArray(value)) return value.flatMap((one) => imagesIn(one));
   if (typeof value !== 'object' || value === null) return [];

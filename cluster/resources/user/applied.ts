@@ -6,17 +6,17 @@ import type { IssuedCertificate } from '../../certificates/certificate.ts';
  */
 export interface AppliedResource {
   apiVersion: string;
-  /** Its namespace; absent for an object without one. */
+  /** The object's namespace; absent for a cluster-scoped object. */
   namespace?: string;
   /** Revision of the definition that is applied; absent until the first attempt is known to have succeeded. */
   revision?: string;
-  /** Digest of the fields that are ours in the live object. */
+  /** Digest of the fields that we own in the live object. */
   fields?: string;
-  /** The last refusal by an API server; removed when the object is applied. */
+  /** The last error with which an API server rejected the object. Cleared when the object is applied successfully. */
   refused?: ResourceRefusal;
-  /** The object stays when its definition is deleted. */
+  /** Set if the object must be kept when its definition is deleted. */
   kept?: true;
-  /** The cluster removes the object once the object has finished (a Job with a time to live). */
+  /** Set if Kubernetes deletes the object once it has finished (a Job with `ttlSecondsAfterFinished`). */
   passing?: true;
   /**
    * How often the same definition was applied again to revert changes by others. The count starts again after an hour without such a
@@ -25,7 +25,7 @@ export interface AppliedResource {
   contested?: Attempts;
   /** Names of the issuers whose CAs were injected into the object's webhooks, or `first` if the CA was never rotated. */
   trusts?: string;
-  /** The certificate that a Secret was given, and its issuer's name, if the issuer has one. */
+  /** The certificate that was issued into a Secret, with the issuer's name if the issuer has a name. */
   certificate?: IssuedCertificate & { issuer?: string };
   /** Who deleted the definition that was applied; absent when that was not recorded. */
   deletedBy?: string;
@@ -39,14 +39,14 @@ export interface Attempts {
 }
 
 export interface ResourceRefusal extends Attempts {
-  /** Revision of the definition that was tried; absent when the deletion was tried. */
+  /** Revision of the rejected definition; absent if the rejected request was a deletion. */
   revision?: string;
   because: string;
 }
 
 /**
- * Whether the next attempt has to wait. A refusal may end without a change of the object (a webhook starts, a namespace is created), so
- * the object is retried with exponential backoff, from 5 s up to 10 minutes.
+ * Whether the backoff after the last attempt is still running. A rejected object may be accepted later without any change, for example
+ * once a webhook starts or a namespace exists. The object is therefore retried with exponential backoff, from 5 s up to 10 minutes.
  */
 export function isResting({ at, attempts }: Attempts, now: string): boolean {
   const seconds = Math.min(5 * 2 ** (attempts - 1), 600);
@@ -55,7 +55,7 @@ export function isResting({ at, attempts }: Attempts, now: string): boolean {
 
 const forgottenAfterSeconds = 3600;
 
-/** Counts one more attempt. Attempts are forgotten after an hour without another one. */
+/** Counts one more attempt. The count restarts if the previous attempt was an hour or more ago. */
 export function oneMore(before: Attempts | undefined, now: string): Attempts {
   const isRecent = before !== undefined && Date.parse(now) - Date.parse(before.at) < forgottenAfterSeconds * 1000;
   return { at: now, attempts: isRecent ? before.attempts + 1 : 1 };

@@ -3,17 +3,17 @@ import type { KubernetesObject } from '../kubernetes-object.ts';
 import { addonAnnotation, addonPinAnnotation } from './addon.ts';
 import { isNamespaced } from './scope.ts';
 
-/** Label of users' objects, so that one list call per kind finds them, and no others. */
+/** Label on all user-defined objects, so that one list call per kind finds exactly these objects. */
 export const resourceLabel = 'cke.cybozu.com/resource';
 export const resourceLabelValue = 'user';
 
-/** Annotation of an object that stays when its definition is deleted. */
+/** If this annotation is `disabled` or `false`, the object is kept when its definition is deleted. */
 const keepAnnotation = 'cke.cybozu.com/prune';
-/** Annotation of a Secret that gets a certificate for the Service of this name. */
+/** Annotation that requests a certificate for a Secret. Its value is the name of the Service that the certificate is for. */
 export const issueAnnotation = 'cke.cybozu.com/issue-cert';
 
 /** Fields that an API server writes. `kubectl get --output yaml` prints them, too. */
-const servers = [
+const serverFields = [
   'creationTimestamp',
   'deletionTimestamp',
   'generation',
@@ -23,15 +23,23 @@ const servers = [
   'uid',
 ];
 
-/** kubectl's copy of the whole object, Secrets included. */
-const kubectlsCopy = 'kubectl.kubernetes.io/last-applied-configuration';
+/** The annotation in which kubectl keeps a copy of the whole object, including the data of a Secret. */
+const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** The object as it is stored: without fields that only an API server or an add-on may set, and in the namespace that kubectl would use. */
+/**
+ * Returns the object in the form that we store. Fields that only an API server or an add-on may set are removed, and the namespace is
+ * defaulted as kubectl would default it.
+ */
 export function definitionOf(object: KubernetesObject): KubernetesObject {
-  const { status: _status, metadata, ...rest } = withoutGathered(object);
+  const { status: _status, metadata, ...rest } = withoutAggregatedRules(object);
   const { namespace = 'default', annotations, ...others } = metadata;
-  const kept = Object.fromEntries(Object.entries(others).filter(([field]) => !servers.includes(field)));
-  const { [kubectlsCopy]: _copy, [addonAnnotation]: _addon, [addonPinAnnotation]: _pin, ...ours } = annotations ?? {};
+  const kept = Object.fromEntries(Object.entries(others).filter(([field]) => !serverFields.includes(field)));
+  const {
+    [lastAppliedAnnotation]: _copy,
+    [addonAnnotation]: _addon,
+    [addonPinAnnotation]: _pin,
+    ...ours
+  } = annotations ?? {};
   const scope = isNamespaced(object);
   const placed = scope === false || (scope === undefined && metadata.namespace === undefined) ? {} : { namespace };
   return {
@@ -43,16 +51,16 @@ export function definitionOf(object: KubernetesObject): KubernetesObject {
 }
 
 /**
- * Removes the rules of an aggregated ClusterRole. A controller writes them, and the rules in a definition, usually an empty list, would
- * conflict with that controller.
+ * Removes the rules of an aggregated ClusterRole, because a controller owns them. Applying the definition's rules (usually an empty list)
+ * would conflict with that controller.
  */
-function withoutGathered(object: KubernetesObject): KubernetesObject {
+function withoutAggregatedRules(object: KubernetesObject): KubernetesObject {
   if (object.kind !== 'ClusterRole' || object['aggregationRule'] === undefined) return object;
-  const { rules: _gathered, ...rest } = object;
+  const { rules: _aggregated, ...rest } = object;
   return rest;
 }
 
-/** The object as it is applied. */
+/** Adds the label that marks user-defined objects. The object is applied in this form. */
 export function labelled(object: KubernetesObject): KubernetesObject {
   const { labels, ...metadata } = object.metadata;
   return { ...object, metadata: { ...metadata, labels: { ...labels, [resourceLabel]: resourceLabelValue } } };

@@ -112,7 +112,7 @@ test('whoever writes the same fields again and again is named, with what to do',
     {
       key,
       because:
-        'hpa changed fields that are ours, 3 times within an hour: take them out of the definition if they are not to be put back',
+        'hpa changed fields that are ours, 3 times within an hour: to keep the changes, remove the fields from the definition',
     },
   ]);
   expect(look({ defined: '8', known: { ...applied, contested: tried(6, 3) }, live }).refused).toEqual([]);

@@ -4,7 +4,7 @@ import type { Declaration } from '../../declaration/declaration.ts';
 import { isResting, type AppliedResource, type Attempts } from './applied.ts';
 import { keyOf, nameOf, type ResourceKey } from './resource-key.ts';
 
-/** What an observation found out about users' objects. */
+/** The observed state of user-defined objects. */
 export interface ResourceFindings {
   /** Number of defined objects. */
   defined: number;
@@ -21,11 +21,11 @@ export interface ResourceFindings {
 export interface ResourceFinding {
   key: ResourceKey;
   because: string;
-  /** Set when the object has a certificate or CAs that a rotation has to wait for. */
+  /** Set when the object contains a certificate or CA bundle from this CA. A rotation of the CA must wait until the object is updated. */
   holds?: 'kubernetes-webhook';
 }
 
-/** Managed fields of a live object: the fields that we own, and the last other manager that wrote to the object. */
+/** Summary of a live object's `managedFields`: a digest of the fields that we own, and the last other manager that wrote to the object. */
 export interface LiveResource {
   fields: string;
   lastWriter?: string;
@@ -38,35 +38,35 @@ interface ResourceFacts {
   /** Revision of each definition. */
   defined: ReadonlyMap<ResourceKey, string>;
   applied: ReadonlyMap<ResourceKey, AppliedResource>;
-  /** By key, with the namespace of the live object. */
+  /** The live objects. Each key contains the object's actual namespace, which the key of its definition may lack. */
   live: ReadonlyMap<ResourceKey, LiveResource>;
-  /** Kinds that could not be listed, as `group/kind`. */
+  /** Maps each kind that could not be listed (`group/kind`) to the reason. */
   unknown: ReadonlyMap<string, string>;
 }
 
 /** Compares definitions with the records of what was applied, and those records with the live objects. Pure. */
-export function findingsOf(looked: ResourceFacts): ResourceFindings {
-  const { defined, applied, at } = looked;
+export function findingsOf(facts: ResourceFacts): ResourceFindings {
+  const { defined, applied, at } = facts;
   const outdated: ResourceFinding[] = [];
   const refused: ResourceFinding[] = [];
   for (const [key, revision] of defined) {
-    const known = applied.get(key);
-    const refusal = known?.refused?.revision === revision ? known.refused : undefined;
-    const reason = whyApply(looked, key, revision);
+    const record = applied.get(key);
+    const refusal = record?.refused?.revision === revision ? record.refused : undefined;
+    const reason = whyApply(facts, key, revision);
     if (reason === undefined) continue;
-    const held = refusal ?? contestOf(known, reason);
-    const rests = held !== undefined && isResting(held, at);
-    if (held !== undefined && (rests || held === refusal))
-      refused.push({ key, because: held.because, ...holdingOf(known) });
-    if (!rests) outdated.push({ key, because: reason.because, ...holdingOf(known) });
+    const held = refusal ?? repeatedConflict(record, reason);
+    const isBackingOff = held !== undefined && isResting(held, at);
+    if (held !== undefined && (isBackingOff || held === refusal))
+      refused.push({ key, because: held.because, ...rotationHoldOf(record) });
+    if (!isBackingOff) outdated.push({ key, because: reason.because, ...rotationHoldOf(record) });
   }
   const unwanted: ResourceFindings['unwanted'] = [];
   for (const [key, { revision = 'none', kept, refused: refusal, deletedBy }] of applied) {
     if (defined.has(key)) continue;
-    const ofDeletion = refusal?.revision === undefined ? refusal : undefined;
-    if (ofDeletion !== undefined) refused.push({ key, because: ofDeletion.because });
+    const deletionRefusal = refusal?.revision === undefined ? refusal : undefined;
+    if (deletionRefusal !== undefined) refused.push({ key, because: deletionRefusal.because });
     const because = 'its definition was deleted';
-    if (ofDeletion === undefined || !isResting(ofDeletion, at))
+    if (deletionRefusal === undefined || !isResting(deletionRefusal, at))
       unwanted.push({ key, because, revision, fate: kept ? 'keep' : 'delete', ...(deletedBy && { deletedBy }) });
   }
   return {
@@ -74,23 +74,26 @@ export function findingsOf(looked: ResourceFacts): ResourceFindings {
     outdated,
     unwanted,
     refused,
-    unknown: [...looked.unknown].map(([kind, because]) => ({ kind, because })),
+    unknown: [...facts.unknown].map(([kind, because]) => ({ kind, because })),
   };
 }
 
-function holdingOf(known: AppliedResource | undefined): Pick<ResourceFinding, 'holds'> {
-  return known?.trusts !== undefined || known?.certificate ? { holds: 'kubernetes-webhook' } : {};
+function rotationHoldOf(record: AppliedResource | undefined): Pick<ResourceFinding, 'holds'> {
+  return record?.trusts !== undefined || record?.certificate ? { holds: 'kubernetes-webhook' } : {};
 }
 
 /**
- * Set when somebody else overwrites our fields again and again. Such an object is then applied with a backoff, so that it does not delay
- * other objects.
+ * Returns the attempts so far and a message if another field manager keeps overwriting our fields. The object is then reapplied with a
+ * backoff, so that it does not delay other objects.
  */
-function contestOf(known: AppliedResource | undefined, { because, rival }: Reason): (Attempts & Cause) | undefined {
-  if (rival === undefined || known?.contested === undefined) return undefined;
+function repeatedConflict(
+  record: AppliedResource | undefined,
+  { because, rival }: Reason,
+): (Attempts & Cause) | undefined {
+  if (rival === undefined || record?.contested === undefined) return undefined;
   return {
-    ...known.contested,
-    because: `${because}, ${known.contested.attempts} times within an hour: take them out of the definition if they are not to be put back`,
+    ...record.contested,
+    because: `${because}, ${record.contested.attempts} times within an hour: to keep the changes, remove the fields from the definition`,
   };
 }
 
@@ -102,30 +105,34 @@ interface Reason extends Cause {
 }
 
 /**
- * Why an object has to be applied, as a sentence; undefined when it matches its definition, is a finished Job that the cluster has
- * removed, or can't be observed.
+ * Returns the reason why an object has to be applied. Returns undefined if the object matches its definition, if it is a finished Job that
+ * Kubernetes has deleted, or if its kind can't be listed.
  */
 function whyApply(
   { declaration, at, applied, live, unknown }: ResourceFacts,
   key: ResourceKey,
   revision: string,
 ): Reason | undefined {
-  const known = applied.get(key);
-  if (known?.revision === undefined) return { because: 'it is new' };
-  if (known.revision !== revision) return { because: 'its definition changed' };
+  const record = applied.get(key);
+  if (record?.revision === undefined) return { because: 'it is new' };
+  if (record.revision !== revision) return { because: 'its definition changed' };
   const { group, kind, name } = nameOf(key);
   if (unknown.has(`${group}/${kind}`)) return undefined;
-  const { namespace } = known;
+  const { namespace } = record;
   const seen = live.get(keyOf({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
-  if (seen === undefined) return known.passing ? undefined : { because: 'it is missing' };
-  if (seen.fields !== known.fields)
+  if (seen === undefined) return record.passing ? undefined : { because: 'it is missing' };
+  if (seen.fields !== record.fields)
     return { because: `${seen.lastWriter ?? 'somebody'} changed fields that are ours`, rival: true };
-  const because = whyCertify(declaration, known, at);
+  const because = whyCertificatesOutdated(declaration, record, at);
   return because === undefined ? undefined : { because };
 }
 
-/** Why the CAs or the certificate in the object are not the wanted ones any more. */
-function whyCertify(declaration: ResourceFacts['declaration'], { trusts, certificate }: AppliedResource, at: string) {
+/** Returns the reason why the object's CA bundle or certificate must be replaced, if there is one. */
+function whyCertificatesOutdated(
+  declaration: ResourceFacts['declaration'],
+  { trusts, certificate }: AppliedResource,
+  at: string,
+) {
   if (trusts !== undefined && trusts !== trustedNames(declaration))
     return 'its webhooks trust other CAs than they should';
   if (certificate === undefined) return undefined;
@@ -135,7 +142,8 @@ function whyCertify(declaration: ResourceFacts['declaration'], { trusts, certifi
 }
 
 /**
- * Names of the issuers that webhooks trust, as one string. The string changes whenever the CAs change, because names are never used twice.
+ * Names of the issuers that webhooks trust, as one string. The string changes whenever the CAs change, because an issuer name is never
+ * reused.
  */
 export function trustedNames({ trust }: Pick<Declaration, 'trust'>): string {
   return trustedIssuers(trust, 'kubernetes-webhook')?.join(',') ?? 'first';

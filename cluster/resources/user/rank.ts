@@ -1,7 +1,9 @@
 import { nameOf, type ResourceKey } from './resource-key.ts';
 import { isKubernetesOwn } from './scope.ts';
 
-/** Kinds that others depend on come first. Kinds on one line are applied at the same time. CKE and Helm use almost the same order. */
+/**
+ * Kinds that others depend on come first. Kinds on one line are applied at the same time. Cybozu's CKE and Helm use almost the same order.
+ */
 const order: readonly (readonly string[])[] = [
   ['Namespace'],
   ['CustomResourceDefinition'],
@@ -29,7 +31,10 @@ const policies = ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding
 
 const [workloadRank, otherRank, lastRank] = [order.length, order.length + 1, order.length + 2];
 
-/** When an object is applied: lower ranks before higher ones. Custom resources come after workloads: their operators may check them. */
+/**
+ * Returns the object's rank; lower ranks are applied first. Custom resources come after workloads, because the Kubernetes operator that
+ * validates them may be one of those workloads.
+ */
 export function rankOf(key: ResourceKey): number {
   const { group, kind } = nameOf(key);
   if (!isKubernetesOwn(group)) return otherRank;
@@ -39,15 +44,15 @@ export function rankOf(key: ResourceKey): number {
   return found === -1 ? otherRank : found;
 }
 
-/** By rank, then by key: the same order each time. */
+/** Sorts by rank and then by key, so that the order is deterministic. */
 export function inRankOrder(keys: readonly ResourceKey[]): ResourceKey[] {
   return keys.toSorted((a, b) => rankOf(a) - rankOf(b) || (a < b ? -1 : 1));
 }
 
-/** Whether the object creates pods. Such an object is not applied until the cluster has nodes to spread the pods over. */
+/** Whether the object creates pods. Such an object is not applied until enough nodes are Ready to spread its pods. */
 export const isWorkload = (key: ResourceKey): boolean => rankOf(key) === workloadRank;
 
-/** Whether deleting the object also deletes what others have created in it, so that the deletion needs approval. */
+/** Whether deleting the object also deletes other objects or data, such as the contents of a Namespace. Such a deletion needs approval. */
 export function takesMoreAlong(key: ResourceKey): boolean {
   const { group, kind } = nameOf(key);
   return isKubernetesOwn(group) && ['CustomResourceDefinition', 'Namespace', 'PersistentVolumeClaim'].includes(kind);

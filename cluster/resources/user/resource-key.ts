@@ -1,6 +1,6 @@
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
-/** Name of a user's object, whatever its API version. */
+/** Identifies a user-defined object, independently of its API version. */
 export interface ResourceName {
   /** Empty for the core API. */
   group: string;
@@ -38,7 +38,7 @@ export function nameOf(key: ResourceKey): ResourceName {
   return { group: group === none ? '' : group, kind, name, ...(namespace !== none && { namespace }) };
 }
 
-/** For people: `Deployment web/api`, `Widget.example.com default/a`, `Namespace web`. */
+/** Formats a key for messages, e.g. `Deployment web/api`, `Widget.example.com default/a` or `Namespace web`. */
 export function describeResource(key: ResourceKey): string {
   const { group, kind, namespace, name } = nameOf(key);
   const plain = !group.includes('.') || group.endsWith('.k8s.io');

@@ -30,10 +30,10 @@ const clusterScoped: Record<string, readonly string[]> = {
   policy: [],
 };
 
-/** Whether an API group belongs to Kubernetes itself; groups of other projects have similar names. */
+/** Whether an API group is built into Kubernetes. The group's suffix is no proof, because other projects use similar group names. */
 export const isKubernetesOwn = (group: string): boolean => group in clusterScoped;
 
-/** Whether a kind of Kubernetes itself is namespaced; undefined for other kinds, whose scope only the API server knows. */
+/** Whether a built-in kind is namespaced. Returns undefined for other kinds, because only the API server knows their scope. */
 export function isNamespaced({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>): boolean | undefined {
   const kinds = clusterScoped[groupOf(apiVersion)];
   return kinds === undefined ? undefined : !kinds.includes(kind);

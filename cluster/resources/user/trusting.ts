@@ -2,28 +2,31 @@ import { isObject, overlay } from '../../components/component-config.ts';
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
-/** Annotation of an object whose servers have certificates from our webhook CA. That CA is injected into the object. */
+/**
+ * Annotation that requests injection of our webhook CA into the object's `caBundle` fields. Users set it when the object refers to servers
+ * with certificates from that CA.
+ */
 const injectAnnotation = 'cke.cybozu.com/inject-cacert';
 
 type JsonObject = { [field: string]: Json };
 
-type Trusting = (object: KubernetesObject, caBundle: string) => KubernetesObject;
+type CaBundleSetter = (object: KubernetesObject, caBundle: string) => KubernetesObject;
 
 /** Kinds that make API servers call another server, such as a webhook. Each maps to the function that sets its `caBundle`. */
-const places: Readonly<Record<string, Trusting>> = {
+const caBundleSetters: Readonly<Record<string, CaBundleSetter>> = {
   ValidatingWebhookConfiguration: webhooksTrusting,
   MutatingWebhookConfiguration: webhooksTrusting,
   APIService: (object, caBundle) => specWith(object, { caBundle }),
   CustomResourceDefinition: conversionTrusting,
 };
 
-/** Whether our webhook CA is injected into the object. */
+/** Whether the object requests injection of our webhook CA, and its kind supports that. */
 export const wantsAuthority = ({ kind, metadata }: KubernetesObject): boolean =>
-  Object.hasOwn(places, kind) && metadata.annotations?.[injectAnnotation] === 'true';
+  Object.hasOwn(caBundleSetters, kind) && metadata.annotations?.[injectAnnotation] === 'true';
 
-/** The object with this CA (base64 of PEM) in every `caBundle` field that its kind has. */
+/** Returns the object with every `caBundle` field set to the given value (base64-encoded PEM). */
 export function trusting(object: KubernetesObject, caBundle: string): KubernetesObject {
-  return places[object.kind]?.(object, caBundle) ?? object;
+  return caBundleSetters[object.kind]?.(object, caBundle) ?? object;
 }
 
 function webhooksTrusting(object: KubernetesObject, caBundle: string): KubernetesObject {
@@ -33,7 +36,7 @@ function webhooksTrusting(object: KubernetesObject, caBundle: string): Kubernete
   return { ...object, webhooks: webhooks.map(withAuthority) };
 }
 
-/** A conversion without a webhook has no place for a CA. */
+/** Leaves a CRD without a conversion webhook unchanged, because it has no `caBundle` field. */
 function conversionTrusting(object: KubernetesObject, caBundle: string): KubernetesObject {
   const { conversion } = specOf(object);
   if (!isObject(conversion) || !isObject(conversion['webhook'])) return object;
