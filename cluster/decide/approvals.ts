@@ -8,7 +8,7 @@ import { placements, type Facts } from './facts.ts';
 import { startTarget } from './placement.ts';
 import { risksOf, type Risk } from './risk.ts';
 
-/** The steps that may be done now, the questions that wait for approval, and the rejected ones. */
+/** The result of the approval check: steps that may run now, approval requests that are still open, and blockers for rejected requests. */
 export interface Asked {
   steps: Step[];
   pending: PendingApproval[];
@@ -21,19 +21,19 @@ type Answer =
   | { answer: 'no'; blocker: Blocker };
 
 /**
- * Takes the targets that need approval out of the steps; all other targets stay in the plan (D-17). Each remaining step is annotated with
- * its risk and with the approvals that allow it.
+ * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17). Each remaining step is annotated
+ * with its risk and with the approvals that allow it.
  */
 export function askForApproval(facts: Facts, steps: Step[]): Asked {
   const all = steps.map((step) => askForStep(facts, step));
   return {
     steps: all.flatMap((asked) => asked.steps),
-    pending: merged(all.flatMap((asked) => asked.pending)),
+    pending: mergeRequests(all.flatMap((asked) => asked.pending)),
     blockers: all.flatMap((asked) => asked.blockers),
   };
 }
 
-/** Whether at least one target of a step needs an approval that it doesn't have. */
+/** Whether at least one target of a step lacks a required approval. */
 export function lacksApproval(facts: Facts, step: Step): boolean {
   const { pending, blockers } = askForStep(facts, step);
   return pending.length + blockers.length > 0;
@@ -44,7 +44,7 @@ function askForStep(facts: Facts, step: Step): Asked {
   const answers = targets.map((target) => ({ target, ...answerFor(facts, step, target) }));
   const risky = answers.some((one) => one.answer !== 'yes' || one.risk !== undefined);
   return {
-    steps: risky ? [...allowedParts(step, answers), ...startedMeanwhile(facts, step, answers)] : [step],
+    steps: risky ? [...allowedParts(step, answers), ...startWithOldSpec(facts, step, answers)] : [step],
     pending: answers.flatMap((one) => (one.answer === 'open' ? one.questions : [])),
     blockers: answers.flatMap((one) => (one.answer === 'no' ? [one.blocker] : [])),
   };
@@ -63,7 +63,7 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
   const questions = required.map((one) => question(one, target, fingerprintOf({ ...one.subject, revision }), revision));
   for (const one of questions) {
     const found = stateOf(one.fingerprint);
-    if (found.state === 'rejected') return { answer: 'no', blocker: rejected(one, found) };
+    if (found.state === 'rejected') return { answer: 'no', blocker: rejectionBlocker(one, found) };
   }
   const open = questions.filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
   if (open.length > 0) return { answer: 'open', questions: open };
@@ -88,8 +88,8 @@ export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): 
 }
 
 /**
- * The open question whether the approval policy may be weakened; empty when the declared policy is not weaker, or the question was
- * answered.
+ * Returns the open request to approve a weaker approval policy. The list is empty if the declared policy is not weaker, or if the request
+ * was already answered.
  */
 export function openPolicyChange(facts: Facts): PendingApproval[] {
   const change = policyChange(facts);
@@ -118,7 +118,7 @@ function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declara
   return { ...subject, fingerprint: fingerprintOf(subject), risk, because, nodes: [] };
 }
 
-/** The requirements of a policy, worded as in the question about weakening it. */
+/** Lists the requirements of a policy. The request to approve a weaker policy names the dropped requirements with these strings. */
 export const demands = ({ required_for: reasons, by_another_person: byAnother }: ApprovalPolicy): string[] => [
   ...reasons,
   ...(byAnother === true ? ['another person'] : []),
@@ -134,17 +134,17 @@ function question(
   return askedBy === undefined ? asked : { ...asked, askedBy };
 }
 
-function rejected(one: PendingApproval, { by, reason }: { by: string; reason?: string }): Blocker {
+function rejectionBlocker(one: PendingApproval, { by, reason }: { by: string; reason?: string }): Blocker {
   const why = reason === undefined ? '' : `: ${reason}`;
   return {
     gate: 'approval-rejected',
     code: 'ApprovalRefused',
     because: `${describeSubject(one)} was rejected by ${by}${why}`,
-    fix: 'take the change out of the declaration, or ask again by applying another revision of it (a changed comment is enough)',
+    fix: 'remove the change from the declaration, or apply a new revision to request approval again (changing a comment is enough)',
   };
 }
 
-/** Keeps only the allowed targets, and splits the step: one step for each combination of risk and approvals. */
+/** Keeps only the allowed targets of a step, and returns one step for each combination of risk and approvals. */
 function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Step[] {
   const yes = answers.filter((one) => one.answer === 'yes');
   const groups = Object.values(Object.groupBy(yes, ({ risk, approvals }) => `${risk} ${approvals.join()}`));
@@ -163,10 +163,10 @@ function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Ste
 }
 
 /**
- * While the replacement of a stopped container waits for approval, the container is started with its old spec: an unanswered question must
- * not cause an outage.
+ * While the replacement of a stopped container waits for approval, the container is started with its old spec: an unanswered approval
+ * request must not cause an outage.
  */
-function startedMeanwhile(facts: Facts, step: Step, answers: (Answer & { target: Target })[]): Step[] {
+function startWithOldSpec(facts: Facts, step: Step, answers: (Answer & { target: Target })[]): Step[] {
   const component = step.kind === 'restart-etcd-member' ? 'etcd' : step.kind === 'run-component' && step.component;
   if (!component) return [];
   const waiting = answers.flatMap(({ answer, target: { node } }) => (answer === 'yes' ? [] : [node]));
@@ -180,8 +180,8 @@ function startedMeanwhile(facts: Facts, step: Step, answers: (Answer & { target:
     : [{ kind: 'start-component', component, targets: stopped.map(startTarget), disruption: 'none' }];
 }
 
-/** The same question about several nodes is asked once. */
-function merged(questions: PendingApproval[]): PendingApproval[] {
+/** Merges approval requests that differ only in their nodes, so that a person has to answer only once. */
+function mergeRequests(questions: PendingApproval[]): PendingApproval[] {
   if (questions.length === 0) return [];
   const groups = Object.values(Object.groupBy(questions, ({ fingerprint }) => fingerprint));
   return groups.flatMap((group = []) => {

@@ -5,17 +5,19 @@ import type { Declaration } from '../declaration/declaration.ts';
 import { demands } from './approvals.ts';
 import { productOf } from './risk.ts';
 
-type Part = (declaration: Declaration) => unknown;
+type PartSelector = (declaration: Declaration) => unknown;
 
-/** A placeholder: any membership will do, since only the declared settings are compared. */
+/**
+ * A placeholder for the etcd membership that `componentSpec` needs. Its value is irrelevant, since only declared settings are compared.
+ */
 const membership = { start: 'settled', directory: '' } as const;
 
 /**
- * The parts of a declaration that can lead to a question for approval. Whoever last changed one of these parts counts as the person who
- * requested the step. So other people may change everything else while the question waits. Pure.
+ * Returns selectors for the parts of a declaration that can cause the given approval request. The person who last changed one of these
+ * parts counts as the requester. Other people can therefore edit the rest of the declaration without becoming requesters. Pure.
  */
-export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[] {
-  const onNode = (part: (declaration: Declaration, node: Declaration['nodes'][number]) => unknown): Part[] => [
+export function partsAskedAbout({ kind, target, from }: ApprovalSubject): PartSelector[] {
+  const onNode = (part: (declaration: Declaration, node: Declaration['nodes'][number]) => unknown): PartSelector[] => [
     (declaration) => declaration.nodes.filter(({ name }) => name === target).map((node) => part(declaration, node)),
   ];
   const specOf = (component: Component) =>
@@ -28,7 +30,7 @@ export function partsAskedAbout({ kind, target, from }: ApprovalSubject): Part[]
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':
       return [({ images }) => Object.entries(images).filter(([image]) => productOf(image) === target)];
-    // Outages happen only if there is a single API server, or too few etcd members.
+    // These two steps need approval only when they cause an outage: with a single API server, or with too few etcd members.
     case 'run-component':
       return specOf('kube-apiserver');
     case 'restart-etcd-member':

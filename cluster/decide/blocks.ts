@@ -1,11 +1,14 @@
 import type { Facts, Placement } from './facts.ts';
 import type { RolloutLimits } from './rollout.ts';
 
-/** Says why a component on a node has to wait; undefined when it need not. `decide.ts` lists the blocks of each component. */
+/**
+ * A check that returns why a component on a node has to wait, or undefined if the component may proceed. `decide.ts` lists the blocks of
+ * each component.
+ */
 export type Block = (facts: Facts) => (one: Placement) => string | undefined;
 
 export interface Blocks {
-  /** Blocks that keep the new spec from being deployed on a node, even if nothing runs there. */
+  /** Blocks that keep the new spec from being deployed on a node, even if the component is not running there. */
   newSpec: Block[];
   /** Blocks that keep a running container from being replaced. */
   replacement: Block[];
@@ -20,7 +23,7 @@ export function firstReason(facts: Facts, blocks: Block[]): ReturnType<Block> {
   };
 }
 
-/** The blocks as `rollOut` takes them. */
+/** Converts blocks to the limits that `rollOut` takes. */
 export function limitsOf(facts: Facts, { newSpec, replacement }: Blocks): Omit<RolloutLimits, 'atOnce'> {
   return { blockNewSpec: firstReason(facts, newSpec), blockReplacement: firstReason(facts, replacement) };
 }

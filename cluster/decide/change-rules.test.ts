@@ -99,7 +99,7 @@ describe('may all control planes be replaced at once when their machines are los
 
   test.each([
     ['etcd has its quorum', judge(three, seen(three)), 'etcd has its quorum'],
-    ['one of them answers', judge(three, gone, ['cp-2']), 'cp-2 answers'],
+    ['one of them answers', judge(three, gone, ['cp-2']), 'cp-2 is still reachable'],
     ['one that leaves was not named', judge(['cp-1', 'cp-2'], gone), 'if cp-3 is gone, add it to --lost'],
   ])('no: %s', (_, problems, hint) => {
     expect(problems).toMatchObject([{ code: 'control-plane-margin', hint: expect.stringContaining(hint) }]);

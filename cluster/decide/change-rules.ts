@@ -31,8 +31,8 @@ export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange):
   const voters = etcd.members.filter(({ role }) => role === 'voter');
   return [
     ...marginProblems(voters, names),
-    ...singleProblems(voters, after),
-    ...exchangedMeanwhile({ accepted, wished }, voters),
+    ...singleMemberProblems(voters, after),
+    ...currentMajorityProblems({ accepted, wished }, voters),
   ];
 }
 
@@ -45,8 +45,9 @@ interface LostMachines {
 }
 
 /**
- * Allows replacing all control planes at once, if nothing is left to protect (D-04): etcd has no quorum, a person says that the machines
- * are gone, and none of them answers. etcd is then restored onto the new control planes.
+ * Checks a change that declares control planes lost. All control planes may be replaced at once if no data is left to protect (D-04): etcd
+ * has no quorum, a person confirms that the machines are gone, and none of the machines responds. etcd is then restored onto the new
+ * control planes.
  */
 export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines): Problem[] {
   const names = lost.join(', ');
@@ -57,7 +58,7 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
   const others = controlPlaneNames(accepted).filter((name) => !after.includes(name) && !lost.includes(name));
   return [
     ...answering.flatMap(({ name }) =>
-      refusal(`${name} given up as lost`, 'a machine that is gone', `${name} answers`),
+      refusal(`${name} given up as lost`, 'a machine that is gone', `${name} is still reachable`),
     ),
     ...others.flatMap((name) =>
       refusal(`${name} would leave`, 'the name of each machine that is gone', `if ${name} is gone, add it to --lost`),
@@ -66,10 +67,10 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 }
 
 /**
- * Checks D-04 against the present members of etcd: several accepted changes that are not carried out yet could together replace all
- * members. Problems that follow from the two declarations alone are reported elsewhere.
+ * Checks that a majority of the current etcd members stays (D-04). Earlier changes may be accepted but not carried out yet, and together
+ * with this change they could replace all members. Violations that are visible from the two declarations alone are reported elsewhere.
  */
-function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
+function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
   const after = controlPlaneNames(wished);
   return tooFewStayProblems({
@@ -80,7 +81,10 @@ function exchangedMeanwhile({ accepted, wished }: Omit<ObservedChange, 'etcd'>, 
   });
 }
 
-/** D-05: a member in sync may not leave while a member that stays is out of sync, since etcd could not tolerate another failure. */
+/**
+ * D-05: a member that is in sync must not be removed while a remaining member is out of sync, because etcd could not tolerate another
+ * failure.
+ */
 function marginProblems(voters: Members, leaving: string[]): Problem[] {
   const down = voters.filter(({ node, sync }) => sync !== 'synced' && !leaving.includes(node));
   const healthy = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
@@ -99,10 +103,10 @@ function marginProblems(voters: Members, leaving: string[]): Problem[] {
 }
 
 /**
- * A cluster that shrinks to one member has two members on the way, and then any failure stops writes. So all members have to be in sync
- * first.
+ * A cluster that shrinks to one member temporarily has two members, and at that size any failure stops writes. All members therefore have
+ * to be in sync before the cluster shrinks.
  */
-function singleProblems(voters: Members, after: string[]): Problem[] {
+function singleMemberProblems(voters: Members, after: string[]): Problem[] {
   if (after.length !== 1 || voters.length < 2) return [];
   const down = voters.filter(({ sync }) => sync !== 'synced');
   if (down.length === 0) return [];

@@ -3,22 +3,22 @@ import type { Step } from '../steps/step.ts';
 import type { Facts } from './facts.ts';
 
 /**
- * Lets only one step at a time disturb the control plane (A-03, E-06), in this order: etcd-rivers, an etcd member, an API server, a whole
- * machine. The other steps are planned again in a later round.
+ * Keeps only one of the steps that disrupt the control plane (A-03, E-06). The order of priority is: etcd-rivers (the local proxy to
+ * etcd), an etcd member, an API server, a whole machine. The dropped steps are planned again in a later round.
  */
 export function withoutClashes(facts: Facts, steps: Step[]): Step[] {
   const first = steps
-    .filter((step) => turnOf(facts, step) !== undefined)
-    .toSorted((a, b) => turn(facts, a) - turn(facts, b))[0];
-  return steps.filter((step) => turnOf(facts, step) === undefined || step === first);
+    .filter((step) => rankOf(facts, step) !== undefined)
+    .toSorted((a, b) => sortKey(facts, a) - sortKey(facts, b))[0];
+  return steps.filter((step) => rankOf(facts, step) === undefined || step === first);
 }
 
-/** Whether a step disturbs the control plane or changes etcd's members. Such steps run one at a time. */
-export const takesFromControlPlane = (facts: Facts, step: Step): boolean => turnOf(facts, step) !== undefined;
+/** Whether a step disrupts the control plane or changes etcd's members. Such steps run one at a time. */
+export const takesFromControlPlane = (facts: Facts, step: Step): boolean => rankOf(facts, step) !== undefined;
 
-const turn = (facts: Facts, step: Step): number => turnOf(facts, step) ?? Infinity;
+const sortKey = (facts: Facts, step: Step): number => rankOf(facts, step) ?? Infinity;
 
-/** These steps disturb nothing, but etcd tolerates only one change at a time (E-06). */
+/** These steps cause no disruption, but etcd tolerates only one change at a time (E-06). */
 const membershipChanges: readonly Step['kind'][] = [
   'add-etcd-member',
   'settle-etcd-member',
@@ -26,8 +26,8 @@ const membershipChanges: readonly Step['kind'][] = [
   'remove-etcd-member',
 ];
 
-/** Rank of a step, lowest first; undefined for steps that don't disturb the control plane. */
-function turnOf({ declaration }: Facts, step: Step): number | undefined {
+/** The rank of a step; the lowest rank runs first. Undefined for steps that don't disrupt the control plane. */
+function rankOf({ declaration }: Facts, step: Step): number | undefined {
   if (membershipChanges.includes(step.kind)) return 1;
   if (step.disruption === 'none' || step.disruption === 'reload') return undefined;
   if (step.kind === 'reboot-node' || step.kind === 'repair-machine')

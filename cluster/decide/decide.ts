@@ -37,30 +37,32 @@ import { unexpectedComponents } from './unexpected-components.ts';
 import { untilDrained } from './upgrade-drains.ts';
 
 /*
- * The policy, in the order of work. Every rule is asked in every round, and the steps that they plan run side by side: a step that has to
- * wait is planned in a later round. `newSpec` lists what keeps a component's new spec off a node, `replacement` what keeps a running
- * container from being replaced, `recovery` what keeps a failing API server from being replaced. Beyond that, `rollOut` gives each new
- * spec to one node first, and to others once it is healthy there.
+ * This file lists the planning rules in the order in which their work is done. Every rule is evaluated in every round, and the planned
+ * steps run concurrently. A step that has to wait is planned in a later round.
+ *
+ * A component's rule takes lists of conditions that delay its rollout. Conditions in `newSpec` keep the new spec from being deployed on a
+ * node. Conditions in `replacement` keep a running container from being replaced. Conditions in `recovery` keep a failing API server from
+ * being replaced. In addition, `rollOut` deploys each new spec to one node first, and continues once the component is healthy there.
  */
 
-/** No component is newer than an API server (S-02), and API servers are replaced first (S-03). */
+/** No component may be newer than an API server (S-02), and API servers are replaced first (S-03). */
 const afterApiServers: Blocks = { newSpec: [untilApiServersAreUpgraded], replacement: [untilApiServersAreDone] };
 const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAreDone, untilOthersRun] };
 
 const beforeEtcd: Rules<BeforeEtcd> = {
-  // 1. Report nodes that can't be reached: `converged` must not hide them.
+  // 1. Report nodes that can't be reached, so that the cluster is not reported as converged.
   reachability,
-  // 2. Check new nodes, and give them their images and the file container. Nothing else touches a node before that.
+  // 2. Check new nodes, pull their images, and create the helper container that writes files. No other step touches a node before that.
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
   rivers: rollOutRivers,
-  // 4. Run etcd-rivers, on one control plane at a time: its API server loses etcd meanwhile (A-02).
+  // 4. Run etcd-rivers, on one control plane at a time: during the restart, the local API server cannot reach etcd (A-02).
   'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileItMayRecover], replacement: [untilOtherApiServersServe] }),
-  // 5. Run the KMS plugin, one at a time, before the API servers that ask it for the keys of Secrets.
+  // 5. Run the KMS plugin, on one node at a time. It comes before the API servers, which need it to encrypt and decrypt Secrets.
   'vault-kms': kmsPlugins,
-  // 6. Renew certificates that need no restart: an expired one may be why etcd or an API server does not serve.
+  // 6. Renew certificates that need no restart: an expired certificate may be the reason why etcd or an API server is unhealthy.
   renewals,
-  // 7. Stop containers that a node should not run; an API server only while all declared ones serve (A-01).
+  // 7. Stop containers that a node should not run. Stop an API server only while all declared API servers are healthy (A-01).
   unexpectedComponents,
   // 8. Report when Secrets are not encrypted as declared.
   secretsEncryption,
@@ -70,7 +72,8 @@ const beforeEtcd: Rules<BeforeEtcd> = {
 // 10. `departures`: drain and clean nodes that have left the declaration.
 
 const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
-  // 11. Run API servers, one at a time: each is withdrawn from the endpoints first, and stopped only while all others serve (A-01, A-02).
+  // 11. Run API servers, one at a time. Each is removed from the Service endpoints first, and is stopped only while all others are healthy
+  //     (A-01, A-02).
   'kube-apiserver': apiServers({
     newSpec: [untilKmsPluginServes],
     replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld],
@@ -79,17 +82,18 @@ const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
   kubernetesObservability,
   firstApiServer,
-  // 13. Once an API server serves, run controller manager and scheduler. One instance of each holds the lease (A-04).
+  // 13. Once an API server is healthy, run controller manager and scheduler. One instance of each holds the lease (A-04).
   'kube-controller-manager': leaderElected('kube-controller-manager', oneAtATime),
   'kube-scheduler': leaderElected('kube-scheduler', oneAtATime),
-  // 14. Once an API server serves, run kubelet and kube-proxy. Where it is declared, a node is drained before its kubelet is upgraded.
+  // 14. Once an API server is healthy, run kubelet and kube-proxy. If the declaration requests it, drain a node before upgrading its
+  //     kubelet.
   kubelet: kubelets({
     ...afterApiServers,
     drain: [untilApiServersAreDone],
     replacement: [untilApiServersAreDone, untilDrained],
   }),
   'kube-proxy': kubeProxies(afterApiServers),
-  // 15. Apply built-in objects, the addresses of etcd and the objects of users, and sign approved certificate requests.
+  // 15. Apply built-in objects, the etcd endpoints and user-defined objects. Sign approved certificate requests.
   kubernetesObjects,
   etcdEndpoints,
   userResources,
@@ -97,34 +101,34 @@ const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 16. Label and taint Node objects, and install the CNI configuration, which needs the node's pod CIDR.
   nodeAttributes,
   cniConfigurations,
-  // 17. Report nodes that are not Ready, and a cluster DNS that does not serve.
+  // 17. Report nodes that are not Ready, and report when cluster DNS is not working.
   readiness,
   dnsServes,
 };
 
-/** Plans the next steps: pure, synchronous, total, and the only place that does. */
+/** Plans the next steps. No other function plans steps. It is pure and synchronous, and returns a plan for every input. */
 export function decide(given: Facts): Plan {
-  // `setAside` is indexed by its identity, and the caller may add to its own list between decisions.
+  // Copy `setAside` (the failed steps): lookups are cached by array identity, and the caller may append to its array between decisions.
   const facts: Facts = { ...given, setAside: [...given.setAside], looked: new Map() };
   const etcd = decideEtcd(facts);
   const leaving = departures(facts);
   const work = combine([
-    ...ask(beforeEtcd, facts),
+    ...evaluate(beforeEtcd, facts),
     etcd,
     leaving,
-    ...(etcd.serves === 'yes' ? ask(onceEtcdServes, facts) : []),
+    ...(etcd.serves === 'yes' ? evaluate(onceEtcdServes, facts) : []),
   ]);
   // 18. Repair a machine once all other steps on it are done, or have failed.
   const repairing = repairs(facts, withoutSetAside(facts, work.steps));
   // 19. Begin requested reboots once nothing else can be done.
   const rebooting = reboots(facts, [...work.steps, ...repairing.steps]);
   const all = combine([work, repairing, rebooting]);
-  // 20. Take out steps that have failed in this operation, and steps on paused nodes.
+  // 20. Drop steps that have failed in this operation, and steps on paused nodes.
   const spared = withoutLeased(facts, withoutSetAside(facts, all.steps));
-  // 21. Take out steps that need an approval, and ask for it.
+  // 21. Drop steps that still need approval, and request that approval.
   const asked = askForApproval(facts, spared.steps);
   return planOf(facts, {
-    // 22. Keep only one of the steps that disturb the control plane.
+    // 22. Keep only one of the steps that disrupt the control plane.
     steps: withoutClashes(facts, asked.steps),
     found: all,
     blockers: asked.blockers,
@@ -140,11 +144,11 @@ export function decide(given: Facts): Plan {
   });
 }
 
-/** Components that run before etcd serves. */
+/** Components that run before etcd is available. */
 type BeforeEtcd = 'rivers' | 'etcd-rivers' | 'vault-kms';
 
-/** Rules by their names; each of these components needs one. */
+/** Rules by name. The type requires a rule for each component in `Of`. */
 type Rules<Of extends Component> = Record<Of, PhaseRule> & Record<string, PhaseRule>;
 
-const ask = (rules: Record<string, PhaseRule>, facts: Facts): Contribution[] =>
+const evaluate = (rules: Record<string, PhaseRule>, facts: Facts): Contribution[] =>
   Object.values(rules).map((rule) => rule(facts));

@@ -98,7 +98,7 @@ describe('a node that has left the declaration', () => {
     const late = left({ pods, refused: pods, since, at: '2025-12-31T23:59:20Z' });
     expect(onWorker(late)).toEqual(['drain-node worker-2 (drain)']);
     expect(decide(late).blockers.map(({ because }) => because)).toEqual([
-      expect.stringMatching(/not drained after 1200 of 600 s: 1 pods? .*default\/echo-1/),
+      expect.stringMatching(/not drained after 1200 s \(the limit is 600 s\): 1 pods? .*default\/echo-1/),
     ]);
   });
 

@@ -12,7 +12,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 /** Seconds between two attempts to evict the remaining pods. */
 const evictionPauseSeconds = 5;
 
-/** Seconds between two attempts to evict once the drain has exceeded its time limit. Such a drain is reported, and goes on. */
+/** Seconds between two eviction attempts once the drain has exceeded its time limit. An overdue drain is reported, but continues. */
 const latePauseSeconds = 30;
 
 /** Seconds that a drain may take, as set in the declaration's `reboot` or `repair` section. */
@@ -21,17 +21,17 @@ export function drainSeconds(limits: EvictionLimits | undefined): number {
 }
 
 /** Seconds after which Kubernetes itself evicts the pods of a node that is not Ready (the default tolerations of every pod). */
-const givenUpSeconds = 300;
+const notReadyTolerationSeconds = 300;
 
-/** Whether a node was prepared once and is not declared any more. */
+/** Whether a node was set up for this cluster and has since been removed from the declaration. */
 export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: string): boolean {
   return observation.departing?.[node] !== undefined;
 }
 
 /**
  * Removes nodes that have left the declaration: drains them (respecting PodDisruptionBudgets), removes everything that this program
- * installed, and deletes their records. For an unreachable node, only the Node object is deleted. The machine is cleaned once it can be
- * reached, and blocks nothing meanwhile.
+ * installed, and deletes their records. For an unreachable node, only the Node object is deleted. Its machine is cleaned up once it is
+ * reachable again, and blocks no other work until then.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
   const found = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
@@ -78,13 +78,13 @@ function departure(facts: Facts, name: string, { seen }: DepartingNode): Stage {
   if (live) return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
   return {
     kind: 'note',
-    note: `${name} has left and can't be reached (${whyUnseen(seen)}): its containers and files are removed as soon as it can be reached`,
+    note: `${name} has left and can't be reached (${whyUnseen(seen)}): its containers and files will be removed once it is reachable`,
   };
 }
 
 /**
- * Whether a drain can succeed. A kubelet that is down for a moment terminates its pods when it is back. A kubelet that is gone for good,
- * or whose machine is off, never does.
+ * Whether a drain can succeed. A kubelet that is only briefly down terminates the evicted pods when it comes back. If the kubelet is
+ * permanently down or its machine is off, the pods are never terminated.
  */
 export function mayBeDrained(
   { at }: Observation,
@@ -93,11 +93,11 @@ export function mayBeDrained(
 ): boolean {
   if (live.ready === 'true') return true;
   if (seen?.state !== 'observed') return false;
-  return live.readySince !== undefined && secondsBetween(live.readySince, at) <= givenUpSeconds;
+  return live.readySince !== undefined && secondsBetween(live.readySince, at) <= notReadyTolerationSeconds;
 }
 
 /**
- * W-08: nothing is removed from a node while its etcd member is in the member list, or until the member's data directory has been moved to
+ * W-08: nothing is removed from a node until its etcd member has left the member list and the member's data directory has been moved to
  * the trash.
  */
 function whyEtcdStays({ records }: Observation, name: string): string | undefined {
@@ -120,7 +120,7 @@ export function drain(
   if (pods.length === 0) return undefined;
   const spent = secondsBetween(record.since, at);
   const limit = drainSeconds(limits);
-  const late = spent > limit ? [tooLong({ facts, name, pods, record, spent, limit })] : [];
+  const late = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
   const pause = Math.max(late.length > 0 ? latePauseSeconds : evictionPauseSeconds, limits?.evict_interval ?? 0);
   if (secondsBetween(record.at, at) >= pause)
     return { kind: 'drain-node', target: { node: name, because: left }, blockers: late };
@@ -130,11 +130,11 @@ export function drain(
 }
 
 function reasonOf({ refused }: DrainRecord, pod: string, node: string): string {
-  const said = refused.find((one) => one.pod === pod);
-  return said ? `not evicted from ${node} yet: ${said.because}` : `it is terminating on ${node}`;
+  const refusal = refused.find((one) => one.pod === pod);
+  return refusal ? `not evicted from ${node} yet: ${refusal.because}` : `it is terminating on ${node}`;
 }
 
-interface Late {
+interface OverdueDrain {
   facts: Facts;
   name: string;
   pods: string[];
@@ -143,20 +143,22 @@ interface Late {
   limit: number;
 }
 
-function tooLong({ facts, name, pods, record, spent, limit }: Late): Blocker {
+function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: OverdueDrain): Blocker {
   const each = pods.slice(0, 5).map((pod) => `${pod}: ${reasonOf(record, pod, name)}`);
   return {
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
-    because: `${name} is not drained after ${spent} of ${limit} s: ${pods.length} pods are left (${each.join('; ')})`,
-    fix: `make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod)${isDeparted(facts, name) ? `, or declare ${name} again` : ''}`,
+    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${pods.length} pods are left (${each.join('; ')})`,
+    fix:
+      'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
+      (isDeparted(facts, name) ? `, or declare ${name} again` : ''),
   };
 }
 
 function held(node: string, because: string): Stage {
   return {
     kind: 'held',
-    held: [{ gate: 'departure', node, component: 'kubelet', because: `${node} leaves: ${because}` }],
+    held: [{ gate: 'departure', node, component: 'kubelet', because: `${node} is leaving the cluster: ${because}` }],
   };
 }

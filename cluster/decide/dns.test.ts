@@ -49,7 +49,7 @@ test('no pod of it exists yet: it is waited for', () => {
 test.each([
   [
     'admission webhook "pods.example.com" denied the request: no',
-    /^have webhook pods\.example\.com leave kube-system alone/,
+    /^exclude kube-system from webhook pods\.example\.com/,
   ],
   ['pods "node-dns-x" is forbidden: exceeded quota: all', /^raise the ResourceQuota of kube-system/],
 ])('its pods are refused: %s', (because, fix) => {
@@ -80,7 +80,7 @@ test.each<[string, Partial<IdlePod>, RegExp]>([
   const { phase, waits, blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle } });
   expect({ phase, waits }).toEqual({ phase: 'waiting', waits: [] });
   expect(blockers).toMatchObject([{ gate: 'dns-not-serving', code: 'NotHealthy' }]);
-  expect(blockers[0]?.because).toBe(`cluster DNS does not serve: pod cluster-dns-1 on worker-1: ${idle.because}`);
+  expect(blockers[0]?.because).toBe(`cluster DNS is not working: pod cluster-dns-1 on worker-1: ${idle.because}`);
   expect(blockers[0]?.fix).toMatch(fix);
 });
 
@@ -94,7 +94,7 @@ test('a changed Deployment may be the fix: it is applied before a person is told
 test('one node has no cache that serves: its pods resolve nothing', () => {
   const { phase, blockers } = planWith({ nodes: { ready: 5, wanted: 6, idle: pod({ name: 'node-dns-1' }) } });
   expect(phase).toBe('waiting');
-  expect(blockers[0]?.because).toMatch(/^the DNS cache does not serve on every node: pod node-dns-1 on worker-1/);
+  expect(blockers[0]?.because).toMatch(/^the DNS cache is not working on some nodes: pod node-dns-1 on worker-1/);
 });
 
 test('a cache is missing on a node that is down, and nowhere else', () => {

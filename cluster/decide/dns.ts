@@ -6,40 +6,41 @@ import { kubernetesNode } from '../view.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds that DNS may lack a ready pod before a blocker is reported: images have to be pulled first. */
+/** Seconds that DNS may be without a ready pod before a blocker is reported. This allows time for pulling the images. */
 const patienceSeconds = 180;
 
-interface Part {
+interface DnsWorkload {
   name: string;
   trouble: string;
   image: 'coredns' | 'unbound';
   workload: string;
 }
 
-const parts: Record<keyof DnsHealth, Part> = {
+const parts: Record<keyof DnsHealth, DnsWorkload> = {
   cluster: {
     name: 'cluster DNS',
-    trouble: 'cluster DNS does not serve',
+    trouble: 'cluster DNS is not working',
     image: 'coredns',
     workload: 'deployment',
   },
   nodes: {
     name: 'the DNS cache of nodes',
-    trouble: 'the DNS cache does not serve on every node',
+    trouble: 'the DNS cache is not working on some nodes',
     image: 'unbound',
     workload: 'daemonset',
   },
 };
 
 /**
- * A cluster is converged only while its DNS works. One pod of CoreDNS is enough; the cache has to be ready on every node, since pods query
- * only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report them.
+ * A cluster is converged only while its DNS works. One ready CoreDNS pod is enough. The node-local DNS cache has to be ready on every
+ * node, since pods query only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report
+ * them.
  */
 export const dnsServes: PhaseRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.dns === undefined) return nothing;
   const { dns, outdatedObjects } = kubernetes;
-  // Objects that are still to be applied may repair DNS.
+  // Report nothing yet: applying the outdated objects may repair DNS.
   if (outdatedObjects.length > 0) return nothing;
   if (declaration.nodes.every(({ name }) => kubernetesNode(observation, name)?.ready !== 'true')) return nothing;
   const waits: Wait[] = [];
@@ -48,29 +49,33 @@ export const dnsServes: PhaseRule = ({ declaration, observation }) => {
     const { idle } = dns[part];
     if (idle === undefined) continue;
     const { name, trouble } = parts[part];
-    const because = sentence(idle);
+    const because = describeIdlePod(idle);
     if (secondsBetween(idle.since, at) < patienceSeconds) waits.push({ on: name, because, until: 'started' });
     else
       blockers.push({
         gate: 'dns-not-serving',
         code: 'NotHealthy',
         because: `${trouble}: ${because}`,
-        fix: cure(idle, parts[part], declaration.images),
+        fix: fixFor(idle, parts[part], declaration.images),
       });
   }
   return { ...nothing, waits, blockers };
 };
 
-function sentence({ name, node, state, because }: IdlePod): string {
+function describeIdlePod({ name, node, state, because }: IdlePod): string {
   if (state === 'missing') return `a pod of ${name} is missing: ${because}`;
   return `pod ${name}${node === undefined ? '' : ` on ${node}`}: ${because}`;
 }
 
-function cure({ name, node = '', state, because }: IdlePod, { image, workload }: Part, images: Images): string {
+function fixFor(
+  { name, node = '', state, because }: IdlePod,
+  { image, workload }: DnsWorkload,
+  images: Images,
+): string {
   const program = /failed to find plugin "([^"]+)" in path/.exec(because)?.[1];
-  if (program !== undefined) return bringing(program, node, images['cni-plugins']);
+  if (program !== undefined) return missingCniProgramFix(program, node, images['cni-plugins']);
   if (state === 'missing')
-    return `${admitting(because)}, then: kubectl --namespace kube-system rollout restart ${workload} ${name}`;
+    return `${admissionFix(because)}, then: kubectl --namespace kube-system rollout restart ${workload} ${name}`;
   if (state === 'pulling')
     return `make the registry reachable from ${node}, or correct images.${image} in cluster.yaml`;
   if (state === 'running') return `kubectl --namespace kube-system logs ${name} --all-containers`;
@@ -82,17 +87,17 @@ function cure({ name, node = '', state, because }: IdlePod, { image, workload }:
  * Advice on how to install a missing CNI program. The command uses Docker, which every node has; package names differ between
  * distributions.
  */
-function bringing(program: string, node: string, image: string | undefined): string {
+function missingCniProgramFix(program: string, node: string, image: string | undefined): string {
   if (!publishedPrograms.includes(program))
-    return `restart the pod of the network plug-in on ${node}, which brings ${program}`;
+    return `restart the pod of the network plug-in on ${node}, which installs ${program}`;
   if (image === undefined) return `put ${program} into ${cniProgramDirectory} of ${node}`;
   const copy = `cd ${cniProgramDirectory}; for p in *; do [ -e /to/$p ] || cp $p /to/; done`;
   return `on ${node}: docker run --rm --user 0 --security-opt label=disable --volume ${cniProgramDirectory}:/to --entrypoint sh ${image} -c '${copy}'`;
 }
 
-function admitting(because: string): string {
+function admissionFix(because: string): string {
   const webhook = /webhook "([^"]+)"/.exec(because)?.[1];
-  if (webhook !== undefined) return `have webhook ${webhook} leave kube-system alone, or repair it`;
+  if (webhook !== undefined) return `exclude kube-system from webhook ${webhook}, or repair the webhook`;
   if (because.includes('exceeded quota')) return 'raise the ResourceQuota of kube-system';
   return 'remove the policy or admission rule that rejects the pod';
 }

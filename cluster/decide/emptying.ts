@@ -4,7 +4,7 @@ import { drain, drainSeconds } from './departing.ts';
 import type { Facts } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-interface Emptying {
+interface DrainOptions {
   /** The declaration's `reboot` or `repair` section. */
   limits: EvictionLimits | undefined;
   /** Why the machine has to wait even when no pods or volumes are left on it. */
@@ -14,8 +14,11 @@ interface Emptying {
 /** The next step for a node that is drained before its machine is rebooted or repaired. */
 export type NextOfDrain = { next: 'machine' } | { next: 'evict' | 'wait' | 'give up'; because: string };
 
-/** A drain that takes too long is given up, so that the node accepts pods again until the next attempt. */
-export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: Emptying): NextOfDrain {
+/**
+ * Decides how the drain before a reboot or repair continues. A drain that takes too long is abandoned, so that the node accepts pods again
+ * until the next attempt.
+ */
+export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): NextOfDrain {
   const left = drain(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;
   const because =
@@ -32,7 +35,10 @@ export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: Empt
   return left && 'target' in left ? { next: 'evict', because: left.target.because } : { next: 'wait', because };
 }
 
-/** The remaining pods, the first five by name and with the API server's reason for refusing their eviction. */
+/**
+ * Describes the pods that are left on the node. The first five are listed by name, with the API server's reason if it refused the
+ * eviction.
+ */
 function whyNotEmpty({ observation }: Facts, name: string): string | undefined {
   const { kubernetes, records } = observation;
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];

@@ -6,8 +6,8 @@ import type { Blocker } from '../plan.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
 /**
- * Reports when Secrets are not encrypted with the declared provider. API servers are updated, one by one, to match the encryption record.
- * Only a campaign that a person starts changes that record.
+ * Reports when Secrets are not encrypted with the declared provider. API servers follow the stored encryption record, not the declaration,
+ * and are updated one by one when the record changes. The record changes only when a person starts a key change (`secrets rotate-key`).
  */
 export const secretsEncryption: PhaseRule = ({ declaration, observation: { records } }) => {
   const declared = declaration.secrets_encryption?.provider;
@@ -24,7 +24,7 @@ export const secretsEncryption: PhaseRule = ({ declaration, observation: { recor
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Open questions whether a change of the key for Secrets may go on without API servers that can't be observed. */
+/** Returns the open requests to approve that a change of the Secrets encryption key skips API servers that can't be observed. */
 export function openExclusions(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? unasked;
   return exclusionQuestions({ ...facts, approvals }).filter(
@@ -32,7 +32,9 @@ export function openExclusions(facts: Facts): PendingApproval[] {
   );
 }
 
-/** Control planes whose API server a key change does not wait for, because a person has approved their exclusion. */
+/**
+ * Returns the control planes that a person has approved to exclude from a key change. The key change does not wait for their API servers.
+ */
 export function withoutForKeyChange(facts: Facts): string[] {
   return excludedNodes({ ...facts, approvals: facts.approvals ?? unasked });
 }

@@ -12,16 +12,16 @@ import {
 } from './facts.ts';
 
 /**
- * Plans the first start of etcd. It needs every control plane, since a new cluster must not begin with a missing member (CKE:
- * etcd-boot-aborted), and etcd must not have run on any of them before (W-04).
+ * Plans the first start of etcd. Every control plane must be available, since a new cluster must not begin with a missing member (CKE:
+ * etcd-boot-aborted). In addition, etcd must not have run on any control plane before (W-04).
  */
 export function bootstrapEtcd(facts: Facts): Contribution {
   const masters = controlPlanes(facts.declaration);
   const { etcd } = facts.observation.records;
-  const refusal = changedMeanwhile(facts, etcd) ?? runsAlready(facts, etcd);
+  const refusal = initialMembersChanged(facts, etcd) ?? unrecordedEtcd(facts, etcd);
   if (refusal) return { ...nothing, blockers: [refusal] };
   const unseen = missingControlPlanes(facts);
-  if (unseen.length > 0) return { ...nothing, blockers: [notAllThere(unseen, etcd)] };
+  if (unseen.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unseen, etcd)] };
   const waiting = masters.filter(({ name }) => !isReady(facts, name)).map(({ name }) => name);
   if (waiting.length > 0) return { ...nothing, held: waiting.map(notPrepared) };
   if (facts.setAside.some(({ step }) => step === 'bootstrap-etcd')) return nothing;
@@ -50,20 +50,20 @@ const notPrepared = (node: string): Held => ({
   because: 'the node is not prepared yet, and etcd needs all control planes for its first start',
 });
 
-function notAllThere(unseen: string[], record: EtcdRecord): Blocker {
+function missingControlPlanesBlocker(unseen: string[], record: EtcdRecord): Blocker {
   const restores = record.state !== 'never' && record.restore !== undefined;
   return {
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
-    because: `etcd is not started for the first time while ${unseen.join(', ')} can't be used: all control planes are needed`,
+    because: `etcd needs all control planes for its first start, but ${unseen.join(', ')} can't be used`,
     fix: restores
       ? `bring ${unseen.join(', ')} back, or set up a new machine with its name and address (cke-client ssh accept-host-key NODE KEY)`
       : `bring ${unseen.join(', ')} back, or take it out of the declaration`,
   };
 }
 
-/** An etcd without a record of its bootstrap may hold somebody's data: no new cluster is bootstrapped over that data. */
-function runsAlready(facts: Facts, record: EtcdRecord): Blocker | undefined {
+/** Refuses to bootstrap if etcd already exists although no bootstrap is recorded: that etcd may hold somebody's data. */
+function unrecordedEtcd(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state !== 'never') return undefined;
   const found = controlPlanes(facts.declaration).filter(({ name }) => {
     const seen = usableNode(facts, name);
@@ -81,9 +81,9 @@ function runsAlready(facts: Facts, record: EtcdRecord): Blocker | undefined {
 }
 
 /** The initial members can't change once the bootstrap has begun: each member was started with the full member list. */
-function changedMeanwhile(facts: Facts, record: EtcdRecord): Blocker | undefined {
+function initialMembersChanged(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state === 'never') return undefined;
-  // Remains of former members don't block a restore: their data directories are moved into the trash later.
+  // Removed members don't block a restore: their leftover data directories are moved into the trash later.
   const begun = Object.keys(record.memberships).filter((name) => record.memberships[name]?.state !== 'removed');
   const declared = controlPlaneNames(facts.declaration);
   if (begun.length === declared.length && begun.every((name) => declared.includes(name))) return undefined;
@@ -91,7 +91,9 @@ function changedMeanwhile(facts: Facts, record: EtcdRecord): Blocker | undefined
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
     component: 'etcd',
-    because: `the first start of etcd has begun on ${begun.join(', ')}, and now ${declared.join(', ')} are declared: its members can't change before it runs`,
+    because:
+      `the first start of etcd has begun on ${begun.join(', ')}, but the declared control planes are now ` +
+      `${declared.join(', ')}: the members can't change until etcd is running`,
     fix: `declare ${begun.join(', ')} as the control planes until etcd runs`,
   };
 }

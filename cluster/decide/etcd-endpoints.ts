@@ -6,38 +6,39 @@ import { isUndeclaredMember } from './undeclared-member.ts';
 
 /**
  * Points the Service kube-system/cke-etcd at the voters that are in sync. Learners, and members that are out of sync or can't be observed,
- * are listed as not ready. Members that are to leave are listed as terminating. While no member is ready the addresses stay as they are.
+ * are listed as not ready. Members that will be removed are listed as terminating. While no member is ready, the endpoints are left
+ * unchanged.
  */
 export const etcdEndpoints: PhaseRule = (facts) => {
   const { etcd, kubernetes } = facts.observation;
   if (etcd.state !== 'observed' || kubernetes.state !== 'observed' || kubernetes.etcdEndpoints === undefined)
     return nothing;
   const before = kubernetes.etcdEndpoints;
-  const members: Listed[] = etcd.members.flatMap((member) => {
+  const members: AddressedMember[] = etcd.members.flatMap((member) => {
     const address = addressOfMember(facts, member);
     return address === undefined ? [] : [{ address, member }];
   });
-  const serving = members.filter(serves);
+  const serving = members.filter(isSyncedVoter);
   const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
-  // When half or more of the synced voters are to leave, they stay ready: clients need them until their successors are ready.
+  // If half or more of the synced voters will be removed, they stay ready: clients need them until their replacements are ready.
   const draining = leaving.length * 2 < serving.length ? leaving : [];
-  const asked = serving.filter((one) => !draining.includes(one));
-  const ready = addressesOf(asked);
-  const notReady = addressesOf(members.filter((one) => !asked.includes(one)));
+  const readyMembers = serving.filter((one) => !draining.includes(one));
+  const ready = addressesOf(readyMembers);
+  const notReady = addressesOf(members.filter((one) => !readyMembers.includes(one)));
   const wanted = endpointsIn({ ready, notReady, draining: addressesOf(draining) });
   if (ready.length === 0 || sameEndpoints(before, wanted)) return nothing;
   const because = `ready [${before.ready.join(', ')}] → [${ready.join(', ')}]`;
   return { ...nothing, steps: [{ kind: 'update-etcd-endpoints', ...wanted, because, disruption: 'none' }] };
 };
 
-interface Listed {
+interface AddressedMember {
   address: string;
   member: EtcdMember;
 }
 
-const addressesOf = (some: Listed[]): string[] => some.map(({ address }) => address);
+const addressesOf = (some: AddressedMember[]): string[] => some.map(({ address }) => address);
 
-const serves = ({ member: { role, sync } }: Listed): boolean => role === 'voter' && sync === 'synced';
+const isSyncedVoter = ({ member: { role, sync } }: AddressedMember): boolean => role === 'voter' && sync === 'synced';
 
 function addressOfMember({ declaration, observation }: Facts, { node }: EtcdMember): string | undefined {
   return node === undefined ? undefined : addressOf(declaration, observation.records, node);

@@ -14,9 +14,9 @@ import { runningIn, whyTooFar } from './version-skew.ts';
 type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
- * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes a restart causes an outage;
- * declaring so few counts as accepting that outage. If the policy requires an approval for an outage, decide() waits for that approval.
- * Both decide() and the activity that restarts the member call this function.
+ * Whether the member on a node may be restarted (I-03, A-06). With one or two declared control planes, a restart causes an outage.
+ * Declaring so few control planes counts as accepting that outage. If the policy requires an approval for an outage, decide() waits for
+ * that approval. Both decide() and the activity that restarts the member call this function.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')
@@ -28,8 +28,8 @@ export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation
 }
 
 /**
- * Enables authentication first, then restarts outdated members one at a time: a learner or members out of sync, then followers. The leader
- * comes last, so that leadership moves only once.
+ * Enables authentication first, then restarts outdated members one at a time. A learner comes first, then members that are out of sync,
+ * then followers. The leader comes last, so that leadership moves only once.
  */
 export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   const { declaration, observation } = facts;
@@ -52,7 +52,9 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   return { ...nothing, steps: [restart(etcd, next)] };
 }
 
-/** S-05: why the declared etcd version must wait: a running member would be too many minor versions behind it. */
+/**
+ * Why the declared etcd version must not be deployed yet: a running member would be too many minor versions behind that version (S-05).
+ */
 function whyTooNew({ declaration, observation, readImage }: Facts): string | undefined {
   const to = versionOfImage(declaration.images.etcd);
   return to && whyTooFar(to, runningIn(observation, readImage));
@@ -74,10 +76,12 @@ function rank(etcd: Observed, one: Placement): number {
 }
 
 /**
- * A member is restarted only while all others are in sync, and only if no restart has failed: otherwise a bad flag would reach one member
- * after the other. Table T1 allows two of five members to be down. This rule is stricter, because with a second member stopped, one more
- * machine failure would stop writes. A learner, or a member that is known to be out of sync, waits only while the new spec is unproven
- * (`whyUnproven`). A member that can't be observed gets no such exception, since it may be in sync.
+ * Why the next member must not be restarted now. A member is restarted only while all others are in sync, and only if no restart has
+ * failed. Otherwise a bad flag would break one member after the other. This is stricter than table T1 in docs/rules.md, which allows two
+ * of five members to be down: with two members stopped, one more machine failure would stop writes.
+ *
+ * A learner, or a member that is known to be out of sync, waits only while the new spec is failing or still starting elsewhere
+ * (`whyUnproven`). A member that can't be observed does not get this exception, since it may be in sync.
  */
 function whyNotNow(etcd: Observed, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);
@@ -88,5 +92,5 @@ function whyNotNow(etcd: Observed, members: Placement[], next: Placement): strin
   if (failed?.aside) return failed.aside.because;
   const others = etcd.members.filter((one) => one !== member);
   const sick = others.find(({ sync }) => sync !== 'synced');
-  return sick && `the etcd member on ${sick.node ?? sick.id} is not in sync, and no other is stopped meanwhile`;
+  return sick && `the etcd member on ${sick.node ?? sick.id} is not in sync, so no other member may be stopped`;
 }

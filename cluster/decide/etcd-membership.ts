@@ -10,11 +10,12 @@ interface MembershipInput {
   node: NodeDeclaration;
 }
 
-type Begun = Exclude<EtcdRecord, { state: 'never' }>;
+type StartedEtcdRecord = Exclude<EtcdRecord, { state: 'never' }>;
 
 /**
- * How a node's etcd has to be started. The start is `first` during the cluster's bootstrap, or while the node's learner has no data yet.
- * Every later start is `settled`. A settled member can't start on an emptied directory (W-06). Undefined for a node without a membership.
+ * Returns how a node's etcd member has to be started, or undefined if the node has no member. The start is `first` during the cluster's
+ * bootstrap, or while the node's learner has no data yet. Every later start is `settled`: the member must use its existing data, and can't
+ * start if its directory was emptied (W-06).
  */
 export function etcdMembershipOf({ declaration, observation, node }: MembershipInput): EtcdMembershipSpec | undefined {
   const { etcd } = observation.records;
@@ -23,24 +24,31 @@ export function etcdMembershipOf({ declaration, observation, node }: MembershipI
   if (membership === undefined || membership.state === 'removed') return undefined;
   const { directory } = membership;
   if (membership.state === 'settled') return { start: 'settled', directory };
-  const born = etcd.state === 'started';
+  const isBootstrap = etcd.state === 'started';
   return {
     start: 'first',
     directory,
     token: etcd.token,
-    cluster: born ? 'new' : 'existing',
-    members: born ? founders(declaration, etcd) : counted(declaration, observation.records, etcd, node),
+    cluster: isBootstrap ? 'new' : 'existing',
+    members: isBootstrap
+      ? initialMembers(declaration, etcd)
+      : initialClusterOfLearner(declaration, observation.records, etcd, node),
   };
 }
 
-function founders(declaration: Declaration, { memberships }: Begun) {
+function initialMembers(declaration: Declaration, { memberships }: StartedEtcdRecord) {
   return controlPlanes(declaration)
     .filter(({ name }) => memberships[name] !== undefined)
     .map(({ address }) => ({ name: address, address }));
 }
 
 /** The `--initial-cluster` of a learner. etcd compares this list with its member list, which includes the learner. */
-function counted(declaration: Declaration, records: ClusterRecords, { memberships }: Begun, node: NodeDeclaration) {
+function initialClusterOfLearner(
+  declaration: Declaration,
+  records: ClusterRecords,
+  { memberships }: StartedEtcdRecord,
+  node: NodeDeclaration,
+) {
   return Object.entries(memberships)
     .filter(([name, { state, memberId }]) => name === node.name || (state !== 'removed' && memberId !== undefined))
     .flatMap(([name]) => addressOf(declaration, records, name) ?? [])

@@ -8,7 +8,9 @@ export interface EtcdNode {
   address: string;
 }
 
-/** Nodes that run an etcd member of this cluster: the declared control planes, and former ones whose member was not removed yet. */
+/**
+ * Nodes that run an etcd member of this cluster: the declared control planes, and former control planes whose member was not removed yet.
+ */
 export function etcdNodes(declaration: Declaration, records: ClusterRecords): EtcdNode[] {
   const masters = controlPlanes(declaration).map(({ name, address }) => ({ name, address }));
   if (records.etcd.state === 'never') return masters;
@@ -20,7 +22,7 @@ export function etcdNodes(declaration: Declaration, records: ClusterRecords): Et
   return [...masters, ...others];
 }
 
-/** The address of a declared node, or of an enrolled node that has left. */
+/** The address of a declared node, or of a node that has left the declaration but still has a record. */
 export function addressOf(declaration: Declaration, { nodes }: ClusterRecords, name: string): string | undefined {
   return knownNode(declaration, name, nodes)?.address;
 }

@@ -18,9 +18,9 @@ import {
 import { crashLoopBlocker, whyUnproven } from './rollout.ts';
 
 /**
- * Starts members that have stopped, from their settled spec and only on an intact data directory (W-05, W-06). A member that has lost its
- * directory counts as failed: starting it would lose writes or bootstrap a second cluster. This rule needs no quorum, since starting
- * members can bring the quorum back.
+ * Starts stopped members, but only if their data directory is intact (W-05, W-06). They are started with the settled spec, which requires
+ * existing data and cannot bootstrap a cluster. A member that has lost its directory counts as failed: starting it would lose writes or
+ * bootstrap a second cluster. This rule needs no quorum, since starting members can restore the quorum.
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one.condition) && hasMembership(facts, one));
@@ -40,8 +40,8 @@ export function startStopped(facts: Facts, members: Placement[]): Contribution {
 }
 
 /**
- * Whether a stopped member may be started as it is. A container that was created for the member's first start may not: if its directory
- * was emptied meanwhile, it would bootstrap a new cluster (W-06).
+ * Whether a stopped member's container may be started without being recreated. A container that was created for the member's first start
+ * must be recreated: if its data directory has been emptied, it would bootstrap a new cluster (W-06).
  */
 export const mayStartUnchanged = (one: Standing): boolean =>
   conditionOf(one.container) === 'stopped' && isSettledSpec(one.container?.spec ?? '');
@@ -59,8 +59,8 @@ function hasMembership({ observation }: Facts, { node }: Placement): boolean {
 }
 
 /**
- * A member that keeps crashing with the wanted spec is left alone, since the same spec would crash again. A member with another spec is
- * recreated.
+ * A member that keeps crashing with the wanted spec is left alone, since the same spec would crash again. A crashing member with a
+ * different spec is recreated.
  */
 function mayStartAgain(one: Placement): boolean {
   if (one.condition === 'restarting') return !hasWantedSpec(one);
@@ -68,8 +68,8 @@ function mayStartAgain(one: Placement): boolean {
 }
 
 /**
- * A container with the wanted spec is only started, so the step has no container id to replace. The activity checks the data directory
- * again.
+ * A container with the wanted spec is started but not recreated, so the step has no container id to replace. The activity checks the data
+ * directory again.
  */
 function startAgain(one: Placement): Step {
   const target = runTarget(one);
@@ -90,19 +90,22 @@ function failedMember(facts: Facts, { node }: Placement, members: Placement[]): 
   const { etcd } = facts.observation.records;
   const directory = etcd.state === 'never' ? undefined : etcd.memberships[node.name]?.directory;
   const where = `${etcdVolume(facts.declaration)}/${directory}`;
-  const what = seen.etcdDirectory === 'unknown' ? 'could not be looked at' : `is ${seen.etcdDirectory}`;
+  const what = seen.etcdDirectory === 'unknown' ? 'could not be inspected' : `is ${seen.etcdDirectory}`;
   return {
     gate: verdict.rule,
     code: 'QuorumAtRisk',
     node: node.name,
     component: 'etcd',
     because: `the data directory ${where} of the etcd member on ${node.name} ${what}: the member is not started, since an empty voter could lose acknowledged writes`,
-    fix: `put the directory back, or ${wayBack(facts, node.name, members)}`,
+    fix: `put the directory back, or ${recoveryAdvice(facts, node.name, members)}`,
   };
 }
 
-/** One failed member can be replaced while the others are a quorum. Without a quorum etcd has to be recovered or restored. */
-function wayBack(facts: Facts, failed: string, members: Placement[]): string {
+/**
+ * Returns advice for a member that has lost its data. The member can be replaced if the other members form a quorum. Otherwise etcd has to
+ * be recovered from a surviving member, or restored from a snapshot.
+ */
+function recoveryAdvice(facts: Facts, failed: string, members: Placement[]): string {
   const left = members.filter((one) => {
     const directory = usableNode(facts, one.node.name)?.etcdDirectory;
     return isRunning(one.condition) || (directory !== 'absent' && directory !== 'empty');
@@ -110,13 +113,13 @@ function wayBack(facts: Facts, failed: string, members: Placement[]): string {
   if (left.length >= quorum(members.length)) return `replace the machine: cke-client replace ${failed} --with ADDRESS`;
   const survivor = left.find((one) => usableNode(facts, one.node.name) !== undefined);
   if (survivor)
-    return `go on with the data of ${survivor.node.name}: cke-client etcd recover --from ${survivor.node.name}`;
-  return 'restore a snapshot: cke-client etcd backups lists them';
+    return `recover from the data of ${survivor.node.name}: cke-client etcd recover --from ${survivor.node.name}`;
+  return 'restore a snapshot: cke-client etcd backups lists the snapshots';
 }
 
 /**
- * Without a quorum, members that are to leave are started as well: their votes count until they are removed. A container that was created
- * for the member's first start is recreated with the settled spec (W-06).
+ * Starts stopped members that are no longer declared. This is needed when etcd has no quorum: their votes count until they are removed. A
+ * container that was created for the member's first start is recreated with the settled spec (W-06).
  */
 export function startLeaving({ declaration, observation, setAside }: Facts): Contribution {
   const { departing = {}, nodes, records } = observation;

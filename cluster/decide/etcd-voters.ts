@@ -4,8 +4,8 @@ import { nothing, type Contribution, type Placement } from './facts.ts';
 import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
 /**
- * Handles voters that are out of sync. The operation waits for voters that have just started or did not answer in time, and reports the
- * others.
+ * Handles voters that are out of sync. A voter that has just started or did not respond in time causes a wait. Any other voter causes a
+ * blocker.
  */
 export function unsyncedMembers(voters: EtcdMember[], placed: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
@@ -19,12 +19,12 @@ export function unsyncedMembers(voters: EtcdMember[], placed: Placement[]): Cont
     const isSilent = (one: Placement) => member.sync === 'unknown' && one.condition === 'silent' && !isCrashLoop(one);
     if (placed.some((one) => one.node.name === member.node && (isComingUp(one) || isSilent(one))))
       waits.push({ on: `etcd on ${who}`, because, until: 'started' });
-    else blockers.push(sick(member, because));
+    else blockers.push(unsyncedBlocker(member, because));
   }
   return { ...nothing, waits, blockers };
 }
 
-/** A member that has just started, or that Docker is restarting, is not reported yet. */
+/** Whether a member has just started, or Docker is restarting it. Such a member is not reported as unhealthy yet. */
 export function isComingUp(one: Placement): boolean {
   const { container, condition } = one;
   const hasJustStarted =
@@ -35,7 +35,7 @@ export function isComingUp(one: Placement): boolean {
   return hasJustStarted || mayRecover(one);
 }
 
-function sick({ id, node }: EtcdMember, because: string): Blocker {
+function unsyncedBlocker({ id, node }: EtcdMember, because: string): Blocker {
   return {
     gate: 'etcd-member',
     code: 'EtcdUnavailable',

@@ -15,8 +15,8 @@ export interface EtcdDecision extends Contribution {
 }
 
 /**
- * Plans all work on etcd: bootstraps it once, starts stopped members, settles and restarts members one at a time, and changes the
- * membership one member at a time.
+ * Plans all work on etcd: the bootstrap, starts of stopped members, restarts of outdated members, and membership changes. Restarts and
+ * membership changes affect one member at a time.
  */
 export function decideEtcd(facts: Facts): EtcdDecision {
   const { records, etcd } = facts.observation;
@@ -31,7 +31,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
   const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
-  // Without a quorum, members that are to leave are waited for and reported, too.
+  // Without a quorum, members that are no longer declared also cause waits and blockers, because their votes are needed.
   const unsynced = unsyncedMembers(serves === 'yes' ? staying : voters, members);
   const explained = new Set(start.blockers.map(({ node }) => node));
   return {
@@ -51,8 +51,8 @@ const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, nod
   memberships[node]?.state === 'settled';
 
 /**
- * Handles the case that no member could be queried. The operation waits while a majority may still come up; after that a blocker is
- * reported.
+ * Handles the case that no member could be queried. The operation waits while a majority of the members may still come up. Otherwise a
+ * blocker is reported.
  */
 function unobservable(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
   const because = `etcd can't be observed: ${reason}`;

@@ -16,7 +16,7 @@ import { driftOnNode } from './node-drift.ts';
 import { conditionOf, isRunning, type Condition } from './placement.ts';
 import { wantedSpec } from './wanted-spec.ts';
 
-/** A step that has failed in this operation. It is reported, and not tried again before the next operation. */
+/** A step that has failed in this operation. It is reported, and is not retried until the next operation. */
 export interface SetAside {
   step: Step['kind'];
   /** Absent for a step that is not about a single node. */
@@ -31,15 +31,13 @@ export interface Facts {
   declaration: Declaration;
   observation: Observation;
   setAside: SetAside[];
-  /** Answers to questions for approval. If absent, nobody was asked, and steps that need approval wait. */
+  /** The recorded answers to approval requests. If this field is absent, every step that needs approval waits. */
   approvals?: ApprovalFacts;
-  /**
-   * Compares containers with the wanted spec. A caller that compares the same containers again and again may pass a function with a cache.
-   */
+  /** Compares a container with the wanted spec. A caller that compares the same containers repeatedly may pass a caching function. */
   compare?: Compare;
-  /** Reads the image from a label; a caller may pass a function with a cache here, too. */
+  /** Reads the image from a container's spec label. A caller may pass a caching function. */
   readImage?: typeof madeImage;
-  /** Placements that this decision has looked up already, since many rules need the same placements. decide() begins with an empty map. */
+  /** A cache of `placements` for one decision, since many rules need the same results. decide() begins with an empty map. */
   looked?: Looked;
 }
 
@@ -48,7 +46,7 @@ export type Looked = Map<Component, Map<NodeDeclaration, Placement | undefined>>
 /** How the spec in a container's label differs from the wanted spec; undefined when they are equal. */
 export type Compare = (wanted: Parameters<typeof componentSpec>[0], label: string | undefined) => string | undefined;
 
-/** What a rule adds to the plan. */
+/** The steps, blockers and waits that one rule adds to the plan. */
 export interface Contribution {
   steps: Step[];
   blockers: Blocker[];
@@ -64,7 +62,7 @@ export interface Held {
   because: string;
 }
 
-/** A rule of decide(): takes facts, returns steps with their reasons. Pure and total. */
+/** A rule of decide(). It takes facts and returns steps with their reasons. It must be pure, and must return a result for every input. */
 export type PhaseRule = (facts: Facts) => Contribution;
 
 export const nothing: Contribution = { steps: [], blockers: [], waits: [], held: [] };
@@ -87,7 +85,10 @@ export function imageOf({ readImage = madeImage }: Facts, container: ContainerOb
 
 const asideByNode = memoByIdentity((all: SetAside[]) => Map.groupBy(all, ({ node }) => node));
 
-/** Steps that have failed on a node in this operation; if `node` is undefined, the failed steps that are not about a single node. */
+/**
+ * Returns the steps that have failed on a node in this operation. If `node` is undefined, returns the failed steps that belong to no
+ * single node.
+ */
 export function asideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | undefined): SetAside[] {
   return setAside.length === 0 ? setAside : (asideByNode(setAside).get(node) ?? []);
 }
@@ -99,22 +100,25 @@ export function usableNode(facts: Facts, name: string): ObservedNode | undefined
   return asideOn(facts, name).some(({ step }) => step === 'prepare-nodes') ? undefined : seen;
 }
 
-/** Whether preflight has passed and the file container exists. Before that nothing else may touch the node. */
+/**
+ * Whether the preflight checks have passed and the helper container that writes files exists. Until then, no other step may touch the
+ * node.
+ */
 export function isPrepared(node: ObservedNode): boolean {
   return node.preflight === 'passed';
 }
 
-/** A component on one node: its container, and how that differs from the wanted spec. */
+/** A component on one node: its container, and how the container differs from the wanted spec. */
 export interface Placement {
   node: NodeDeclaration;
   component: Component;
   container: ContainerObservation | undefined;
   condition: Condition;
-  /** The field that differs, from → to; undefined when the container has the wanted spec (or there is none). */
+  /** The field that differs, as "from → to". Undefined if the container has the wanted spec or does not exist. */
   drift: string | undefined;
   /**
-   * Why the component's files have to be reinstalled without a restart: its certificates are due for renewal and it reloads them, or files
-   * are damaged.
+   * Why the component's files have to be reinstalled without a restart. Either files are damaged, or certificates are due for renewal and
+   * the component can reload them while it runs.
    */
   renewal?: string;
   /** The step that has failed for this component in this operation. */
@@ -122,7 +126,8 @@ export interface Placement {
 }
 
 /**
- * The component's placement on each of `nodes` that is prepared and usable, and on each node where a step for the component has failed.
+ * Returns the component's placement on each of `nodes`. A node that is unusable or not prepared is skipped, unless a step for the
+ * component has failed there.
  */
 export function placements(facts: Facts, component: Component, nodes: NodeDeclaration[]): Placement[] {
   const known = facts.looked?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();

@@ -64,7 +64,7 @@ describe('what will follow?', () => {
       code: 'NodeUnreachable',
       because: 'worker-1 is silent',
     };
-    expect(forecast(facts).ends).toBe('then it is held up: worker-1 is silent');
+    expect(forecast(facts).ends).toBe('then the operation is blocked: worker-1 is silent');
   });
 
   test('the forecast of a large cluster has fewer rounds, and says so', () => {
@@ -73,7 +73,7 @@ describe('what will follow?', () => {
     if (worker === undefined) throw new Error('no worker');
     const unseen = Array.from({ length: 1_800 }, (_, index) => ({ ...worker, name: `unseen-${index}` }));
     facts.declaration.nodes.push(...unseen);
-    expect(forecast(facts)).toMatchObject({ ends: 'it looks 2 rounds ahead, and more follow' });
+    expect(forecast(facts)).toMatchObject({ ends: 'the forecast is limited to 2 rounds; more rounds will follow' });
     expect(forecast(facts).rounds.length).toBeLessThanOrEqual(2);
   });
 

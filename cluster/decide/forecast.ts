@@ -7,7 +7,7 @@ import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { predict } from './predict.ts';
 
-/** The rounds that follow the first one if every step succeeds and people approve. */
+/** The rounds that are expected after the first round, assuming that every step succeeds and every approval is granted. */
 export interface Forecast {
   rounds: ForecastRound[];
   /** Why the forecast ends here, as a sentence. */
@@ -19,7 +19,7 @@ export interface ForecastRound {
   steps: { title: string; disruption: Disruption; risk?: ApprovalReason }[];
 }
 
-/** Limits that keep a forecast within a few seconds: the number of rounds, and rounds times nodes. */
+/** Limits that keep the computation of a forecast within a few seconds: one for the rounds, and one for rounds multiplied by nodes. */
 const mostRounds = 20;
 const mostDecisions = 4_000;
 
@@ -36,7 +36,8 @@ export function forecast(facts: Facts): Forecast {
   let { observation } = facts;
   let plan = decide({ ...facts, approvals });
   while (plan.steps.length > 0) {
-    if (rounds.length > most) return ended(rounds, `it looks ${most} rounds ahead, and more follow`);
+    if (rounds.length > most)
+      return ended(rounds, `the forecast is limited to ${most} rounds; more rounds will follow`);
     const round = roundOf(plan);
     const text = JSON.stringify(round);
     if (seen.has(text)) return ended(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
@@ -63,7 +64,7 @@ function roundOf({ phase, steps }: Plan): ForecastRound {
 
 function endOf({ blockers, waits }: Plan): string {
   const [blocker] = blockers;
-  if (blocker) return `then it is held up: ${blocker.because}`;
+  if (blocker) return `then the operation is blocked: ${blocker.because}`;
   const [wait] = waits;
-  return wait ? `what follows depends on ${wait.on}: ${wait.because}` : 'then the cluster is as declared';
+  return wait ? `later rounds depend on ${wait.on}: ${wait.because}` : 'then the cluster is as declared';
 }

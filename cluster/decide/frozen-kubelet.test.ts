@@ -67,7 +67,7 @@ describe('another value of a frozen field under running kubelets', () => {
     expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
     expect(problem).toContain(`${field} ${before} → `);
     expect(problem).toContain('cp-1, w-1, w-2');
-    expect(problem).toMatch(/drain the node.*take the node out/);
+    expect(problem).toMatch(/drain the node.*remove the node and add it again/);
   });
 
   test.each<[question: string, from: Wish, to: Wish, path: string, on: RegExp]>([

@@ -8,7 +8,7 @@ import type { ConfigDocument } from '../declaration/service-options.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 import { crashLoopRestarts } from './placement.ts';
 
-interface Frozen {
+interface FrozenField {
   field: string;
   /** Command-line flag that sets the same value, and overrides the field. */
   flag: string;
@@ -16,8 +16,11 @@ interface Frozen {
   kubeletDefault: string;
 }
 
-/** Fields that can't change under a running kubelet, because its pods were started with them. (CKE keeps the old value of these.) */
-const frozen: Frozen[] = [
+/**
+ * Frozen fields: kubelet settings that can't change while the kubelet runs, because its pods were started with the old values. (CKE keeps
+ * the old values of these fields.)
+ */
+const frozen: FrozenField[] = [
   { field: 'kubeletCgroups', flag: 'kubelet-cgroups', kubeletDefault: 'nothing' },
   { field: 'systemCgroups', flag: 'system-cgroups', kubeletDefault: 'nothing' },
   { field: 'cgroupRoot', flag: 'cgroup-root', kubeletDefault: 'nothing' },
@@ -30,7 +33,7 @@ const frozen: Frozen[] = [
   { field: 'kubeReservedCgroup', flag: 'kube-reserved-cgroup', kubeletDefault: 'nothing' },
 ];
 
-/** A frozen field whose value would change on a node that stays. */
+/** A frozen field whose value would change on a node that is in both the old and the new declaration. */
 interface FrozenChange {
   node: string;
   field: string;
@@ -50,8 +53,9 @@ export function changesFrozenFields(change: Change): boolean {
 }
 
 /**
- * Refuses a new value of a frozen field while kubelet runs, or may run. A kubelet that doesn't run (never started, stopped, or in a crash
- * loop that the old value may cause) starts with the new value, as under CKE.
+ * Refuses a new value for a frozen field while the kubelet is running or might be running. A kubelet that is not running starts with the
+ * new value, as in CKE. This covers a kubelet that was never started, is stopped, or is in a crash loop (which the old value may have
+ * caused).
  */
 export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
   const stopped = new Set(view.nodes.filter(isKubeletStopped).map(({ name }) => name));
@@ -66,7 +70,8 @@ export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<Clu
 function refusal({ steps, field, from, to }: FrozenChange, nodes: string): Problem {
   const hint =
     `${field} ${from} → ${to} under the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
-    'stop its kubelet first (cke-client pause --node NAME --reason TEXT), or take the node out and add it again; for all nodes, move one after the other into a pool that has the new value';
+    'stop its kubelet first (cke-client pause --node NAME --reason TEXT), or remove the node and add it again; ' +
+    'to change all nodes, move them one by one into a pool that has the new value';
   return problemAt(steps, to, { code: 'frozen-field', want: from, hint });
 }
 
@@ -80,25 +85,26 @@ function frozenChanges({ accepted, wished }: Change): FrozenChange[] {
       const from = declaredValue(is, one) ?? one.kubeletDefault;
       const to = declaredValue(wanted, one) ?? one.kubeletDefault;
       if (from === to) return [];
-      const steps = old.pool === node.pool ? placeOf({ accepted, wished }, node, one) : ['nodes', index, 'pool'];
+      const steps =
+        old.pool === node.pool ? declarationPathOf({ accepted, wished }, node, one) : ['nodes', index, 'pool'];
       return [{ node: node.name, field: one.field, steps, from, to }];
     });
   });
 }
 
-interface Settings {
+interface KubeletSettings {
   extra_args: string[];
   config?: ConfigDocument;
 }
 
-function declaredValue({ extra_args, config }: Settings, { field, flag }: Frozen): string | undefined {
+function declaredValue({ extra_args, config }: KubeletSettings, { field, flag }: FrozenField): string | undefined {
   const value = flagValue(extra_args, flag) ?? config?.[field];
   if (value === undefined || value === '') return undefined;
   return typeof value === 'string' ? value : canonicalJson(value);
 }
 
 /** Path of the field in the declaration: in the node's pool, or in the options of all nodes. */
-function placeOf({ accepted, wished }: Change, node: NodeDeclaration, one: Frozen): PathStep[] {
+function declarationPathOf({ accepted, wished }: Change, node: NodeDeclaration, one: FrozenField): PathStep[] {
   const layers = [accepted, wished].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
   const inPool = layers.some((kubelet) => declaredValue(kubelet, one) !== undefined);
   const index = wished.pools.findIndex(({ name }) => name === node.pool);

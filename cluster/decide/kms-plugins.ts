@@ -16,31 +16,34 @@ import { rollOut } from './rollout.ts';
  */
 export const kmsPlugins: PhaseRule = (facts) => {
   const nodes = controlPlanes(facts.declaration).filter((node) => runs(facts.declaration, node, 'vault-kms'));
-  const { blockers, waits, ...brought } = rollOut(placements(facts, 'vault-kms', nodes), { atOnce: 1 });
-  return { ...brought, blockers: [], waits: [...waits, ...blockers.map(asWait)] };
+  const { blockers, waits, ...rest } = rollOut(placements(facts, 'vault-kms', nodes), { atOnce: 1 });
+  return { ...rest, blockers: [], waits: [...waits, ...blockers.map(asWait)] };
 };
 
 const asWait = ({ node = '', because }: Blocker): Wait => ({ on: `vault-kms on ${node}`, because });
 
-/** An API server that uses the plugin is not started before the plugin of its node is healthy: it could read no Secret. */
+/**
+ * An API server that uses the plugin is not started until the plugin on its node is healthy. Without the plugin it could not read any
+ * Secret.
+ */
 export const untilKmsPluginServes: Block = (facts) => (server) => {
   if (hasWantedSpec(server) || !isPluginWanted(facts)) return undefined;
   const { node } = server;
   const [plugin] = placements(facts, 'vault-kms', [node]);
   if (plugin?.condition === 'healthy' && hasWantedSpec(plugin)) return undefined;
-  const said = plugin?.container?.lastLog?.at(-1);
+  const lastLine = plugin?.container?.lastLog?.at(-1);
   const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? sayHealth(plugin));
-  const words = said === undefined ? '' : `; its last log line: ${said}`;
-  return `waiting for vault-kms on ${node.name}: ${state}${words}${isDeclared(facts, node) ? '' : leftTooSoon}`;
+  const logSuffix = lastLine === undefined ? '' : `; its last log line: ${lastLine}`;
+  return `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
 };
 
 const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean => runs(declaration, node, 'vault-kms');
 
 /** Vault's address is only in the declaration; without it the plugin can't be recreated. */
-const leftTooSoon =
+const vaultUndeclaredHint =
   '; Secrets still need vault-kms, but secrets_encryption.vault is no longer declared: declare it again, with provider kms, until secrets rotate-key has finished';
 
-/** Whether the API server of this node uses the plugin, or is about to. Then the plugin stays, whatever is declared. */
+/** Whether the API server of this node uses the plugin, or is about to. If so, the plugin is kept even if it is no longer declared. */
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {
   const server = usableNode(facts, node.name)?.containers['kube-apiserver'];
   const given = server && givenCiphers(server);

@@ -4,24 +4,25 @@ import { nothing, type Contribution, type Facts, type Placement } from './facts.
 import { hasWantedSpec } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds that a kubelet gets after its start to register its node. */
+/** Seconds that a kubelet may take to register its node after it starts. */
 const registrationSeconds = 60;
 
 /**
- * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. It retries initializing its CSINode after
- * 0.03, 0.24, 1.9, 15 and 123 seconds, so by 25 seconds it is in its longest pause. Its node is not Ready meanwhile.
+ * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. The kubelet retries initializing its CSINode
+ * after 0.03, 0.24, 1.9, 15 and 123 seconds, so after 25 seconds it is in its longest backoff. The node is not Ready during that backoff.
  */
 const lateSeconds = 25;
 
 /**
- * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready, and thus only once. After
- * the restart the Node object may still show what the former kubelet reported, and a slow kubelet needs time to update it.
+ * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready. The limit prevents a
+ * second restart: the Node object may still show the status from before the first restart, and a slow kubelet needs time to update that
+ * status.
  */
 const freshSeconds = 30;
 
 /**
- * Restarts kubelets without a Node object (CKE: KubeletUnrecognized), and kubelets that registered too late and now pause for two minutes.
- * A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
+ * Restarts kubelets without a Node object (CKE: KubeletUnrecognized), and kubelets that registered too late and are now in a two-minute
+ * backoff. A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
  */
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
   if (facts.observation.kubernetes.state !== 'observed') return nothing;

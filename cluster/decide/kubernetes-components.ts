@@ -16,11 +16,14 @@ import { whyNoWayBack } from './way-back.ts';
 export const firstApiServer: PhaseRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
-  const because = 'no API server serves yet';
+  const because = 'no API server is healthy yet';
   return { ...nothing, held: [{ gate: 'A-02', node: first.name, component: 'kube-apiserver', because }] };
 };
 
-/** Wraps a rule so that it does nothing while no API server is healthy, or while the declared version is too old (S-04). */
+/**
+ * Wraps a rule so that it does nothing while no API server is healthy, or while the declared version would downgrade the running API
+ * servers to an older minor version (S-04).
+ */
 const afterFirstApiServer =
   (rule: PhaseRule): PhaseRule =>
   (facts) =>
@@ -41,12 +44,12 @@ export const untilOthersRun: Block =
   ({ component, node: { name } }) => {
     const all = placements(facts, component, controlPlanes(facts.declaration));
     const down = all.find((one) => one.node.name !== name && one.condition !== 'healthy');
-    return down && `${component} on ${down.node.name} does not run, and no other is stopped meanwhile`;
+    return down && `${component} on ${down.node.name} is not healthy, so no other instance may be stopped`;
   };
 
 /**
- * Rolls out kubelets, and drains their nodes first if the declaration requests drains and nothing in `blocks.drain` forbids them. A
- * kubelet whose Node object is gone is restarted, to register again.
+ * Rolls out kubelets. A node is drained first if the declaration requests a drain and no check in `blocks.drain` forbids it. A kubelet
+ * whose Node object was deleted is restarted, so that it registers again.
  */
 export const kubelets = (blocks: Blocks & { drain: Block[] }): PhaseRule =>
   afterFirstApiServer((facts) => {

@@ -6,7 +6,7 @@ import { isPrepared, usableNode, type Contribution } from './facts.ts';
 import { held, hasFailedChange, notYet, step, type MembershipContext } from './membership-change.ts';
 import { isGone } from './membership-retire.ts';
 
-/** Adds a member for each declared control plane without one, one at a time. */
+/** Adds an etcd member for each declared control plane that has none, one member at a time. */
 export function addMissing({ facts, etcd, record }: MembershipContext): Contribution | undefined {
   const masters = controlPlanes(facts.declaration);
   const lacking = masters.filter(({ name }) => !etcd.members.some(({ node }) => node === name));
@@ -22,7 +22,7 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
     );
   });
   const [next] = ready;
-  // With more voters than declared, a new control plane that is off must not hold up the removal of surplus members.
+  // If there are more voters than declared, a new control plane that is unavailable must not delay the removal of surplus members.
   if (next === undefined && votersOf(etcd).length > masters.length) return undefined;
   if (next === undefined) return held(lacking[0]?.name ?? '', 'the node is not ready for an etcd member yet');
   const verdict = mayAddLearner({

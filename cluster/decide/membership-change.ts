@@ -6,10 +6,10 @@ import type { RemovalManner } from '../steps/membership-steps.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 
-/** Rules that refuse a change only temporarily, for some seconds. */
-const passing = ['I-04', 'I-07', 'I-09'];
+/** Ids of the safety rules (docs/rules.md) whose refusals are temporary and usually end within seconds. */
+const temporaryRules = ['I-04', 'I-07', 'I-09'];
 
-/** What every decision about the members is based on. */
+/** The input of every decision about etcd membership. */
 export interface MembershipContext {
   facts: Facts;
   etcd: ObservedEtcd;
@@ -39,12 +39,15 @@ const kinds: Step['kind'][] = ['add-etcd-member', 'settle-etcd-member', 'promote
 export const hasFailedChange = ({ setAside }: Facts, node: string): boolean =>
   setAside.some((entry) => entry.node === node && kinds.includes(entry.step));
 
-type Bare<S> = S extends Step ? Omit<S, 'disruption'> : never;
+type WithoutDisruption<S> = S extends Step ? Omit<S, 'disruption'> : never;
 
-/** A plan of one step. */
-export const step = (bare: Bare<Step>): Contribution => ({ ...nothing, steps: [{ ...bare, disruption: 'none' }] });
+/** Returns a result that consists of one non-disruptive step. */
+export const step = (bare: WithoutDisruption<Step>): Contribution => ({
+  ...nothing,
+  steps: [{ ...bare, disruption: 'none' }],
+});
 
-/** A wait for something that happens without a step. */
+/** Returns a result that waits for the member on a node. Use it when the condition resolves without any step. */
 export const wait = (node: string, because: string): Contribution => ({
   ...nothing,
   waits: [{ on: `etcd on ${node}`, because }],
@@ -56,13 +59,16 @@ export const held = (node: string, because: string): Contribution => ({
   held: [{ gate: 'etcd-membership', node, component: 'etcd', because }],
 });
 
-/** Waits if the refusal ends by itself; otherwise reports a blocker for a person. */
+/**
+ * Converts a refusal to a wait if it is temporary, to held work if it is due to I-15 (an alarm or an unfinished upgrade), and to a blocker
+ * otherwise.
+ */
 export function notYet(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
-  if (verdict.kind === 'refused' && passing.includes(verdict.rule)) return wait(node, verdict.because);
+  if (verdict.kind === 'refused' && temporaryRules.includes(verdict.rule)) return wait(node, verdict.because);
   return verdict.rule === 'I-15' ? held(node, verdict.because) : blocked(node, verdict);
 }
 
-/** Reports a blocker that names the rule. */
+/** Reports a blocker that names the safety rule that refused the change. */
 export function blocked(
   node: string | undefined,
   { rule, because }: Exclude<Verdict, { kind: 'allowed' }>,
@@ -76,7 +82,7 @@ export function blocked(
         code: 'QuorumAtRisk',
         ...(node !== undefined && { node }),
         component: 'etcd',
-        because: `the members of etcd are not changed now: ${because}`,
+        because: `the etcd membership can't be changed now: ${because}`,
         fix,
       },
     ],

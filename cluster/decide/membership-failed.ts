@@ -5,10 +5,16 @@ import { isUndeclaredMember } from './undeclared-member.ts';
 import { hasFailedChange, notYet, removal, step, type MembershipContext } from './membership-change.ts';
 import { conditionOf, isRunning } from './placement.ts';
 
-/** Seconds that an undeclared member may be down before it is removed: a slow member has not failed (I-09). */
+/**
+ * Seconds that an undeclared member must be down before it is removed as failed. The delay keeps a slow member from counting as failed
+ * (I-09).
+ */
 export const departedGraceSeconds = 10;
 
-/** Removes failed members before any member is added (I-06). Being down is not enough (I-09): the member also has to be undeclared. */
+/**
+ * Removes failed members before any member is added (I-06). Being down is not enough (I-09): the member's node must also no longer be a
+ * declared control plane.
+ */
 export function removeFailed(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
   const failed = votersOf(etcd).filter((member) => member.sync !== 'synced' && isUndeclaredMember(facts, member));

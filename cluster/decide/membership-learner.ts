@@ -16,7 +16,7 @@ import {
 import { isRunning } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
 
-/** Seconds that a learner gets to catch up before it is removed again. */
+/** Seconds that a learner may take to catch up before it is removed. */
 const catchUpSeconds = 600;
 
 /** Promotes or removes a learner before any other member is changed, since a learner has no vote. */
@@ -33,7 +33,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
   if (hasFailedChange(facts, node)) return nothing;
   const placed = input.members.find((one) => one.node.name === node);
   if (placed === undefined || usableNode(facts, node) === undefined)
-    return held(node, `${node} can't be observed, and its learner is left alone meanwhile`);
+    return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
   if (membership.state === 'first-start' && learner.name === '')
     return isRunning(placed.condition)
       ? wait(node, 'the learner has just been started')
@@ -45,7 +45,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
       ? step({ kind: 'settle-etcd-member', target: { node, because: 'it has caught up' } })
       : held(node, unproven);
   if (!isRunning(placed.condition) || placed.drift !== undefined)
-    return wait(node, 'it does not run from its settled spec yet');
+    return wait(node, 'the learner is not running with its final spec yet');
   const verdict = mayPromote({
     etcd,
     memberId: learner.id,
@@ -61,10 +61,13 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
   });
 }
 
-/** A learner that was interrupted in its first start is removed: a new start would need a new data directory. */
+/**
+ * Handles a learner that has not caught up yet. If its first start was interrupted, it is removed, because another start would need a new
+ * data directory.
+ */
 function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
   const node = learner.node ?? '';
-  const because = learner.because ?? 'it catches up';
+  const because = learner.because ?? 'the learner is catching up';
   if (isRunning(placed.condition) || placed.condition === 'restarting') return wait(node, because);
   const state = placed.container?.state ?? 'gone';
   const settled = input.record.memberships[node]?.state === 'settled';
@@ -73,7 +76,10 @@ function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Place
     : removal(input, learner, { manner: 'learner', because: `it was interrupted in its first start (it is ${state})` });
 }
 
-/** I-13: a learner without a record was added by somebody else, unless our addition was interrupted before its id was recorded. */
+/**
+ * Handles a learner whose id is not recorded (I-13). Either somebody else added it, or this program added it and was interrupted before
+ * recording the id.
+ */
 function strayLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const label = memberLabel(learner);
   const isUnnamed = (membership: Membership | undefined) =>
@@ -83,12 +89,14 @@ function strayLearner(input: MembershipContext, learner: EtcdMember): Contributi
     return removal(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
   const ours = Object.values(input.record.memberships).some(isUnnamed);
   if (ours && learner.node !== undefined && usableNode(input.facts, learner.node) === undefined)
-    return held(learner.node, `${learner.node} can't be observed, and its learner is left alone meanwhile`);
+    return held(learner.node, `${learner.node} can't be observed, so its learner is left unchanged for now`);
   if (ours && learner.node !== undefined && learner.name === '' && !hasFailedChange(input.facts, learner.node))
     return step({ kind: 'add-etcd-member', target: { node: learner.node, because: 'its addition was interrupted' } });
   return blocked(learner.node, {
     kind: 'refused',
     rule: 'I-13',
-    because: `etcd has a learner (${label}, id ${learner.id}) that was not added by us: no member is added or removed beside it`,
+    because:
+      `etcd has a learner (${label}, id ${learner.id}) that was not added by us: ` +
+      'no member is added or removed while that learner exists',
   });
 }

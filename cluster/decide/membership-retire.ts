@@ -17,8 +17,9 @@ export function retire({ facts, etcd, record }: MembershipContext): Step[] {
 }
 
 /**
- * Whether the node's membership has ended: the member was removed, or was never added and is not declared any more. False while etcd lists
- * any member on the node, whatever its id, since the record may hold the id of a former member.
+ * Whether the node's membership has ended. That is the case if its member was removed, or if the member was never added and the node is no
+ * longer a control plane. Returns false while etcd lists any member on the node, even with a different id: the recorded id may belong to a
+ * former member.
  */
 export function isGone(
   { facts, etcd }: Pick<MembershipContext, 'facts' | 'etcd'>,

@@ -9,8 +9,8 @@ import { blocked, held, hasFailedChange, notYet, removal, type MembershipContext
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
- * Removes a healthy voter that is not declared any more, followers before the leader. The node's API server is withdrawn from the
- * endpoints first.
+ * Removes a healthy voter that is no longer declared. Followers are removed before the leader. The node's API server must have been
+ * removed from the Service endpoints first.
  */
 export function removeSurplus(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;

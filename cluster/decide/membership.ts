@@ -8,9 +8,9 @@ import { retire } from './membership-retire.ts';
 import { removeSurplus } from './membership-surplus.ts';
 
 /**
- * Plans the one membership change that may be under way (I-04), in this order: clean up after removed members, remove failed members,
- * promote the learner, add missing members, remove healthy surplus ones. Failed members are removed even while there is a learner:
- * otherwise the learner may never get the quorum that its promotion needs (I-07).
+ * Plans the next membership change; only one change may be in progress at a time (I-04). The order is: clean up after removed members,
+ * remove failed members, promote the learner, add missing members, remove healthy surplus members. Failed members are removed even while a
+ * learner exists. Otherwise too few voters might be in sync for the learner ever to be promoted (I-07).
  */
 export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Placement[]): Contribution {
   const { etcd: record } = facts.observation.records;
@@ -19,16 +19,19 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
   const left = retire(input);
   const [learner] = learnersOf(etcd);
   const failed = removeFailed(input);
-  const goes = failed !== undefined && failed.steps.length > 0;
+  const removesFailed = failed !== undefined && failed.steps.length > 0;
   const change =
-    learner && !goes
-      ? besideEmptied(input, guideLearner(input, learner))
+    learner && !removesFailed
+      ? orRemoveEmptiedVoter(input, guideLearner(input, learner))
       : (failed ?? removeEmptied(input) ?? addMissing(input) ?? removeSurplus(input) ?? nothing);
   return { ...change, steps: [...left, ...change.steps] };
 }
 
-/** A learner may be waiting for a voter that has lost its data and can't come back. That voter is removed meanwhile. */
-function besideEmptied(input: MembershipContext, guided: Contribution): Contribution {
+/**
+ * A learner may be waiting for a voter that has lost its data and can't come back. If no step is planned for the learner, this removes
+ * that voter.
+ */
+function orRemoveEmptiedVoter(input: MembershipContext, guided: Contribution): Contribution {
   if (guided.steps.length > 0 || guided.blockers.some(({ gate }) => gate === 'I-13')) return guided;
   return { ...guided, steps: removeEmptied(input)?.steps ?? [] };
 }

@@ -7,15 +7,15 @@ import { isReadyEndpoint, mayOthersBeReady } from './api-endpoints.ts';
 import { placements, type Facts } from './facts.ts';
 import type { WantedReboot } from './reboots.ts';
 
-/** Without Kubernetes nobody knows which pods are left on a node. */
+/** A reason to wait: while Kubernetes can't be observed, it is unknown which pods are left on a node. */
 export const unseen = "Kubernetes can't be observed";
 
-/** Why no reboot may begin now. `others` are the steps of all other rules that can run now. */
+/** Why no reboot may begin now. `others` are the runnable steps that all other rules have planned. */
 export function whyNoneBegins(facts: Facts, others: readonly Step[]): string | undefined {
   const { declaration, observation } = facts;
   const { rebootPause } = observation.records;
   if (rebootPause) return `${rebootPause.by} paused reboots at ${rebootPause.at}: ${rebootPause.because}`;
-  const repair = repairQueue(observation.records).find((one) => goesOn(facts, one, others));
+  const repair = repairQueue(observation.records).find((one) => isRepairActive(facts, one, others));
   if (repair) return `${machineName(declaration, repair.address)} is being repaired`;
   if (others.length > 0) return 'other work comes first';
   if (observation.kubernetes.state !== 'observed') return unseen;
@@ -29,7 +29,7 @@ export function whyNoneBegins(facts: Facts, others: readonly Step[]): string | u
 }
 
 /** Whether a machine is being repaired, or may be repaired now. */
-function goesOn(facts: Facts, repair: RepairRecord, others: readonly Step[]): boolean {
+function isRepairActive(facts: Facts, repair: RepairRecord, others: readonly Step[]): boolean {
   const { records } = facts.observation;
   const machine = machineName(facts.declaration, repair.address);
   if (!isUnderWay(records, repair) || records.leases?.[machine] !== undefined) return false;
@@ -38,8 +38,8 @@ function goesOn(facts: Facts, repair: RepairRecord, others: readonly Step[]): bo
 }
 
 /**
- * Which nodes are drained for a reboot now, and why the others wait. Workers come first, as many at a time as declared. Control planes
- * follow, one at a time and never together with a worker (A-07).
+ * Returns the nodes to drain for a reboot now, and the reason why the remaining nodes wait. Workers come first, up to
+ * `max_concurrent_reboots` at a time. Control planes follow, one at a time and never together with a worker (A-07).
  */
 export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[]; because: string } {
   const { declaration } = facts;
@@ -63,8 +63,8 @@ export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[
 }
 
 /**
- * Why a control plane must not be rebooted now: another control plane is out of service already, and with both down, etcd or the API might
- * stop (A-07).
+ * Why a control plane must not be rebooted now: another control plane is out of service already, and with both down, etcd or the
+ * Kubernetes API might become unavailable (A-07).
  */
 export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
@@ -84,7 +84,7 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
 const othersThan = ({ declaration }: Facts, name: string) =>
   controlPlanes(declaration).filter((node) => node.name !== name);
 
-/** Why this control plane has to wait: another one is paused, or is drained or down for a reboot or a repair. */
+/** Why this control plane has to wait: another control plane is paused, or is drained or down for a reboot or a repair. */
 export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
   const others = othersThan(facts, name);
@@ -94,7 +94,10 @@ export function whyOthersAreOut(facts: Facts, name: string): string | undefined 
   return out && `${out.name} is rebooted or repaired first`;
 }
 
-/** A control plane is withdrawn from the endpoints before its reboot, if another API server can serve its clients. */
+/**
+ * Why a control plane's reboot has to wait: its API server is still a ready Service endpoint. The reboot waits for the endpoint's removal
+ * only if another API server can take over the clients.
+ */
 export function whySentClients(facts: Facts, name: string): string | undefined {
   const node = nodeNamed(facts.declaration, name);
   return node && isOut(facts, name) && isReadyEndpoint(facts, { node }) && mayOthersBeReady(facts, { node })

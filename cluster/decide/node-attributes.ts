@@ -5,10 +5,10 @@ import { isAway } from '../away.ts';
 import { kubernetesNode } from '../view.ts';
 import { isPrepared, nothing, usableNode, type PhaseRule } from './facts.ts';
 
-/** Seconds that a node gets to become Ready after its kubelet has started; after that it is reported. */
+/** Seconds that a node may take to become Ready after its kubelet has started. After that time, a blocker is reported. */
 const readySeconds = 180;
 
-/** Sets the declared labels, annotations and taints of Node objects, and removes those that are not declared any more. */
+/** Sets the declared labels, annotations and taints of Node objects, and removes the ones that are no longer declared. */
 export const nodeAttributes: PhaseRule = ({ declaration, observation }) => {
   const targets = declaration.nodes.flatMap((node) => {
     const live = kubernetesNode(observation, node.name);
@@ -38,8 +38,9 @@ export const cniConfigurations: PhaseRule = (facts) => {
 };
 
 /**
- * Reports nodes that are still not Ready `readySeconds` after their kubelet has started; until then the plan only lists a wait. If we
- * installed no CNI configuration on the node, the operation waits only briefly: a person may be about to install a network add-on.
+ * Reports nodes that are still not Ready `readySeconds` after their kubelet has started. Until then, the plan only lists a wait. If this
+ * program installed no CNI configuration on the node, the operation waits only briefly, because the node may stay not Ready until a person
+ * installs a network add-on.
  */
 export const readiness: PhaseRule = (facts) => {
   const blockers: Blocker[] = [];
@@ -57,7 +58,7 @@ export const readiness: PhaseRule = (facts) => {
   return { ...nothing, blockers, waits };
 };
 
-/** Applies built-in objects that are missing, or whose fields differ from ours. */
+/** Applies built-in objects that are missing, or whose fields differ from the values that this program sets. */
 export const kubernetesObjects: PhaseRule = ({ observation }) => {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.outdatedObjects.length === 0) return nothing;

@@ -4,25 +4,25 @@ import { explainDrift } from '../components/drift.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { memoByIdentity } from '../memo.ts';
 
-interface Compared {
+interface Comparison {
   label: string | undefined;
   drift: string | undefined;
 }
 
-type Last = Map<NodeDeclaration, Partial<Record<Component, Compared>>>;
+type ComparisonCache = Map<NodeDeclaration, Partial<Record<Component, Comparison>>>;
 
-const lastCompared = memoByIdentity<Declaration, Last>(() => new Map());
+const lastCompared = memoByIdentity<Declaration, ComparisonCache>(() => new Map());
 
 /**
- * Why a container with this label differs from the component's wanted spec on a node; undefined when it does not. Labels rarely change, so
- * the last answer is cached: building the spec takes most of the time of a decision.
+ * Describes how the spec in a container's label differs from the component's wanted spec on a node. Returns undefined if the specs are
+ * equal. The last result is cached, because labels rarely change and building the wanted spec is the slowest part of a decision.
  */
 export function driftOnNode(
   wanted: Parameters<typeof componentSpec>[0],
   label: string | undefined,
 ): string | undefined {
   const { declaration, node, component, membership, ciphers } = wanted;
-  // Memberships and ciphers come from records, which can change while the declaration stays the same.
+  // Skip the cache: memberships and ciphers come from records, which can change while the declaration stays the same.
   if (membership !== undefined || ciphers !== undefined) return explainDrift(componentSpec(wanted), label);
   const known = lastCompared(declaration);
   const onNode = known.get(node) ?? {};

@@ -4,9 +4,11 @@ import { components } from '../components/component.ts';
 import type { Expiring } from '../plan.ts';
 import type { Facts } from './facts.ts';
 
-const most = 20;
+const maxListed = 20;
 
-/** Certificates that should have been renewed long ago, with the reason: they will expire unless a person acts. */
+/**
+ * Lists certificates whose renewal is long overdue, each with an explanation. These certificates will expire unless a person intervenes.
+ */
 export function overdueCertificates({
   declaration,
   observation,
@@ -18,5 +20,5 @@ export function overdueCertificates({
       return because === undefined ? [] : [{ node, component, because }];
     }),
   );
-  return found.slice(0, most);
+  return found.slice(0, maxListed);
 }

@@ -2,7 +2,7 @@ import type { ContainerTarget } from '../steps/base.ts';
 import type { ContainerObservation } from '../observation.ts';
 import type { Placement } from './facts.ts';
 
-/** A node, and its container of a component. */
+/** A node together with the container that one component has on that node. */
 export type Standing = Pick<Placement, 'node' | 'container'>;
 
 /** A container counts as being in a crash loop once Docker has restarted it this many times. */
@@ -26,13 +26,16 @@ export type Condition =
   | 'dead'
   /** Running, but not healthy yet. */
   | 'starting'
-  /** Running, but known to be unhealthy although it has had time to start. It may recover by itself any moment. */
+  /** Running, but known to be unhealthy although it has had time to start. It may still recover without intervention. */
   | 'failing'
-  /** Running, but did not answer in time. Its machine may be busy, which says nothing about the component. */
+  /** Running, but the health check timed out. The machine may just be busy, so the health of the component is unknown. */
   | 'silent'
   | 'healthy';
 
-/** Rules ask for the condition instead of Docker's state. Only texts for people name that state. */
+/**
+ * Derives a container's condition from its Docker state and its health. Rules use the condition; the Docker state appears only in
+ * messages.
+ */
 export function conditionOf(container: ContainerObservation | undefined): Condition {
   if (container === undefined) return 'absent';
   const { state, health, upSeconds } = container;
@@ -43,7 +46,7 @@ export function conditionOf(container: ContainerObservation | undefined): Condit
   return upSeconds >= startSeconds || keepsCrashing(container) ? 'failing' : 'starting';
 }
 
-/** The container's process runs, whether it is healthy or not. */
+/** Whether the container's process is running, regardless of its health. */
 export const isRunning = (condition: Condition): boolean =>
   ['starting', 'failing', 'silent', 'healthy'].includes(condition);
 
@@ -52,13 +55,13 @@ export const hasWantedSpec = ({ container, drift }: Placement): boolean =>
 
 export const keepsCrashing = ({ restarts = 0 }: ContainerObservation): boolean => restarts >= crashLoopRestarts;
 
-/** A component that a person has to look at: it keeps crashing, or has been unhealthy for longer than any start takes. */
+/** Whether a person has to investigate the component: it keeps crashing, or has been unhealthy for longer than any start takes. */
 export const isCrashLoop = ({ container, condition }: Placement): boolean =>
   container !== undefined &&
   (keepsCrashing(container) ||
     (isRunning(condition) && condition !== 'silent' && container.upSeconds > startUpSeconds));
 
-/** Docker is about to restart the container, which is not in a crash loop and may become healthy at any moment. */
+/** Whether Docker is about to restart a container that is not in a crash loop. Such a container may become healthy at any moment. */
 export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashLoop(one);
 
 export function sayHealth({ container }: Pick<Placement, 'container'>): string {
