@@ -4,25 +4,32 @@ import type { Contribution, Facts, Held } from './facts.ts';
 import { overdueCertificates } from './overdue-certificates.ts';
 import { blockersByReason, waitsByReason } from './same-reason.ts';
 
-/** The steps that may begin now. `blockers` and `waits` say why other steps were taken out. */
-interface Decided extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
-  /** What the rules have reported. */
+/** The steps that may begin now. `blockers` and `waits` say why the other steps were removed from the plan. */
+interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
+  /** The blockers, waits and held work that the rules have reported. */
   found: Omit<Contribution, 'steps'>;
 }
 
-/** Turns a decision into a plan. Held work becomes a wait if there are steps, waits or pending approvals, and a blocker otherwise. */
-export function planOf(facts: Facts, decided: Decided): Plan {
+/**
+ * Turns a decision into a plan. Held work is work that waits for other work. It is reported as a wait if the plan has steps, waits or
+ * pending approvals, and as a blocker otherwise.
+ */
+export function planOf(facts: Facts, decided: Decision): Plan {
   const { steps, found, pending, notes } = decided;
-  const moves = steps.length > 0 || found.waits.length > 0;
-  const asks = pending.length > 0;
+  const makesProgress = steps.length > 0 || found.waits.length > 0;
+  const needsApproval = pending.length > 0;
   const blockers = blockersByReason(
     facts,
-    unique([...found.blockers, ...decided.blockers, ...(moves || asks ? [] : found.held.map(stuck))]),
+    unique([
+      ...found.blockers,
+      ...decided.blockers,
+      ...(makesProgress || needsApproval ? [] : found.held.map(heldBlocker)),
+    ]),
   );
   const waits = waitsByReason(facts, [
     ...found.waits,
     ...decided.waits,
-    ...(moves ? found.held.map(waiting) : asks ? found.held.map(forApproval) : []),
+    ...(makesProgress ? found.held.map(waiting) : needsApproval ? found.held.map(approvalWait) : []),
   ]);
   const expiring = overdueCertificates(facts);
   const plan = {
@@ -33,11 +40,11 @@ export function planOf(facts: Facts, decided: Decided): Plan {
     ...(notes.length > 0 && { notes }),
     ...(expiring.length > 0 && { expiring }),
   };
-  return asks ? { ...plan, phase: steps.length > 0 ? plan.phase : 'waiting', pending } : plan;
+  return needsApproval ? { ...plan, phase: steps.length > 0 ? plan.phase : 'waiting', pending } : plan;
 }
 
 /** The blocker for held work that nothing else in the plan can unblock. */
-function stuck({ gate, node, component, because }: Held): Blocker {
+function heldBlocker({ gate, node, component, because }: Held): Blocker {
   const fix = `cke-client why ${node}`;
   return {
     gate,
@@ -51,7 +58,7 @@ function stuck({ gate, node, component, because }: Held): Blocker {
 
 const waiting = ({ node, component, because }: Held): Wait => ({ on: `${component} on ${node}`, because });
 
-const forApproval = (held: Held): Wait => ({ ...waiting(held), until: 'approval' });
+const approvalWait = (held: Held): Wait => ({ ...waiting(held), until: 'approval' });
 
 function unique(blockers: Blocker[]): Blocker[] {
   const seen = new Set<string>();

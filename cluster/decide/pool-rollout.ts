@@ -7,8 +7,8 @@ import { isOutdated, rollOut, type RolloutLimits } from './rollout.ts';
 type WithPools = Pick<Declaration, 'options' | 'pools'>;
 
 /**
- * Rolls out kubelet or kube-proxy pool by pool; pools with equal settings count as one. A spec that is proven in one pool proves nothing
- * in another, and a failure in one pool does not hold up the other pools. `atOnce` is the limit for all pools together.
+ * Rolls out kubelet or kube-proxy pool by pool. Pools with equal settings count as one pool. Each pool needs its own canary, and a failure
+ * in one pool does not hold up the other pools. `atOnce` is the limit for all pools together.
  */
 export function rollOutByPool(declaration: WithPools, placements: Placement[], limits: RolloutLimits): Contribution {
   const down = downAmong(placements);

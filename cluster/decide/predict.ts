@@ -11,8 +11,8 @@ export interface Seen {
 }
 
 /**
- * A copy of an observation, which the `Effects` functions mutate. A new copy for each node of a step would take time quadratic in the
- * number of nodes.
+ * A copy of an observation, which the `Effects` functions mutate in place. Copying the observation again for each node of a step would
+ * take time quadratic in the number of nodes.
  */
 export interface Draft extends Seen {
   /** Node objects by name: they override those in `observation`. */
@@ -22,12 +22,12 @@ export interface Draft extends Seen {
 const effects = { ...nodes, ...etcd, ...kubernetes };
 
 /**
- * Functions that apply the predicted result of a step to a draft. Step definitions get these functions as an argument instead of importing
- * them, which would load all of them into workflow code.
+ * Functions that apply the predicted result of a step to a draft. Step definitions receive these functions as an argument, because an
+ * import would load all of the functions into workflow code.
  */
 export type Effects = typeof effects;
 
-/** The observation after a step that succeeds. What could not be observed stays unknown. Pure. */
+/** Predicts the observation after a step has succeeded. Anything that could not be observed stays unknown. This function is pure. */
 export function predict(step: Step, seen: Seen): Observation {
   const draft = draftOf(seen);
   stepDefinitionOf(step).after(step, draft, effects);

@@ -5,7 +5,7 @@ import type { Draft } from './predict.ts';
 import { withContainer, withoutContainer } from './predicted-nodes.ts';
 
 /** Seconds for which a predicted member is assumed to have been stable: more than any rule requires. */
-const longSeconds = 3_600;
+const stableSeconds = 3_600;
 
 const member = (node: string, address: string, role: EtcdMember['role']): EtcdMember => ({
   id: `predicted-${node}`,
@@ -15,11 +15,11 @@ const member = (node: string, address: string, role: EtcdMember['role']): EtcdMe
   node,
   sync: 'synced',
   leader: 'follower',
-  sinceSeconds: longSeconds,
+  sinceSeconds: stableSeconds,
   alarms: [],
 });
 
-/** A new cluster: every control plane has a voter, still with the spec of its first start. */
+/** Predicts a newly bootstrapped etcd: every control plane has a voter, whose container still has the spec of its first start. */
 export function bornEtcd(draft: Draft): void {
   const { declaration, observation } = draft;
   const masters = controlPlanes(declaration);
@@ -81,7 +81,7 @@ export function retiredMember(draft: Draft, name: string): void {
 function changeMembers({ observation }: Draft, change: (members: EtcdMember[]) => EtcdMember[]): void {
   const { etcd } = observation;
   if (etcd.state !== 'observed') return;
-  const members = change(etcd.members).map((one) => ({ ...one, sinceSeconds: longSeconds }));
+  const members = change(etcd.members).map((one) => ({ ...one, sinceSeconds: stableSeconds }));
   observation.etcd = { ...etcd, members };
 }
 

@@ -9,14 +9,14 @@ import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
 import { withContainer } from './predicted-nodes.ts';
 
-/** All built-in objects are as wanted. DNS is assumed to work again, since new pods may work where the old ones did not. */
+/** Predicts that all built-in objects are up to date. DNS is assumed to work again, since new DNS pods may fix the failure. */
 export function withObjects({ observation }: Draft): void {
   if (observation.kubernetes.state !== 'observed') return;
   const { dns: _, ...kubernetes } = observation.kubernetes;
   observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
 }
 
-/** The component runs and is healthy. The first API server makes Kubernetes observable; a kubelet registers its node. */
+/** Predicts that the component is healthy. The first API server makes Kubernetes observable, and a kubelet registers its node. */
 export function serving(draft: Draft, name: string, component: Component): void {
   withContainer(draft, name, component);
   const { declaration, observation, nodeObjects } = draft;
@@ -93,13 +93,13 @@ function letSchedule({ nodeObjects }: Draft, name: string, schedulable: Kubernet
   if (live !== undefined) nodeObjects.set(name, { ...live, schedulable });
 }
 
-/** The reboot is done; the node only has to be uncordoned. */
+/** Predicts that the reboot is done. The node still has to be uncordoned. */
 export function rebooted({ observation: { records } }: Draft, name: string): void {
   const { [name]: _over, ...reboots } = records.reboots ?? {};
   records.reboots = reboots;
 }
 
-/** The repair has succeeded: the forecast assumes a healthy machine after one step. */
+/** Predicts that the repair succeeds. The machine is assumed to be healthy after one repair step. */
 export function repaired({ declaration, observation: { records, at } }: Draft, machine: string): void {
   const address = machineAddress(declaration, machine);
   const record = records.repairs?.[address];
@@ -112,7 +112,7 @@ export function withoutNodeObject({ nodeObjects }: Draft, name: string): void {
   nodeObjects.delete(name);
 }
 
-/** A node that has left is cleaned, and its records are deleted. */
+/** Predicts that a node that was removed from the declaration is cleaned up, and that its records are deleted. */
 export function withoutNode(draft: Draft, name: string): void {
   withoutNodeObject(draft, name);
   const { [name]: _gone, ...departing } = draft.observation.departing ?? {};
@@ -121,7 +121,7 @@ export function withoutNode(draft: Draft, name: string): void {
 
 type SeenKubernetes = Extract<Observation['kubernetes'], { state: 'observed' }>;
 
-/** Users' objects are applied and deleted as their definitions say. */
+/** Predicts that all user-defined objects are applied or deleted according to their definitions. */
 export function withResources(draft: Draft): void {
   const { kubernetes } = draft.observation;
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return;

@@ -18,7 +18,7 @@ function changeNode({ observation }: Draft, name: string, change: (node: Observe
 export const prepared = (draft: Draft, name: string): void =>
   changeNode(draft, name, (node) => ({ ...node, preflight: 'passed' }));
 
-/** The component runs with the wanted spec. */
+/** Predicts that the component runs with the wanted spec. */
 export function withContainer(draft: Draft, name: string, component: Component): void {
   const { declaration, observation } = draft;
   const node = nodeNamed(declaration, name);

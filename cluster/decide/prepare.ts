@@ -6,7 +6,10 @@ import type { EnrolledNode } from '../observation.ts';
 import type { Target } from '../steps/base.ts';
 import { isPrepared, nothing, usableNode, type Facts, type PhaseRule } from './facts.ts';
 
-/** Prepares new nodes before anything else touches them: preflight, images, and the file container. */
+/**
+ * Prepares new nodes before any other step touches them. Preparation runs the preflight checks, pulls the images, and creates the helper
+ * container through which files are written to the node.
+ */
 export const prepare: PhaseRule = (facts) => {
   const targets = facts.declaration.nodes.flatMap((node): Target[] => {
     const seen = usableNode(facts, node.name);
@@ -21,7 +24,9 @@ export const prepare: PhaseRule = (facts) => {
 const enrolledAs = memoByIdentity(enrolled);
 const textOf: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
 
-/** The address and user are recorded now, so that the node can be cleaned after it has left the declaration. */
+/**
+ * Whether the node's current address and user are recorded. They are needed to clean up the node after it is removed from the declaration.
+ */
 function isOnRecord({ observation: { records } }: Facts, node: NodeDeclaration): boolean {
   if (records.nodes === undefined) return true;
   const known = records.nodes[node.name];

@@ -62,7 +62,7 @@ describe('the way to etcd', () => {
       unhealthy('etcd-rivers', 'cp-2'),
     )(converged());
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain('Docker is restarting etcd-rivers on cp-1, and etcd-rivers on cp-2 does not serve');
+    expect(says(facts)).toContain('Docker is restarting etcd-rivers on cp-1, and etcd-rivers on cp-2 is not healthy');
   });
 
   test('the same when it keeps crashing: it does not recover by itself', () => {

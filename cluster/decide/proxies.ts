@@ -6,21 +6,25 @@ import { combine, missingControlPlanes, placements, type Facts, type PhaseRule, 
 import { isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
-/** Rolls rivers out to every node. */
+/** Rolls out rivers to every node. */
 export const rollOutRivers: PhaseRule = (facts) => {
   const { nodes, update_strategy } = facts.declaration;
   return rollOut(placements(facts, 'rivers', nodes), { atOnce: update_strategy.max_concurrent_updates });
 };
 
-/** Rolls etcd-rivers out to control planes, whose API servers need it, and to workers if `on_workers` is set. */
+/** Rolls out etcd-rivers to control planes, whose API servers need it, and to workers if `on_workers` is set. */
 export const rollOutEtcdRivers =
   (onControlPlanes: Blocks): PhaseRule =>
   (facts) => {
     const { declaration } = facts;
-    const below = workers(declaration).filter((node) => componentsOf(declaration, node).includes('etcd-rivers'));
+    const workersWithProxy = workers(declaration).filter((node) =>
+      componentsOf(declaration, node).includes('etcd-rivers'),
+    );
     return combine([
       rollOut(ofControlPlanes(facts), { atOnce: 1, ...limitsOf(facts, onControlPlanes) }),
-      rollOut(placements(facts, 'etcd-rivers', below), { atOnce: declaration.update_strategy.max_concurrent_updates }),
+      rollOut(placements(facts, 'etcd-rivers', workersWithProxy), {
+        atOnce: declaration.update_strategy.max_concurrent_updates,
+      }),
     ]);
   };
 
@@ -28,37 +32,37 @@ const ofControlPlanes = (facts: Facts): Placement[] =>
   placements(facts, 'etcd-rivers', controlPlanes(facts.declaration));
 
 /**
- * Replacing etcd-rivers cuts the node's API server off from etcd. So it is replaced only while all other API servers are known to be
- * healthy (A-02). Even if no API server is healthy, etcd-rivers is replaced on one node at a time, since the API servers may recover
- * meanwhile.
+ * Replacing etcd-rivers cuts the node's API server off from etcd. So etcd-rivers is replaced only while all other API servers are known to
+ * be healthy (A-02). Even if no API server is healthy, etcd-rivers is replaced on one node at a time, because the API servers may recover
+ * during the rollout.
  */
 export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const proxies = ofControlPlanes(facts);
   const servers = apiServerPlacements(facts);
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
-  // Before the bootstrap of etcd no API server works, so replacing etcd-rivers does no harm. After the bootstrap, an API server that seems
-  // to be down may still need etcd-rivers while etcd can't be observed.
+  // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits if
+  // etcd can't be observed: an API server that seems to be down may then still need etcd-rivers.
   const unseenEtcd =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
-      ? `whether API servers need etcd-rivers now can't be observed: ${etcd.because}`
+      ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`
       : undefined;
   return ({ node: { name } }) => {
-    const made = proxies.find((one) => one.node.name !== name && isRecreated(one));
-    if (made !== undefined) return `waiting for etcd-rivers on ${made.node.name} to be recreated`;
+    const recreating = proxies.find((one) => one.node.name !== name && isRecreated(one));
+    if (recreating !== undefined) return `waiting for etcd-rivers on ${recreating.node.name} to be recreated`;
     if (!servers.some((server) => server.node.name === name && ['healthy', 'silent'].includes(server.condition)))
       return unseenEtcd;
     if (unseen.length > 0)
-      return `${unseen.join(', ')} can't be observed, and the API server on ${name} may be the only one that serves`;
-    const sick = sickBeside(name, [...servers, ...proxies]);
-    return sick && `${sick}, and the API server on ${name} would lose etcd meanwhile`;
+      return `${unseen.join(', ')} can't be observed, and the API server on ${name} may be the only healthy one`;
+    const sick = describeUnhealthyElsewhere(name, [...servers, ...proxies]);
+    return sick && `${sick}, and the API server on ${name} would lose its connection to etcd during the replacement`;
   };
 }
 
 /** Describes the first unhealthy component on another node. */
-function sickBeside(name: string, placed: Placement[]): string | undefined {
+function describeUnhealthyElsewhere(name: string, placed: Placement[]): string | undefined {
   const sick = placed.find((one) => one.node.name !== name && one.condition !== 'healthy');
-  return sick && `${sick.component} on ${sick.node.name} does not serve`;
+  return sick && `${sick.component} on ${sick.node.name} is not healthy`;
 }
 
 const isRecreated = (one: Placement): boolean =>
@@ -72,7 +76,7 @@ export function whileItMayRecover(facts: Facts): ReturnType<Block> {
   const all = [...apiServerPlacements(facts), ...ofControlPlanes(facts)];
   return (one) => {
     if (!mayRecover(one)) return undefined;
-    const sick = sickBeside(one.node.name, all);
+    const sick = describeUnhealthyElsewhere(one.node.name, all);
     return sick && `Docker is restarting etcd-rivers on ${one.node.name}, and ${sick}`;
   };
 }

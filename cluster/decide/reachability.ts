@@ -2,15 +2,15 @@ import type { UnreachableNode } from '../observation.ts';
 import { isAway } from '../away.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 
-/** Reports unreachable nodes and the failed steps of this operation: with any of them the outcome is not `converged`. */
+/** Reports unreachable nodes and the failed steps of this operation as blockers, so that the outcome is not `converged`. */
 export const reachability: PhaseRule = ({ declaration, observation, setAside }) => ({
   ...nothing,
   blockers: [
     ...declaration.nodes.flatMap(({ name }) => {
       const seen = observation.nodes[name];
       if (seen?.state === 'observed' || isAway({ declaration, observation }, name)) return [];
-      const { code, because, fix } = seen ?? notLookedAt(name);
-      // With a stopped Docker or a sealed Vault the machine itself is fine, so the error's own fix is shown.
+      const { code, because, fix } = seen ?? notObserved(name);
+      // If Docker is stopped or Vault is sealed, the machine itself is fine. So the error's own fix takes precedence.
       const cure =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
       return [{ gate: 'node-unreachable', code, node: name, because, ...(cure !== undefined && { fix: cure }) }];
@@ -26,8 +26,8 @@ export const reachability: PhaseRule = ({ declaration, observation, setAside }) 
   ],
 });
 
-const notLookedAt = (name: string): UnreachableNode => ({
+const notObserved = (name: string): UnreachableNode => ({
   state: 'unreachable',
   code: 'NodeUnreachable',
-  because: `${name} was not looked at`,
+  because: `${name} was not observed`,
 });

@@ -13,8 +13,8 @@ import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
 
-/** Seconds between two checks whether a machine is back; `absent` applies once the machine is overdue. */
-const askSeconds = { rebooting: 5, absent: 60 };
+/** Seconds between two checks for a machine's return from its reboot. `absent` applies once the machine is overdue. */
+const checkIntervalSeconds = { rebooting: 5, absent: 60 };
 
 export interface WantedReboot {
   name: string;
@@ -22,7 +22,7 @@ export interface WantedReboot {
   stage: RebootStage;
 }
 
-type Part = Partial<Contribution> & { notes?: string[] };
+type PartialContribution = Partial<Contribution> & { notes?: string[] };
 
 /**
  * Plans the reboots that people requested: each node is drained, rebooted, and uncordoned once its kubelet is Ready again. `others` are
@@ -35,13 +35,13 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
     return record && stage && nodeNamed(facts.declaration, name) ? [{ name, record, stage }] : [];
   });
   if (all.length === 0) return { ...nothing, notes: [] };
-  const whyNone = whyNoneBegins(facts, possible(facts, others));
+  const whyNone = whyNoneBegins(facts, runnableSteps(facts, others));
   // Nodes whose drain can't begin now still get a drain step, so that decide() asks for any missing approval. Reboots later in the queue
   // don't wait for these nodes.
-  const heldUp = new Set(whyNone === undefined ? heldUpAtFirst(facts, all) : []);
+  const heldUp = new Set(whyNone === undefined ? undrainableNodes(facts, all) : []);
   const free = all.filter(({ name }) => !heldUp.has(name));
   const next = whyNone === undefined ? nextReboots(facts, free) : { names: [], because: whyNone };
-  const parts = all.map((one): Part => {
+  const parts = all.map((one): PartialContribution => {
     const { name, record, stage } = one;
     // A node under repair is drained for the repair, and rebooted after it.
     if (stage === 'draining' && isOutForRepair(facts, name)) return {};
@@ -62,13 +62,13 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
 }
 
 /** Steps that can be done now: they have not failed in this operation, their node is not paused, and no approval is missing. */
-const possible = (facts: Facts, steps: Step[]): Step[] =>
+const runnableSteps = (facts: Facts, steps: Step[]): Step[] =>
   askForApproval(facts, withoutLeased(facts, withoutSetAside(facts, steps)).steps).steps;
 
 /** Queued nodes whose drain can't begin now. */
-function heldUpAtFirst(facts: Facts, all: WantedReboot[]): string[] {
+function undrainableNodes(facts: Facts, all: WantedReboot[]): string[] {
   const queued = all.filter(({ stage }) => stage === 'queued');
-  const able = new Set(possible(facts, queued.map(firstDrain)).flatMap(nodesOf));
+  const able = new Set(runnableSteps(facts, queued.map(firstDrain)).flatMap(nodesOf));
   return queued.map(({ name }) => name).filter((name) => !able.has(name));
 }
 
@@ -81,7 +81,7 @@ const drainStep = (node: string, because: string): Step => ({
   disruption: 'drain',
 });
 
-function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: string | undefined): Part {
+function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: string | undefined): PartialContribution {
   const { declaration, observation } = facts;
   if (observation.kubernetes.state !== 'observed') return { waits: [{ on: `the reboot of ${name}`, because: unseen }] };
   const runsEtcd = isControlPlane(declaration, name);
@@ -101,20 +101,20 @@ function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: st
   return { steps: [{ kind: 'postpone-reboot', targets: [{ node: name, because }], disruption: 'none' }] };
 }
 
-function whileAway(facts: Facts, one: WantedReboot & { stage: 'rebooting' | 'absent' }): Part {
+function whileAway(facts: Facts, one: WantedReboot & { stage: 'rebooting' | 'absent' }): PartialContribution {
   const { name, record, stage } = one;
   const { at } = facts.observation;
   const since = record.begun?.at ?? at;
   const kubelet = conditionOf(usableNode(facts, name)?.containers.kubelet);
-  const serves = kubelet === 'healthy' && kubernetesNode(facts.observation, name)?.ready === 'true';
-  if (serves && secondsBetween(record.begun?.askedAt ?? since, at) >= askSeconds[stage])
+  const isReady = kubelet === 'healthy' && kubernetesNode(facts.observation, name)?.ready === 'true';
+  if (isReady && secondsBetween(record.begun?.askedAt ?? since, at) >= checkIntervalSeconds[stage])
     return {
       steps: [{ kind: 'check-boot', targets: [{ node: name, because: 'its kubelet is Ready' }], disruption: 'none' }],
     };
   const seconds = secondsBetween(since, at);
   if (stage === 'rebooting')
     return { waits: [{ on: name, because: `it was told to reboot ${seconds} s ago`, until: 'started' }] };
-  const because = `${name} was told to reboot ${Math.round(seconds / 60)} min ago, and ${serves ? 'has not rebooted' : 'is not back'}`;
-  const fix = `look at its console; cke-client reboot cancel ${name} ends the waiting`;
+  const because = `${name} was told to reboot ${Math.round(seconds / 60)} min ago, and ${isReady ? 'has not rebooted' : 'is not back'}`;
+  const fix = `check the machine's console; to stop waiting for the machine: cke-client reboot cancel ${name}`;
   return { blockers: [{ gate: 'reboot', code: 'NotHealthy', node: name, because, fix }] };
 }

@@ -5,7 +5,10 @@ import { mayRecover } from './placement.ts';
 import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
-/** A-02: an API server without a healthy etcd-rivers recovers as soon as etcd-rivers does, possibly while it is being replaced. */
+/**
+ * A-02: blocks the replacement of an API server while its etcd-rivers is unhealthy. The API server recovers as soon as etcd-rivers does,
+ * and that could happen in the middle of the replacement.
+ */
 export const untilEtcdRiversServes: Block =
   (facts) =>
   ({ node }) => {
@@ -27,9 +30,10 @@ interface Recovery {
 }
 
 /**
- * Which failing API servers with an outdated spec have to wait, and why. Any of them may recover by itself just when it is replaced, and
- * would then be stopped while it has clients. So they are replaced one at a time, those in a crash loop first. Each is withdrawn from the
- * endpoints first, unless no API server is healthy and the endpoints can't be written (A-01, A-03).
+ * Determines which failing API servers with an outdated spec have to wait, and why. A failing API server may recover just before it is
+ * replaced, and would then be stopped while it has clients. So these API servers are replaced one at a time, starting with the one that
+ * has restarted most often. Each is first withdrawn from the API endpoints. The withdrawal is skipped if no API server is healthy, because
+ * the endpoints can't be written then (A-01, A-03).
  */
 export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: ApiServers): Recovery {
   const recovering = all.filter((one) => mayComeBack(one) && !leftAlone.includes(one));
@@ -55,11 +59,14 @@ interface Turn {
 function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'; because: string | undefined } {
   const { name } = one.node;
   const someServes = all.some(({ condition }) => condition === 'healthy');
-  // Docker's restart ends by itself, so it is waited for and not reported as a blocker.
+  // A restart by Docker finishes without intervention, so it is reported as a wait and not as a blocker.
   const as = !someServes && mayRecover(one) ? 'wait' : 'hold';
   if (first !== one)
-    return { as, because: `waiting for the API server on ${first.node.name}: this one may recover by itself` };
-  // This API server can't be withdrawn, and is likely to be the first that is healthy again.
+    return {
+      as,
+      because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
+    };
+  // This API server can't be withdrawn from the endpoints, and it will probably be the first to recover.
   if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
   return { as, because: someServes ? whyNotWithdrawn(facts, name) : undefined };
 }

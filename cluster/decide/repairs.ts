@@ -13,12 +13,13 @@ import { whyControlPlaneStays } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
- * Seconds between two health checks of a machine: `watched` after a command, `waiting` before the next command. Both exceed the 25 s that
- * an operation waits, so that watching a machine for an hour does not block the cluster.
+ * Seconds between two health checks of a machine. `watched` applies after a repair command, and `waiting` before the next command. An
+ * operation waits at most 25 s for its next step. Both intervals are longer, so the operation ends between checks, and an hour of health
+ * checks does not block other work on the cluster.
  */
-const askSeconds = { watched: 30, waiting: 60 };
+const checkIntervalSeconds = { watched: 30, waiting: 60 };
 
-type Part = Partial<Contribution> & { notes?: string[] };
+type PartialContribution = Partial<Contribution> & { notes?: string[] };
 
 interface WantedRepair {
   /** Name of the node, or address of a machine outside of the cluster. */
@@ -28,9 +29,9 @@ interface WantedRepair {
 }
 
 /**
- * Plans the repairs that people or an inventory requested. When a machine's turn comes, its health is checked. While the machine is
- * unhealthy, the steps of the declared operation run one after the other, and the node is drained before each step with `need_drain`.
- * `others` are the steps of all other rules.
+ * Plans the repairs that people or a machine inventory requested. When a machine's turn comes, its health is checked. While the machine is
+ * unhealthy, the `repair_steps` of the requested repair operation run one after the other. The node is drained before each repair step
+ * that has `need_drain`. `others` are the steps of all other rules.
  */
 export function repairs(facts: Facts, others: readonly Step[]): Contribution & { notes: string[] } {
   const { declaration, observation } = facts;
@@ -41,9 +42,11 @@ export function repairs(facts: Facts, others: readonly Step[]): Contribution & {
     return operation ? [{ machine: machineName(declaration, record.address), record, operation }] : [];
   });
   const next = nextRepairs(facts, known);
-  const parts: Part[] = [
-    ...open.filter((record) => operationOf(declaration, record) === undefined).map((record) => unknown(facts, record)),
-    ...known.filter(({ record }) => hasTurn(record)).map((one) => goOn(facts, one, others)),
+  const parts: PartialContribution[] = [
+    ...open
+      .filter((record) => operationOf(declaration, record) === undefined)
+      .map((record) => undeclaredOperation(facts, record)),
+    ...known.filter(({ record }) => hasTurn(record)).map((one) => continueRepair(facts, one, others)),
     ...next.map(({ machine, record: { by } }) => ({ steps: [checkStep(machine, `${by} wants it repaired`)] })),
   ];
   const later = known.filter((one) => !hasTurn(one.record) && !next.includes(one)).map(({ machine }) => machine);
@@ -58,8 +61,8 @@ export function repairs(facts: Facts, others: readonly Step[]): Contribution & {
 }
 
 /**
- * Which machines are repaired now: at most `max_concurrent_repairs`, and no control plane that the cluster needs. A machine that has to
- * wait does not block the others.
+ * Selects the machines whose repair begins now. At most `max_concurrent_repairs` repairs run at once, and a control plane is not selected
+ * while the cluster needs it. A machine that has to wait does not block the others.
  */
 function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
   const { declaration, observation } = facts;
@@ -76,16 +79,16 @@ function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
   return free.filter((one) => one === first || !isControlPlane(declaration, one.machine)).slice(0, room);
 }
 
-/** Why nothing may be done to this machine now, whatever its repair needs next. */
+/** Why the repair of this machine has to wait now, regardless of its next step. */
 function whyNotNow(facts: Facts, machine: string, record: RepairRecord): string | undefined {
   const reboot = rebootStage(facts, machine);
-  // Once the repair has its turn, the node's drain counts as the repair's, not the reboot's.
+  // A drain for a reboot blocks only a repair that has not begun. Once the repair has begun, the drain belongs to the repair.
   if (reboot === 'rebooting' || (reboot === 'draining' && !hasTurn(record))) return `${machine} is being rebooted`;
   return isControlPlane(facts.declaration, machine) ? whyControlPlaneStays(facts, machine) : undefined;
 }
 
 /** The next step for a machine whose turn it is. */
-function goOn(facts: Facts, one: WantedRepair, others: readonly Step[]): Part {
+function continueRepair(facts: Facts, one: WantedRepair, others: readonly Step[]): PartialContribution {
   const { machine, record, operation } = one;
   const { at, records } = facts.observation;
   if (isHealthUnknown(record, at) || operation.repair_steps[record.step] === undefined)
@@ -93,7 +96,7 @@ function goOn(facts: Facts, one: WantedRepair, others: readonly Step[]): Part {
   if (record.command)
     return waitFor(
       machine,
-      `a command began ${secondsBetween(record.command.at, at)} s ago, and ${machine} is watched`,
+      `a repair command began ${secondsBetween(record.command.at, at)} s ago; waiting for ${machine} to become healthy`,
     );
   const { repairPause } = records;
   if (repairPause) return waitFor(machine, `${repairPause.by} paused repairs: ${repairPause.because}`);
@@ -107,7 +110,9 @@ function goOn(facts: Facts, one: WantedRepair, others: readonly Step[]): Part {
   return { steps: [{ kind: 'repair-machine', targets: [target], disruption: 'restart' }] };
 }
 
-const waitFor = (machine: string, because: string): Part => ({ waits: [{ on: `the repair of ${machine}`, because }] });
+const waitFor = (machine: string, because: string): PartialContribution => ({
+  waits: [{ on: `the repair of ${machine}`, because }],
+});
 
 const reasonOf = ({ record, operation }: WantedRepair): string =>
   `${record.by} wants it repaired: ${operation.operation}, step ${record.step + 1} of ${operation.repair_steps.length}`;
@@ -115,18 +120,18 @@ const reasonOf = ({ record, operation }: WantedRepair): string =>
 /** Whether the health check has to run again before anything else. */
 function isHealthUnknown({ command, unhealthyAt }: RepairRecord, at: string): boolean {
   if (unhealthyAt === undefined || (command?.endedAt !== undefined && unhealthyAt < command.endedAt)) return true;
-  return secondsBetween(unhealthyAt, at) >= (command ? askSeconds.watched : askSeconds.waiting);
+  return secondsBetween(unhealthyAt, at) >= (command ? checkIntervalSeconds.watched : checkIntervalSeconds.waiting);
 }
 
-/** The drain before the next command, if that command needs one; undefined when there is nothing to drain. */
-function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined): Part | undefined {
+/** Plans the drain before the next repair command. Returns undefined if the command needs no drain or nothing is left to drain. */
+function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined): PartialContribution | undefined {
   const { declaration, observation } = facts;
   const { machine, record, operation } = one;
   if (operation.repair_steps[record.step]?.need_drain !== true || nodeNamed(declaration, machine) === undefined)
     return undefined;
   if (observation.kubernetes.state !== 'observed') return waitFor(machine, unseen);
   const live = kubernetesNode(observation, machine);
-  // The pods of a node that has been dead for long never terminate, so they are not waited for.
+  // If a node has been down for a long time, its pods never terminate, so the repair does not wait for them.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
   const isBegun = observation.records.drains?.[machine] !== undefined;
   if (whyNot !== undefined && !isBegun) return waitFor(machine, whyNot);
@@ -147,9 +152,9 @@ const checkStep = (machine: string, because: string): Step => ({
   disruption: 'none',
 });
 
-function unknown({ declaration }: Facts, record: RepairRecord): Part {
+function undeclaredOperation({ declaration }: Facts, record: RepairRecord): PartialContribution {
   const machine = machineName(declaration, record.address);
   const because = `${machine} can't be repaired: ${undeclared(record)}`;
-  const fix = `declare the operation and apply, or: cke-client repair cancel ${machine}`;
+  const fix = `add the repair operation to the declaration and apply it, or run: cke-client repair cancel ${machine}`;
   return { blockers: [{ gate: 'repair', code: 'InvalidRequest', node: machine, because, fix }] };
 }

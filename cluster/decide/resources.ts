@@ -9,12 +9,12 @@ import { describeResource, type ResourceKey } from '../resources/user/resource-k
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
 /** Maximum number of objects per round; the others follow in later rounds, so that payloads stay small. */
-const largestStep = 1000;
+const maxObjectsPerStep = 1000;
 
 /** Maximum number of refused objects that are reported one by one. */
-const mostTold = 20;
+const maxReportedRefusals = 20;
 
-/** Applies user-defined objects in the order of their ranks. Deletions come once nothing is left to apply. */
+/** Applies user-defined objects in dependency order (see rank.ts). Objects are deleted only once nothing is left to apply. */
 export const userResources: PhaseRule = (facts) => {
   const findings = findingsIn(facts);
   if (findings === undefined) return nothing;
@@ -23,10 +23,13 @@ export const userResources: PhaseRule = (facts) => {
   const waits: Wait[] =
     held.length === 0 ? [] : [{ on: describeSome(held), because: 'at least half of the nodes are not Ready yet' }];
   const steps: Step[] = due.length > 0 ? [applying(due)] : deleting(facts, findings);
-  return { ...nothing, steps, waits, blockers: [...complaints(findings), ...rejections(facts, findings)] };
+  return { ...nothing, steps, waits, blockers: [...resourceBlockers(findings), ...rejections(facts, findings)] };
 };
 
-/** Deletions that need approval, because they also delete objects that others have created, such as the contents of a Namespace. */
+/**
+ * Returns the deletions that await approval. A deletion needs approval if it also deletes objects that others have created, such as the
+ * contents of a Namespace.
+ */
 export function openDeletions(facts: Facts): PendingApproval[] {
   const { stateOf } = facts.approvals ?? unasked;
   const asked = questions(facts, findingsIn(facts)).values();
@@ -38,8 +41,8 @@ function findingsIn({ observation: { kubernetes } }: Facts): ResourceFindings | 
 }
 
 /**
- * Whether more than half of the nodes are Ready. Pods that are created earlier would all be scheduled on the first nodes. A node that only
- * lacks its pod network counts as Ready: one of the waiting workloads may install that network.
+ * Whether more than half of the nodes are Ready. Workloads wait for this, because their pods would otherwise all be scheduled on the first
+ * few nodes. A node that lacks only its pod network counts as Ready, because one of the waiting workloads may install that network.
  */
 function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean {
   if (kubernetes.state !== 'observed') return false;
@@ -57,7 +60,7 @@ function applying(due: ResourceFindings['outdated']): Step {
     .slice(0, 3)
     .map(([reason, some]) => `${some.length === 1 ? describeSome(some) : some.length}: ${reason}`)
     .join('; ');
-  const keys = inRankOrder(due.map(({ key }) => key)).slice(0, largestStep);
+  const keys = inRankOrder(due.map(({ key }) => key)).slice(0, maxObjectsPerStep);
   return { kind: 'apply-resources', keys, because, disruption: 'none' };
 }
 
@@ -71,7 +74,7 @@ function deleting(facts: Facts, findings: ResourceFindings): Step[] {
   if (allowed.length === 0) return [];
   const keys = inRankOrder(allowed.map(({ key }) => key))
     .toReversed()
-    .slice(0, largestStep);
+    .slice(0, maxObjectsPerStep);
   const approvals = keys.flatMap((key) => asked.get(key)?.fingerprint ?? []);
   const because = allowed[0]?.because ?? '';
   const step: DeleteResources = { kind: 'delete-resources', keys, because, disruption: 'none' };
@@ -85,7 +88,7 @@ function questions(facts: Facts, findings: ResourceFindings | undefined): Map<Re
     risky.map(({ key, revision, deletedBy }) => {
       const target = describeResource(key);
       const subject = { kind: 'delete-resource', target, from: `definition ${revision}`, to: 'gone', revision: 0 };
-      const because = `its definition was deleted; deleting ${target} also deletes what others have put there`;
+      const because = `its definition was deleted; deleting ${target} also deletes the objects or data that it holds`;
       const asked = { ...subject, fingerprint: fingerprintOf(subject), risk: 'data-loss' as const, because, nodes: [] };
       return [key, deletedBy === undefined ? asked : { ...asked, askedBy: deletedBy }];
     }),
@@ -102,26 +105,28 @@ function rejections(facts: Facts, findings: ResourceFindings): Blocker[] {
         gate: 'approval-rejected',
         code: 'ApprovalRefused',
         because: `the definition of ${target} was deleted, and ${answer.by} rejected the deletion of the object`,
-        fix: 'define it again with cke-client resource set FILE; with the annotation cke.cybozu.com/prune: disabled the object is kept when its definition is deleted',
+        fix:
+          'restore the definition with cke-client resource set FILE. To keep the object after its definition is deleted, ' +
+          'add the annotation "cke.cybozu.com/prune: disabled" to the definition',
       },
     ];
   });
 }
 
-function complaints({ refused, unknown }: ResourceFindings): Blocker[] {
-  const bad = refused.slice(0, mostTold).map(({ key, because }): Blocker => ({
+function resourceBlockers({ refused, unknown }: ResourceFindings): Blocker[] {
+  const bad = refused.slice(0, maxReportedRefusals).map(({ key, because }): Blocker => ({
     gate: 'resource-refused',
     code: 'KubernetesRefused',
     because: `${describeResource(key)}: ${because}`,
-    fix: 'correct it, then: cke-client resource set FILE; until then it is tried again from time to time',
+    fix: 'correct the definition, then: cke-client resource set FILE; until then the current definition is retried periodically',
   }));
   const more: Blocker[] =
-    refused.length > mostTold
+    refused.length > maxReportedRefusals
       ? [
           {
             gate: 'resource-refused',
             code: 'KubernetesRefused',
-            because: `${refused.length - mostTold} more resources are refused`,
+            because: `${refused.length - maxReportedRefusals} more resources are refused`,
             fix: 'cke-client resource list',
           },
         ]

@@ -9,20 +9,20 @@ import type { ContainerTarget, Target } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import { imageOf, usableNode, type Facts } from './facts.ts';
 
-/** A risk of a step for which a policy may demand an approval. */
+/** A risk that a step carries. The approval policy may require an approval for the risk. */
 export interface Risk {
   risk: ApprovalReason;
   subject: Omit<ApprovalSubject, 'revision'>;
   because: string;
   /** Who requested the step with a command; absent when the declaration caused it. */
   askedBy?: string;
-  /** Needs approval whatever the declaration's policy says. */
+  /** Set if the step needs approval regardless of the declaration's policy. */
   asked?: 'always';
 }
 
 /**
- * The risks of what a step does to one target; empty for most steps. An upgrade is one question for all nodes and all Kubernetes
- * components; everything else is one question per node.
+ * Returns the risks of a step for one target. Most steps have none. An upgrade needs a single approval for all nodes and all Kubernetes
+ * components. Every other risk needs one approval per node.
  */
 export function risksOf(step: Step, target: Target | ContainerTarget, facts: Facts): Risk[] {
   return [
@@ -34,7 +34,7 @@ export function risksOf(step: Step, target: Target | ContainerTarget, facts: Fac
   ];
 }
 
-/** Each requested reboot is a question of its own. */
+/** Each requested reboot needs its own approval. */
 function reboot(step: Step, { node }: Target, { observation }: Facts): Risk[] {
   const asked = observation.records.reboots?.[node];
   if (step.kind !== 'drain-node' || step.before !== 'reboot' || asked === undefined) return [];
@@ -42,7 +42,7 @@ function reboot(step: Step, { node }: Target, { observation }: Facts): Risk[] {
   return [{ risk: 'reboot', subject, because: `${asked.by} wants it rebooted`, askedBy: asked.by }];
 }
 
-/** Each requested repair is one question, however many steps it has. */
+/** Each requested repair needs one approval, however many steps the repair has. */
 function repair(step: Step, { node }: Target, { declaration, observation }: Facts): Risk[] {
   const asked = observation.records.repairs?.[machineAddress(declaration, node)];
   const isPart = step.kind === 'repair-machine' || (step.kind === 'drain-node' && step.before === 'repair');
@@ -53,12 +53,13 @@ function repair(step: Step, { node }: Target, { declaration, observation }: Fact
 }
 
 /**
- * D-05: the warning for a shrink to one control plane. The warning is left out if etcd has already shrunk, because it was restored without
- * the other members.
+ * D-05: the warning shown when the cluster shrinks to one control plane. The warning is omitted if etcd has already shrunk, which happens
+ * when etcd was restored without the other members.
  */
-const alone = 'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
+const singleControlPlaneWarning =
+  'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
 
-/** All steps that remove one node from the cluster, or one control plane from etcd, share one question. */
+/** All steps that remove one node from the cluster, or one control plane from etcd, share one approval. */
 function removal(step: Step, { node, because }: Target, { declaration, observation }: Facts): Risk[] {
   if (step.kind === 'remove-etcd-member' && step.manner === 'lost-data') {
     const subject = { kind: 'make-member-anew', target: node, from: `member ${step.memberId}`, to: 'a new member' };
@@ -73,7 +74,14 @@ function removal(step: Step, { node, because }: Target, { declaration, observati
     const to = stays === undefined ? 'gone' : stays.control_plane ? 'a new member' : 'worker';
     const subject = { kind: 'remove-node', target: node, from: 'control plane', to };
     return isMember && controlPlanes(declaration).length === 1
-      ? [{ risk: 'control-plane-removal', subject, because: `${because}; ${alone}`, asked: 'always' }]
+      ? [
+          {
+            risk: 'control-plane-removal',
+            subject,
+            because: `${because}; ${singleControlPlaneWarning}`,
+            asked: 'always',
+          },
+        ]
       : [{ risk: 'control-plane-removal', subject, because }];
   }
   const subject = { kind: 'remove-node', target: node, from: 'worker', to: 'gone' };
@@ -81,8 +89,8 @@ function removal(step: Step, { node, because }: Target, { declaration, observati
 }
 
 /**
- * A control plane that was changed into a worker, and then left the declaration before its etcd member was removed, still counts as a
- * control plane.
+ * Whether the node has or may have an etcd voter. A control plane can be redeclared as a worker and then removed from the declaration
+ * before its etcd member is removed. Such a node still counts as a control plane.
  */
 function mayVote({ etcd, records }: Observation, node: string): boolean {
   if (etcd.state === 'observed') return etcd.members.some((one) => one.node === node && one.role === 'voter');
@@ -101,20 +109,20 @@ function outage({ kind, disruption }: Step, target: Target | ContainerTarget): R
   if (disruption !== 'outage') return [];
   const container = 'containerId' in target ? target.containerId?.slice(0, 12) : undefined;
   const subject = { kind, target: target.node, from: container ?? 'as it is', to: target.because };
-  return [{ risk: 'outage', subject, because: `nothing else serves meanwhile; ${target.because}` }];
+  return [{ risk: 'outage', subject, because: `no other instance is available during this step; ${target.because}` }];
 }
 
 /**
- * Whether the image of a component changes its tag or digest; another registry alone is no upgrade. If the node has no such container, the
- * wanted image is compared with those on the control planes.
+ * Reports an upgrade if the step changes the tag or digest of a component's image. A change of the registry alone is not an upgrade. If
+ * the node has no container for the component, the wanted image is compared with the images on the control planes.
  */
 function upgrade(step: Step, { node }: Target, facts: Facts): Risk[] {
   const component = replacedComponent(step);
   if (component === undefined) return [];
-  const made = imageOf(facts, usableNode(facts, node)?.containers[component]);
+  const currentImage = imageOf(facts, usableNode(facts, node)?.containers[component]);
   const wanted = facts.declaration.images[namingOf[component].image];
   const to = versionOf(wanted);
-  const from = versionOf(made) ?? versionElsewhere(facts, component, to);
+  const from = versionOf(currentImage) ?? versionElsewhere(facts, component, to);
   if (from === undefined || to === undefined || from === to) return [];
   const target = productOf(namingOf[component].image);
   const subject = { kind: 'upgrade', target, from, to };
@@ -134,7 +142,7 @@ function replacedComponent(step: Step): Component | undefined {
   return step.kind === 'restart-etcd-member' && step.manner === undefined ? 'etcd' : undefined;
 }
 
-/** Name of the product that is upgraded with an image. */
+/** The product that an image belongs to: `kubernetes` for all kube* images, and otherwise the name of the image. */
 export function productOf(image: string): string {
   return image.startsWith('kube') ? 'kubernetes' : image;
 }

@@ -15,13 +15,13 @@ import {
 export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
-  /** How many containers may be replaced even while others are down; 1 by default, so that a broken node does not stop the rollout. */
+  /** How many containers may be replaced even while others are down. The default is 1, so that a broken node does not stop the rollout. */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
   blockReplacement?: (one: Placement) => string | undefined;
   /**
-   * Why the new spec must not be deployed here yet, not even on a node where nothing runs: a stopped container is then started with its old
-   * spec.
+   * Why the new spec must not be deployed on this node yet, even if the component is not running there. While the new spec is blocked, a
+   * stopped container is started with its old spec.
    */
   blockNewSpec?: (one: Placement) => string | undefined;
 }
@@ -76,26 +76,26 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
 
 const step = (one: RunComponent | StartComponent): Step[] => (one.targets.length === 0 ? [] : [one]);
 
-/** Not running, and has to be recreated before it is started. */
+/** Whether the container is down and has an outdated spec, so that it should be recreated instead of started. */
 const isDownWithOldSpec = (one: Placement): boolean =>
   one.drift !== undefined && !isRunning(one.condition) && one.condition !== 'dead';
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
-/** The component does not run on this node, and its next start would use the wanted spec. */
+/** Whether the component is down on this node and its next start would use the wanted spec. */
 const wouldComeUp = (one: Placement): boolean =>
   isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one.condition));
 
-/** Runs with an outdated spec, and is healthy or has had enough time to start. */
+/** Whether the container runs with an outdated spec, and is either healthy or has had enough time to start. */
 export const isOutdated = (one: Placement): boolean =>
   one.drift !== undefined && (one.condition === 'healthy' || one.condition === 'failing');
 
-/** Exists, has not stopped, and is not known to be healthy. */
+/** Whether the container exists and has not stopped, but is not known to be healthy. */
 const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 'healthy'].includes(condition);
 
 /**
- * Why the wanted spec must not be deployed to more nodes for now: the spec is healthy nowhere, and has failed or is just starting on some
- * node. An unreachable node or a missing image says nothing about the spec.
+ * Why the wanted spec must not be deployed to more nodes yet. There is a reason only if the spec is not healthy on any node, and has
+ * failed or is still starting on some node. An unreachable node or a missing image does not count as a failure of the spec.
  */
 export function whyUnproven(placements: Placement[]): string | undefined {
   if (placements.some(isProof)) return undefined;
@@ -119,8 +119,8 @@ interface Turns extends RolloutLimits {
 }
 
 /**
- * Which of the running and outdated containers are replaced now, and why the others wait. Failing ones come first, and `blockReplacement`
- * does not apply to them. But failing containers may recover at any moment, so they are not all replaced together.
+ * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first, and
+ * `blockReplacement` does not apply to them. They still count against `atOnce`, because they may recover at any moment.
  */
 function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockReplacement }: Turns): {
   now: Placement[];
@@ -145,7 +145,7 @@ function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockRe
   };
 }
 
-/** Holds a placement back for a reason; empty if there is no reason. */
+/** Returns a `Held` entry that delays the component on this node, or an empty list if `because` is undefined. */
 export const heldBy = (one: Placement, because: string | undefined): Held[] =>
   because === undefined ? [] : [holdBack(one, because)];
 
@@ -160,7 +160,7 @@ function startingUp(one: Placement): Wait {
 /** The blocker for a component in a crash loop, with its last log line. */
 export function crashLoopBlocker(one: Placement): Blocker {
   const { container, node, component } = one;
-  const said = container?.lastLog?.at(-1);
+  const lastLogLine = container?.lastLog?.at(-1);
   const dies = container !== undefined && keepsCrashing(container);
   const seen = dies ? `has been restarted ${container.restarts} times` : `is not healthy: ${sayHealth(one)}`;
   return {
@@ -168,9 +168,9 @@ export function crashLoopBlocker(one: Placement): Blocker {
     code: dies ? 'CrashLoop' : 'NotHealthy',
     node: node.name,
     component,
-    because: `${component} on ${node.name} ${seen}${said === undefined ? '' : `; its last log line: ${said}`}`,
+    because: `${component} on ${node.name} ${seen}${lastLogLine === undefined ? '' : `; its last log line: ${lastLogLine}`}`,
     fix: dies
       ? `look at docker logs ${component} on ${node.name}, correct the declaration, then: cke-client apply`
-      : `look at docker logs ${component} on ${node.name}; if only the machine was busy: cke-client reconcile`,
+      : `look at docker logs ${component} on ${node.name}; if the machine was merely overloaded: cke-client reconcile`,
   };
 }

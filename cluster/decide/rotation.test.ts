@@ -136,7 +136,7 @@ describe('the CA of the plugin', () => {
     const back = { ...declare({ encryption: '{provider: secretbox}' }), trust: { [of]: reissue } };
     const missing = missingForStage({ declaration: back, observation, of, rotation: reissue });
     expect(missing.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
-    expect(missing[0]?.because).toMatch(/^vault-kms on cp-1: it is not declared any more.*secrets rotate-key$/);
+    expect(missing[0]?.because).toMatch(/^vault-kms on cp-1: it is no longer declared.*secrets rotate-key$/);
     expect(
       missingForStage({ declaration: back, observation: converged(back).observation, of, rotation: reissue }),
     ).toEqual([]);
@@ -198,7 +198,7 @@ describe('when is a stage not complete?', () => {
     expect(etcdMembershipOf({ declaration, observation, node })).toBeUndefined();
     const facts = { declaration: inStage('etcd-peer', 'trust-both'), observation, of: 'etcd-peer' as const };
     expect(missingForStage({ ...facts, rotation: begun })).toMatchObject([
-      { because: 'etcd on cp-1: it is no member yet' },
+      { because: 'etcd on cp-1: it is not a member yet' },
     ]);
   });
 

@@ -10,7 +10,7 @@ import { describeResource } from '../resources/user/resource-key.ts';
 import { conditionOf, sayHealth } from './placement.ts';
 import { wantedSpec } from './wanted-spec.ts';
 
-/** A reason why a stage of a rotation is not complete. */
+/** A reason why a stage of a CA or signing key rotation is not complete. */
 export interface Missing {
   node?: string;
   component?: Component;
@@ -26,9 +26,9 @@ export interface RotationFacts {
 }
 
 /**
- * What is missing before the stage is complete on every declared node: each component that has a certificate, CA or key affected by the
- * rotation must run with the files of this stage. What can't be observed counts as missing (C-01), unless a person excluded the node.
- * Nodes that are leaving count too, since they still talk to the others.
+ * Lists the reasons why the current stage of a rotation is not complete. On every declared node, each component that holds an affected
+ * certificate, CA or key must run with the files of this stage. A node that can't be observed keeps the stage incomplete (C-01), unless an
+ * operator has excluded the node. So does a node that is leaving the cluster, because it still connects to the other nodes.
  */
 export function missingForStage(facts: RotationFacts): Missing[] {
   const { declaration, observation, rotation } = facts;
@@ -50,7 +50,7 @@ function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
     const say = (because: string) => [
       { node: node.name, component, because: `${component} on ${node.name}: ${because}` },
     ];
-    if (made === undefined) return say('it is no member yet');
+    if (made === undefined) return say('it is not a member yet');
     const spec = componentSpec(made);
     if (!spec.files.some((file) => concerns(file, of))) return [];
     const container = seen.containers[component];
@@ -59,18 +59,20 @@ function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
     if (drift !== undefined) return say(drift);
     return conditionOf(container) === 'healthy' ? [] : say(sayHealth({ container }));
   });
-  return [...wanted, ...leftPlugin(facts, node)];
+  return [...wanted, ...undeclaredKmsPlugin(facts, node)];
 }
 
 /**
- * A vault-kms that is not declared any more runs as long as API servers use it, but gets no new certificate. The old CA must stay trusted
- * until the plugin is removed (C-01).
+ * After vault-kms is removed from the declaration, it keeps running as long as API servers use it, but it gets no new certificate. So the
+ * old CA must stay trusted until vault-kms is removed from the node (C-01).
  */
-function leftPlugin({ declaration, observation, of }: RotationFacts, node: NodeDeclaration): Missing[] {
+function undeclaredKmsPlugin({ declaration, observation, of }: RotationFacts, node: NodeDeclaration): Missing[] {
   const seen = observation.nodes[node.name];
   if (of !== pluginAuthority || seen?.state !== 'observed' || runs(declaration, node, 'vault-kms')) return [];
   if (seen.containers['vault-kms'] === undefined) return [];
-  const because = `vault-kms on ${node.name}: it is not declared any more and keeps its certificate until no API server needs it: cke-client secrets rotate-key`;
+  const because =
+    `vault-kms on ${node.name}: it is no longer declared, but runs with its old certificate while an API server needs it; ` +
+    'run cke-client secrets rotate-key';
   return [{ node: node.name, component: 'vault-kms', because }];
 }
 
@@ -91,7 +93,9 @@ function concerns(file: FileSpec, of: Rotatable): boolean {
   }
 }
 
-/** What is still missing in users' objects: their webhooks, and the Secrets with the webhooks' certificates. */
+/**
+ * Lists the user-defined objects that the rotation has not updated yet: webhooks, and the Secrets that hold the webhooks' certificates.
+ */
 function missingInResources({ observation: { kubernetes }, of }: RotationFacts): Missing[] {
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return [];
   const { outdated, refused, unknown } = kubernetes.resources;

@@ -2,41 +2,43 @@ import type { Blocker, Wait } from '../plan.ts';
 import type { Facts } from './facts.ts';
 
 /** Up to this many blockers with the same reason are listed one by one. */
-const listedEach = 10;
+const maxListedIndividually = 10;
 
-/** Maximum number of reasons in a report: nobody reads more, and the record must not exceed what etcd accepts. */
-const mostReasons = 50;
+/** Maximum number of reasons in a report. The limit keeps the report readable, and keeps its stored record below etcd's size limit. */
+const maxReasons = 50;
 
 /**
- * Joins blockers with the same reason into one, with the number of nodes and the first names: a failing canary can hold back thousands of
- * nodes.
+ * Merges blockers that have the same reason, because a failing canary can hold back thousands of nodes. The merged blocker reports the
+ * number of nodes and the first few node names.
  */
 export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
-  if (blockers.length <= listedEach) return blockers;
+  if (blockers.length <= maxListedIndividually) return blockers;
   const general = withoutNodes(facts);
   const groups = grouped(blockers, ({ gate, code, node, component, because }) =>
     node === undefined ? because : general([gate, code, component, because].join(' ')),
   ).map(([first, ...others]) => {
-    if (others.length < listedEach) return [first, ...others];
+    if (others.length < maxListedIndividually) return [first, ...others];
     const names = others.flatMap(({ node = [] }) => node).slice(0, 3);
     const because = `${first.because}; the same on ${others.length} others, such as ${names.join(', ')}`;
     return [{ ...first, because, others: others.length }];
   });
-  const left = groups.slice(mostReasons).flat();
+  const left = groups.slice(maxReasons).flat();
   const [next] = left;
   if (next === undefined) return groups.flat();
   const more = { gate: next.gate, code: next.code, because: `${left.length} more obstacles are not listed` };
-  return [...groups.slice(0, mostReasons).flat(), more];
+  return [...groups.slice(0, maxReasons).flat(), more];
 }
 
-/** Joins waits with the same reason into one, with the number of nodes and the first names. */
+/** Merges waits that have the same reason. The merged wait names the first one and counts the others. */
 export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
-  if (waits.length <= listedEach) return waits;
+  if (waits.length <= maxListedIndividually) return waits;
   const general = withoutNodes(facts);
   return grouped(waits, ({ on, because, until }) => general([until, on, because].join(' ')))
-    .slice(0, mostReasons)
+    .slice(0, maxReasons)
     .flatMap(([first, ...others]) =>
-      others.length < listedEach ? [first, ...others] : [{ ...first, on: `${first.on} and ${others.length} others` }],
+      others.length < maxListedIndividually
+        ? [first, ...others]
+        : [{ ...first, on: `${first.on} and ${others.length} others` }],
     );
 }
 
@@ -47,7 +49,7 @@ function withoutNodes({ declaration }: Facts): (text: string) => string {
     text.replaceAll(/[\w-]+(?:\.[\w-]+)*/gu, (word) => (names.has(word) ? '*' : word.replaceAll(/\d+/gu, '#')));
 }
 
-/** Groups in the order of their first elements. */
+/** Groups the elements by reason. The groups are ordered by their first elements. */
 function grouped<T>(all: T[], reasonOf: (one: T) => string): [T, ...T[]][] {
   return [...Map.groupBy(all, reasonOf).values()].flatMap(([first, ...others]): [T, ...T[]][] =>
     first === undefined ? [] : [[first, ...others]],

@@ -1,4 +1,4 @@
-/** Seconds from one time to another, both ISO 8601. */
+/** Returns the number of seconds between two ISO 8601 timestamps. */
 export function secondsBetween(from: string, to: string): number {
   return Math.round((Date.parse(to) - Date.parse(from)) / 1000);
 }

@@ -1,7 +1,7 @@
 import type { Step } from '../steps/step.ts';
 import { asideOn, type Facts } from './facts.ts';
 
-/** Takes out the steps that have failed in this operation: a failure holds up its own target only. */
+/** Removes the steps that have already failed in this operation. If a step failed for one target, it still runs for its other targets. */
 export function withoutSetAside(facts: Facts, steps: Step[]): Step[] {
   if (facts.setAside.length === 0) return steps;
   const isAside = (step: Step, node?: string) =>

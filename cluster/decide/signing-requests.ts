@@ -2,11 +2,11 @@ import { isSignedByControllerManager } from '../certificates/signing-request.ts'
 import { nothing, type PhaseRule } from './facts.ts';
 
 /** Maximum number of requests per round; the others follow later. One activity can sign this many within its timeout. */
-const largestStep = 100;
+const maxRequestsPerStep = 100;
 
 /**
- * Signs approved CertificateSigningRequests. kube-controller-manager can't, since the CA's key is in Vault. But if the declaration gives
- * kube-controller-manager another CA for a signer, that signer's requests are left to kube-controller-manager.
+ * Signs approved CertificateSigningRequests. kube-controller-manager can't sign them, because the CA's key is in Vault. The exception is a
+ * signer for which the declaration gives kube-controller-manager another CA: kube-controller-manager signs those requests itself.
  */
 export const signingRequests: PhaseRule = ({ declaration, observation: { kubernetes } }) => {
   if (kubernetes.state !== 'observed') return nothing;
@@ -14,6 +14,6 @@ export const signingRequests: PhaseRule = ({ declaration, observation: { kuberne
     ({ signer }) => !isSignedByControllerManager(declaration, signer),
   );
   if (ours.length === 0) return nothing;
-  const requests = ours.slice(0, largestStep);
+  const requests = ours.slice(0, maxRequestsPerStep);
   return { ...nothing, steps: [{ kind: 'sign-requests', requests, disruption: 'none' }] };
 };

@@ -8,7 +8,7 @@ import { missingControlPlanes, nothing, usableNode, type Facts, type PhaseRule }
 
 /**
  * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker.
- * etcd is left out: its members are removed by rules of their own.
+ * etcd is excluded, because separate rules remove etcd members.
  */
 export const unexpectedComponents: PhaseRule = (facts) => ({
   ...nothing,
@@ -31,8 +31,9 @@ function ofDeclared(facts: Facts): Step[] {
 const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 /**
- * The API server, controller-manager and scheduler of a control plane that has left are stopped once the declared API servers are healthy,
- * even if the node's etcd member is not removed yet. Everything else there is removed with the node.
+ * Stops the API server, controller-manager and scheduler on control planes that were removed from the declaration. They are stopped once
+ * the declared API servers are healthy, even if the node's etcd member is not removed yet. The node's other containers are removed
+ * together with the node.
  */
 function ofLeaving(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
@@ -60,7 +61,10 @@ function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component)
   return component !== 'etcd-rivers' || seen.containers['kube-apiserver'] === undefined;
 }
 
-/** A-01 for an API server that is stopped for good: all declared API servers are healthy, and no client is sent to this one any more. */
+/**
+ * Whether the node's API server may be stopped permanently (A-01). All declared API servers must be healthy, and the node's address must
+ * be gone from the API endpoints.
+ */
 function mayGo(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;

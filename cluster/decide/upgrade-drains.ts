@@ -11,7 +11,7 @@ import { isRunning } from './placement.ts';
 export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
   return (one) => {
     if (!wantsDrain(facts, one)) return undefined;
-    return drain(facts, one.node.name) === undefined ? undefined : `${one.node.name} is drained first`;
+    return drain(facts, one.node.name) === undefined ? undefined : `waiting for ${one.node.name} to be drained`;
   };
 }
 
@@ -22,9 +22,9 @@ interface Upgrading {
 }
 
 /**
- * Drains nodes before their kubelet is upgraded, if the declaration requests it: one node until the new version is proven, then
- * `max_concurrent_drains` at a time. Each unhealthy kubelet counts against that limit. Nodes are uncordoned once their kubelet is as
- * declared.
+ * Drains nodes before their kubelet is upgraded, if the declaration requests drains. One node is drained at a time until an upgraded
+ * kubelet is healthy, and then `max_concurrent_drains` nodes at a time. Each unhealthy kubelet counts against that limit. A node is
+ * uncordoned once its kubelet matches the declaration.
  */
 export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgrading): Contribution {
   const { declaration, observation } = facts;
@@ -41,7 +41,10 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   return combine([drained(facts, [...begun, ...fresh.slice(0, room)]), uncordoned(facts, kubelets)]);
 }
 
-/** Whether a running kubelet on a registered node gets another version. Other changes need no drain, since they disturb no pod. */
+/**
+ * Whether the node needs a drain: it is registered, and its running kubelet is about to get another image. Other changes to the kubelet
+ * need no drain, since they disturb no pod.
+ */
 function wantsDrain(facts: Facts, { node, container, condition, drift }: Placement): boolean {
   const { declaration, observation } = facts;
   if (declaration.update_strategy.max_concurrent_drains === 0) return false;
@@ -65,8 +68,8 @@ function drained(facts: Facts, placements: Placement[]): Contribution {
 }
 
 /**
- * Uncordons declared nodes that no longer need to be drained: their upgrade, reboot or repair is done, or the node had left and was
- * declared again.
+ * Uncordons declared nodes that no longer need to be drained. Either the node's upgrade, reboot or repair is done, or the node was removed
+ * from the declaration and then added again.
  */
 function uncordoned(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;

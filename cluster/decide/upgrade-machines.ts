@@ -15,14 +15,14 @@ interface Upgrade {
 }
 
 /**
- * Refuses an upgrade that the nodes' machines don't support. Kubelets are upgraded last, when the API servers can't be downgraded any
- * more, so the check comes before the upgrade begins.
+ * Refuses an upgrade that the nodes' container runtime or cgroup version does not support. The check has to run before the upgrade begins:
+ * kubelets are upgraded last, and by then the API servers can't be downgraded any more.
  */
 export function judgeMachines(upgrade: Upgrade): Problem[] {
   return [...judgeRuntimes(upgrade), ...judgeCgroups(upgrade)];
 }
 
-/** A kubelet that refuses its node's container runtime starts no pods. */
+/** Refuses container runtimes that are too old for the new kubelet, which would start no pods on those nodes. */
 function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
   const isRefused = ({ kubernetes_version: version }: Declaration) => rulesOf(version).oldRuntime === 'refused';
   if (isRefused(accepted) || !isRefused(wished)) return [];
@@ -31,7 +31,7 @@ function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
   const reasons = [
     ...oldRuntimeTexts(oldRuntimes(staying)),
     ...(silent.length > 0
-      ? [`${list(silent.map(({ name }) => name))}: Kubernetes does not tell which container runtime runs there`]
+      ? [`${list(silent.map(({ name }) => name))}: Kubernetes does not report which container runtime runs there`]
       : []),
   ];
   if (reasons.length === 0) return [];
@@ -46,8 +46,8 @@ function hasKubelet(components: NodeView['components']): boolean {
 }
 
 /**
- * Refuses cgroup version 1 where the new kubelet needs version 2. A node reports its cgroup version only while its kubelet accepts both
- * versions.
+ * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. A node reports its cgroup version only while its
+ * current kubelet accepts both versions.
  */
 function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {
@@ -60,7 +60,9 @@ function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const finding = {
     code: 'cgroup-version',
     want: 'cgroup version 2 on every node, or failCgroupV1: false in the configuration of kubelet',
-    hint: `cgroup version 1 on ${names}: kubelet ${minorOf(version)} does not start there unless failCgroupV1 is false. Run cke-client nodes prepare with this file to get the command that boots them with version 2`,
+    hint:
+      `cgroup version 1 on ${names}: kubelet ${minorOf(version)} does not start there unless failCgroupV1 is false. ` +
+      'Run cke-client nodes prepare with this file to get the command that boots these nodes with cgroup version 2',
   };
   return [problemAt(['kubernetes_version'], wished.kubernetes_version, finding)];
 }

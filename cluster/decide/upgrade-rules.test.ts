@@ -134,7 +134,7 @@ test.each<[question: string, change: [from: string, to: string], nodes: NodeView
     'Kubernetes does not say which: unknown is never fine',
     ['1.37.3', '1.38.0'],
     [worker('worker-1', {})],
-    /worker-1: Kubernetes does not tell which container runtime/,
+    /worker-1: Kubernetes does not report which container runtime/,
   ],
   ['a node that was never built', ['1.37.3', '1.38.0'], [node('worker-1', {})], undefined],
   ['a node that the same change takes out', ['1.37.3', '1.38.0'], [worker('worker-9', debian)], undefined],

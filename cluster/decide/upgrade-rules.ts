@@ -14,7 +14,7 @@ interface ObservedUpgrade {
   view: Pick<ClusterView, 'nodes' | 'leaving' | 'etcd'>;
 }
 
-/** A product that is upgraded one minor at a time. All nodes must run one minor before the upgrade to the next begins. */
+/** A product that is upgraded one minor at a time. Each upgrade must be complete before the next one begins. */
 interface Product {
   steps: PathStep[];
   versionIn: (declaration: Declaration) => Version | undefined;
@@ -43,9 +43,11 @@ function upgraded(accepted: Declaration, wished: Declaration): { steps: PathStep
 }
 
 /**
- * Refuses a minor upgrade while the previous one is not complete (S-01 to S-03, S-05), which only the running cluster shows. The upgrade
- * has to be refused before the declaration is accepted, since there is no way back. Leaving nodes are checked too if they can be observed,
- * since they write to the same etcd. Leaving nodes that have or may have an etcd voter must be observable.
+ * Refuses a minor upgrade while the previous upgrade is not complete (S-01 to S-03, S-05). Only the running cluster shows whether it is
+ * complete. The check runs before the declaration is accepted, because an upgrade can't be rolled back.
+ *
+ * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. A leaving node that
+ * has or may have an etcd voter must be observable.
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
@@ -57,12 +59,14 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
     if (unseen.length > 0)
       return refusal(steps, to, {
         want: 'every control plane reachable',
-        hint: `${names} can’t be observed, and may run a version that is too old; cke-client why ${unseen[0]?.name} tells what helps`,
+        hint:
+          `${names} can’t be observed, and may run a version that is too old; ` +
+          `for the cause and a fix, run cke-client why ${unseen[0]?.name}`,
       });
     const because = whyTooFar(to, running);
     if (because === undefined) return [];
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
-    return refusal(steps, to, { want, hint: `${because}; wait until the last upgrade is done` });
+    return refusal(steps, to, { want, hint: `${because}; wait until the previous upgrade is done` });
   });
   return [...skew, ...judgeMachines({ accepted, wished, view })];
 }
@@ -73,15 +77,15 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Drops the downgrade problem if nothing has run the newer version yet, for example because it does not exist or was never approved. Every
- * control plane must be observable, since API servers and etcd are upgraded first, and nothing may run a newer version than `wished`
- * declares.
+ * Allows a downgrade, by removing it from `problems`, if no component runs the newer version yet. This happens, for example, if that
+ * version does not exist or the upgrade was never approved. Every control plane must be observable, because API servers and etcd are
+ * upgraded first. No component may run a newer version than the new declaration, `wished`, specifies.
  */
 export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');
-  const standing = ({ components, ...node }: NodeView) =>
+  const presentOn = ({ components, ...node }: NodeView) =>
     runningOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
-  const running = [...view.nodes, ...(view.leaving ?? [])].flatMap(standing);
+  const running = [...view.nodes, ...(view.leaving ?? [])].flatMap(presentOn);
   const back = products.filter(({ versionIn, components }) => {
     const to = versionIn(wished);
     const own = running.filter(({ component }) => components.includes(component));
@@ -92,8 +96,9 @@ export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Drops the problem of a skipped Kubernetes minor if every API server already runs the minor of `wished`, or the minor before it. The
- * accepted declaration is then older than the running cluster (`way-back.ts`), and has to be corrected.
+ * Allows a declaration to skip a Kubernetes minor, by removing that error from `problems`. Every API server must already run at least the
+ * minor before the one in `wished`, the new declaration. In that case the accepted declaration is older than the running cluster and has
+ * to be corrected (see `way-back.ts`).
  */
 export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
@@ -108,9 +113,10 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Drops the problem of an etcd downgrade by one minor if the older etcd can read the data of all members (S-04): either a downgrade was
- * enabled in etcd, or the upgrade was never completed. etcd converts its data to the newer minor only once all members run that minor.
- * While one member is in sync and runs the older minor, even a member that crashes with the newer one can be downgraded.
+ * Allows an etcd downgrade by one minor, by removing it from `problems`, if the older etcd can read the data of all members (S-04). That
+ * is the case if a downgrade was enabled in etcd, or if the upgrade was never completed: etcd converts its data only once all members run
+ * the newer minor. So while one member is in sync and runs the older minor, even a member that crashes with the newer minor can be
+ * downgraded.
  */
 export function withoutPreparedEtcd(
   problems: Problem[],

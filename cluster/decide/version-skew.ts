@@ -4,8 +4,11 @@ import { parseImageReference } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { Observation } from '../observation.ts';
 
-/** How many minors a component may be behind the newest API server (S-01, S-02), and etcd behind its newest member (S-05). */
-const mostBehind: Record<Component, number> = {
+/**
+ * How many minors a Kubernetes component may be behind the newest API server (S-01, S-02), and how many an etcd member may be behind the
+ * newest member (S-05).
+ */
+const maxMinorsBehind: Record<Component, number> = {
   'kube-apiserver': 1,
   'kube-controller-manager': 1,
   'kube-scheduler': 1,
@@ -22,7 +25,7 @@ const mostBehind: Record<Component, number> = {
 export interface Running {
   node: string;
   component: Component;
-  /** `v1.34.4`; undefined when the image has no tag. */
+  /** The image tag, such as `v1.34.4`; undefined when the image has no tag. */
   version: string | undefined;
 }
 
@@ -43,13 +46,14 @@ export function runningIn({ nodes, departing = {} }: Observation, readImage = ma
 }
 
 /**
- * Describes the first component that would be too many minors behind if an API server or etcd member ran version `to`; undefined when
- * there is none. The major version tells Kubernetes and etcd apart. Images without a version in their tag are skipped.
+ * Describes the first component that would be too many minors behind if an API server or etcd member ran version `to`. Returns undefined
+ * if there is no such component. Only components with the same major version as `to` are compared, which keeps Kubernetes (1.x) and etcd
+ * (3.x) apart. Images without a version in their tag are skipped.
  */
 export function whyTooFar(to: Version, running: Running[]): string | undefined {
   for (const { node, component, version } of running) {
     const is = parseVersion(version ?? '');
-    const allowed = mostBehind[component];
+    const allowed = maxMinorsBehind[component];
     if (is === undefined || is.major !== to.major || to.minor - is.minor <= allowed) continue;
     const distance = `${to.minor - is.minor} minors behind ${minorOf(to)}, and at most ${allowed} are allowed`;
     return `${component} on ${node} runs ${version}: it would be ${distance}`;

@@ -12,8 +12,9 @@ interface Wanted {
 }
 
 /**
- * The spec that a component should have on a node, from the declaration and from recorded memberships and keys. Undefined for etcd on a
- * node without a membership, and for a vault-kms that is still in use but not declared any more.
+ * Returns the inputs for the spec that a component should have on a node. They come from the declaration, and from the recorded etcd
+ * memberships and encryption keys. Returns undefined for etcd on a node without a membership, and for a vault-kms that is still in use but
+ * no longer declared.
  */
 export function wantedSpec(
   { declaration, observation, node }: Wanted,

@@ -7,9 +7,10 @@ import { hasWantedSpec } from './placement.ts';
 import { isOlderMinor } from './version-skew.ts';
 
 /**
- * S-04: no API server is replaced by one of an older minor, which may not be able to read the stored objects. `apply` refuses downgrades,
- * but the accepted declaration can still be older than the running cluster: after a restore of the management etcd from an old backup, or
- * when release 0.1.0 stored a file without a version, which counts as 1.34.4.
+ * S-04: an API server is never downgraded to an older minor, because the older version may be unable to read the stored objects. `apply`
+ * refuses downgrades, but the accepted declaration can still be older than the running cluster in two cases. The management etcd, which
+ * stores the declaration, may have been restored from an old backup. Or release 0.1.0 of this program may have stored a declaration
+ * without a Kubernetes version, which is read as 1.34.4.
  */
 export function whyNoWayBack(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;
@@ -25,7 +26,9 @@ export function whyNoWayBack(facts: Facts): Blocker | undefined {
       code: 'DeclarationRefused',
       node: node.name,
       component,
-      because: `the API server on ${node.name} runs ${version}, and ${declared} is declared: an older one may not read what it has stored`,
+      because:
+        `the API server on ${node.name} runs ${version}, but ${declared} is declared: ` +
+        'an older API server may be unable to read the stored objects',
       fix: `declare kubernetes_version: ${version}, then: cke-client apply`,
     };
   }

@@ -7,5 +7,5 @@ export function whyNotWithdrawn({ declaration, observation }: Facts, node: strin
   const address = addressOf(declaration, records, node);
   if (kubernetes.state !== 'observed') return `whether clients are sent to ${node} can't be observed`;
   if (address === undefined || !kubernetes.apiEndpoints.ready.includes(address)) return undefined;
-  return `${node} is withdrawn from the endpoints of the API first`;
+  return `waiting for ${node} to be withdrawn from the API endpoints`;
 }

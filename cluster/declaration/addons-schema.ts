@@ -12,7 +12,9 @@ const addonSchema = placed(
     name: checked(z.string(), nameFinding).describe(`Name of the add-on; ${known} have a default source.`),
     source: checked(z.string(), sourceFinding)
       .exactOptional()
-      .describe('`https://…`, or a file on the machine that applies; manifests in YAML or JSON.'),
+      .describe(
+        'Location of the YAML or JSON manifests: an `https://…` URL, or a file on the machine that runs `apply`.',
+      ),
     sha256: matching(/^[0-9a-f]{64}$/, {
       want: '64 hexadecimal digits, lower case',
       hint: 'the output of sha256sum for the manifests',
@@ -20,7 +22,7 @@ const addonSchema = placed(
     images: z
       .record(z.string().min(1).max(512), checked(z.string(), imageFinding))
       .default({})
-      .describe('Image overrides: each key is an image that the manifests name, its value the image to use instead.'),
+      .describe('Image overrides. Each key is an image in the manifests, and the value is the image to use instead.'),
   }),
   (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: unknown }] : []),
 );
@@ -31,7 +33,7 @@ export const addonsSchema = placed(z.array(addonSchema).max(50), (addons) => rep
 const twice: Finding = {
   code: 'duplicate',
   want: 'each name once',
-  hint: 'the name says which objects belong together',
+  hint: 'the name identifies the objects that belong to an add-on',
 };
 
 const unknown: Finding = {
@@ -43,7 +45,7 @@ const unknown: Finding = {
 function nameFinding(text: string): Finding | undefined {
   return isDnsLabel(text)
     ? undefined
-    : { code: 'invalid-name', want: 'a-z, 0-9 and hyphens', hint: 'it becomes part of an annotation' };
+    : { code: 'invalid-name', want: 'a-z, 0-9 and hyphens', hint: 'the name becomes part of an annotation' };
 }
 
 function sourceFinding(text: string): Finding | undefined {
@@ -51,5 +53,5 @@ function sourceFinding(text: string): Finding | undefined {
   const valid = isAddress ? /^https?:\/\//.test(text) && URL.canParse(text) : !/\p{Cc}/u.test(text) && text !== '';
   return valid && text.length <= 2000
     ? undefined
-    : { code: 'invalid-source', want: 'https://… or a path', hint: 'where the manifests are' };
+    : { code: 'invalid-source', want: 'https://… or a path', hint: 'give the location of the manifests' };
 }

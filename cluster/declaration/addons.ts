@@ -17,13 +17,13 @@ export const knownAddons: Readonly<Record<string, string>> = {
   'metrics-server': 'https://github.com/kubernetes-sigs/metrics-server/releases/download/v0.8.0/components.yaml',
 };
 
-/** Add-ons whose projects have ended. Declarations with them stay valid, with a warning. */
+/** Add-ons whose upstream projects are retired. A declaration that uses one stays valid, but gets a warning. */
 const retiredAddons: Readonly<Record<string, string>> = {
   'ingress-nginx':
     'https://raw.githubusercontent.com/kubernetes/ingress-nginx/controller-v1.13.0/deploy/static/provider/baremetal/deploy.yaml',
 };
 
-/** Source of a declared add-on; undefined when it has neither a declared nor a default one. */
+/** Source of a declared add-on; undefined when the add-on has neither a declared nor a default source. */
 export function addonSource({ name, source }: { name: string; source?: string }): string | undefined {
   return source ?? knownAddons[name] ?? retiredAddons[name];
 }

@@ -13,12 +13,12 @@ export function canonicalAddress(text: string): string | undefined {
 const notForNodes = new Set(['unspecified', 'broadcast', 'multicast', 'linkLocal', 'loopback']);
 const notForResolvers = new Set(['unspecified', 'broadcast', 'multicast', 'loopback']);
 
-/** What is wrong with the address of a machine: it has to be canonical and unicast (D-03). */
+/** Validates the address of a machine, which has to be canonical and unicast (D-03). */
 export function nodeAddressFinding(text: string): Finding | undefined {
   return formFinding(text) ?? rangeFinding(text, notForNodes);
 }
 
-/** What is wrong with the address of a DNS resolver. Link-local addresses are allowed, since clouds use them. */
+/** Validates the address of a DNS resolver. Link-local addresses are allowed, since clouds use them. */
 export function resolverAddressFinding(text: string): Finding | undefined {
   return formFinding(text) ?? rangeFinding(text, notForResolvers);
 }
@@ -50,7 +50,7 @@ const notAnAddress: Finding = {
 const scoped: Finding = {
   code: 'scoped-address',
   want: 'an address without a zone',
-  hint: 'a scoped address (%eth0) means something on one machine only',
+  hint: 'a scoped address (%eth0) is valid on one machine only',
 };
 
 const leadingZero = (text: string): Finding => ({
@@ -74,7 +74,7 @@ export interface PrefixBounds {
   6: readonly [shortest: number, longest: number];
 }
 
-/** What is wrong with a CIDR: its form, host bits, its size. */
+/** Validates a CIDR: it must be canonical, have no host bits set, and have a prefix length within `bounds`. */
 export function subnetFinding(text: string, bounds: PrefixBounds): Finding | undefined {
   const subnet = parseSubnet(text);
   if (subnet === undefined) return notASubnet;
@@ -86,7 +86,7 @@ export function subnetFinding(text: string, bounds: PrefixBounds): Finding | und
     want: `a prefix length from /${shortest} to /${longest}`,
     hint:
       subnet.prefix < shortest
-        ? 'size bounds: this subnet is larger than Kubernetes takes'
+        ? 'size bounds: this subnet is larger than Kubernetes accepts'
         : 'size bounds: too few addresses',
   };
 }

@@ -47,7 +47,7 @@ export const admissionPluginsIn1_37 = [...admissionPluginsIn1_35, 'PodGroupProte
 
 export const admissionPluginsIn1_36 = [...admissionPluginsIn1_37, 'JobValidation', 'PodGroupWorkloadExists'];
 
-/** Removed admission plug-ins: an API server does not start when a flag names one. */
+/** Admission plug-ins that Kubernetes has removed. An API server does not start if a flag names one of them. */
 const removed = new Set([
   'DenyEscalatingExec',
   'DenyExecOnPrivileged',
@@ -64,7 +64,7 @@ export const requiredAdmissionPlugins = ['NodeRestriction', 'DenyServiceExternal
 /** Flags of kube-apiserver that name admission plug-ins. */
 export const admissionFlags = ['enable-admission-plugins', 'disable-admission-plugins'];
 
-/** Takes removed admission plug-ins out of kube-api's extra_args. */
+/** Deletes from kube-api's extra_args the admission plug-ins that Kubernetes has removed. */
 export function dropRemovedAdmissionPlugins(options: Mapping, report: Report): void {
   const kubeApi: unknown = options['kube-api'];
   if (typeof kubeApi !== 'object' || kubeApi === null || !('extra_args' in kubeApi)) return;

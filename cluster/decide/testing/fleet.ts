@@ -10,12 +10,12 @@ import { attributeChanges } from '../../node-attributes/attribute-changes.ts';
 import type { ContainerObservation, KubernetesNode, Observation, ObservedNode } from '../../observation.ts';
 import type { Facts } from '../facts.ts';
 
-/** For `encryption`: Secrets whose data keys Vault wraps. */
+/** A value for the `encryption` parameter of `declare`: Vault wraps the data keys that encrypt Secrets. */
 export const byVault = '{provider: kms, vault: {address: "https://10.0.0.5:8200"}}';
 
 /**
- * A declaration of cp-1… and worker-1…; `options` is YAML below the key of that name, and `encryption` is the value of
- * `secrets_encryption`.
+ * Builds a declaration with the nodes cp-1, cp-2, … and worker-1, worker-2, …. `options` is the YAML to put under the `options` key, and
+ * `encryption` is the value of `secrets_encryption`.
  */
 export function declare({ controlPlanes: masters = 3, workers = 3, options = '', encryption = '' } = {}): Declaration {
   const line = (name: string, octet: number, more = '') =>
@@ -38,7 +38,7 @@ ${encryption === '' ? '' : `secrets_encryption: ${encryption}`}
 
 const kubernetesVersion = `v${defaultKubernetesVersion}`;
 
-/** Everything has been running as declared for an hour, and was observed. */
+/** Facts of a fully observed cluster that has been running as declared for an hour. */
 export function converged(declaration: Declaration = declare()): Facts {
   const masters = controlPlanes(declaration);
   const memberships = Object.fromEntries(
@@ -73,7 +73,7 @@ export function converged(declaration: Declaration = declare()): Facts {
   return { declaration, observation, setAside: [] };
 }
 
-/** New machines, all of them reachable. */
+/** Facts of new machines that are all reachable and not prepared yet. */
 export function untouched(declaration: Declaration = declare()): Facts {
   const facts = converged(declaration);
   for (const { name } of declaration.nodes)
@@ -89,7 +89,7 @@ export function untouched(declaration: Declaration = declare()): Facts {
   return facts;
 }
 
-/** Prepared machines, and nothing else. */
+/** Facts of machines that are prepared but run no component yet. */
 export function prepared(declaration: Declaration = declare()): Facts {
   const facts = untouched(declaration);
   for (const { name } of declaration.nodes) seen(facts, name).preflight = 'passed';
@@ -166,7 +166,7 @@ export function seen({ observation }: Facts, name: string): ObservedNode {
   return node;
 }
 
-/** What the fleet of `facts` looks like once `declaration` is declared instead. */
+/** Returns `facts` with another declaration and the same observation. */
 export function declareInstead(facts: Facts, declaration: Declaration): Facts {
   return { ...facts, declaration };
 }

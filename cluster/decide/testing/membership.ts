@@ -9,8 +9,9 @@ import { converged, declare } from './fleet.ts';
 import type { Change } from './situations.ts';
 
 /**
- * A fleet with `from` control planes, all recorded and stable for an hour, whose declaration now has `to` control planes. Those named in
- * `leaves` are removed first. Every container has its wanted spec.
+ * Facts of a cluster that runs `from` control planes, while its declaration now has `to` control planes. The running control planes are
+ * recorded and have been stable for an hour. When the cluster shrinks, the control planes named in `leaves` are removed first. Every
+ * container has its wanted spec.
  */
 export function resized({ from, to, leaves = [] }: { from: number; to: number; leaves?: string[] }): Facts {
   const all = declare({ controlPlanes: 5, workers: 2 });
@@ -25,7 +26,7 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
   const { observation } = facts;
   const { etcd, records, kubernetes } = observation;
   if (etcd.state !== 'observed' || records.etcd.state !== 'done' || kubernetes.state !== 'observed')
-    throw new Error('a fleet that is converged is observed');
+    throw new Error('expected etcd and Kubernetes to be observed in a converged cluster');
   etcd.members = etcd.members
     .filter(({ node }) => before.includes(node ?? ''))
     .map((member) => ({ ...member, sinceSeconds: 3600, appliedIndex: '5000' }));
@@ -61,13 +62,13 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
   return { ...facts, declaration, compare: () => undefined };
 }
 
-/** A member that is being added on a declared control plane. */
+/** Adds an etcd learner on a declared control plane. */
 export const learner =
   (node: string, change: Partial<EtcdMember> = {}, membership: Partial<Membership> = {}): Change =>
   (facts) => {
     const { etcd, records } = facts.observation;
     const address = facts.declaration.nodes.find(({ name }) => name === node)?.address ?? '';
-    if (etcd.state !== 'observed' || records.etcd.state !== 'done') throw new Error('etcd is observed');
+    if (etcd.state !== 'observed' || records.etcd.state !== 'done') throw new Error('expected etcd to be observed');
     etcd.members.push({
       id: '77',
       name: address,
@@ -86,7 +87,7 @@ export const learner =
     return facts;
   };
 
-/** The member's container runs from its settled spec. */
+/** Gives the node an etcd container with the settled spec, which a member uses after its first start. */
 export const settledContainer =
   (name: string): Change =>
   (facts) => {
@@ -94,14 +95,14 @@ export const settledContainer =
     const node = declaration.nodes.find((one) => one.name === name);
     const seen = observation.nodes[name];
     if (node === undefined || seen?.state !== 'observed' || seen.containers.kubelet === undefined)
-      throw new Error(`${name} is observed`);
+      throw new Error(`expected ${name} to be observed`);
     const membership = { start: 'settled' as const, directory: 'm-1' };
     const spec = canonicalJson(componentSpec({ declaration, node, component: 'etcd', membership }));
     seen.containers.etcd = { ...seen.containers.kubelet, id: `etcd@${name}`, spec };
     return facts;
   };
 
-/** Machines that have left and are switched off. */
+/** Makes these nodes unreachable. They must have been removed from the declaration. */
 export const switchedOff =
   (...names: string[]): Change =>
   (facts) => {

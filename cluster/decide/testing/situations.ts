@@ -7,7 +7,7 @@ import { endpointsIn } from '../../resources/endpoint-slice.ts';
 import type { Facts } from '../facts.ts';
 import { seen } from './fleet.ts';
 
-/** A change of the observed facts, for tests. It modifies the facts that it is given, and returns them. */
+/** A function with which a test changes the observed facts. It modifies the facts in place and returns them. */
 export type Change = (facts: Facts) => Facts;
 
 export const all =
@@ -74,7 +74,7 @@ export const dying = (component: Component, ...names: string[]): Change =>
     lastLog: ['Error: unknown flag: --no-such-flag'],
   });
 
-/** The containers were created from an outdated spec. */
+/** Gives the component's container on each of these nodes an outdated spec. */
 export const outdated =
   (component: Component, ...names: string[]): Change =>
   (facts) => {
@@ -135,7 +135,7 @@ function addressOf({ declaration }: Facts, name: string): string {
   return declaration.nodes.find((node) => node.name === name)?.address ?? name;
 }
 
-/** A plan in a few words: one line per step, with the nodes that it touches. */
+/** Summarises a plan in one line per step, with the nodes that the step touches. */
 export function brief(plan: Plan, { declaration }: Facts): string[] {
   const nameOf = (address: string) => declaration.nodes.find((node) => node.address === address)?.name ?? address;
   return plan.steps.map((step) => {
