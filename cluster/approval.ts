@@ -6,7 +6,7 @@ import type { Step } from './steps/step.ts';
 export interface ApprovalSubject {
   /** Kind of the step. */
   kind: string;
-  /** A node's name; or `kubernetes`, `etcd` or `rivers` when that component's version changes on all nodes. */
+  /** The name of a node. For a version change that affects all nodes, this is `kubernetes`, `etcd` or `rivers` instead. */
   target: string;
   from: string;
   to: string;
@@ -14,22 +14,25 @@ export interface ApprovalSubject {
   revision: number;
 }
 
-/** A step that waits for approval. All other steps go on meanwhile. */
+/** A step that waits for approval. It does not block the other steps. */
 export interface PendingApproval extends ApprovalSubject {
-  /** Hash of the subject: unrelated changes of the declaration don't change it. */
+  /** Hash of the `ApprovalSubject` fields. Unrelated changes of the declaration don't affect the hash. */
   fingerprint: string;
   risk: ApprovalReason;
   because: string;
   /** Nodes on which the step waits. */
   nodes: string[];
-  /** Who asked for the step by a command such as `cke-client reboot`; absent when a revision of the declaration caused it. */
+  /** The user who requested the step with a command such as `cke-client reboot`. Absent if a change of the declaration caused the step. */
   askedBy?: string;
-  /** Who started the operation that requests approval, and when the request expires (RFC 3339). Both are set once it is recorded. */
+  /**
+   * `requestedBy` is the user who started the operation that needs the approval. `expiresAt` is when the request expires (RFC 3339). Both
+   * fields are set when the request is recorded.
+   */
   requestedBy?: string;
   expiresAt?: string;
 }
 
-/** The answer to a question: `open` without an answer, and again after the answer has expired. */
+/** The state of an approval request. A request is `open` until it is answered, and becomes `open` again when the answer expires. */
 export type ApprovalState =
   { state: 'open' } | { state: 'approved' } | { state: 'rejected'; by: string; reason?: string };
 
@@ -38,23 +41,29 @@ export interface ApprovalFacts {
   revision: number;
   /** The approval policy in force, if it requires a second person's approval; absent otherwise. */
   policy?: ApprovalPolicy;
-  /** Unanswered approval requests of campaigns. A campaign requests approval before it begins. */
+  /**
+   * Unanswered approval requests of campaigns (long-running procedures such as a CA rotation). A campaign requests approval before it
+   * begins.
+   */
   ofCampaigns?: PendingApproval[];
   fingerprintOf: (subject: ApprovalSubject) => string;
   stateOf: (fingerprint: string) => ApprovalState;
 }
 
-/** Approval facts for plans without recorded answers. Every step that needs approval waits, and fingerprints are the unhashed text. */
+/**
+ * Approval facts for planning when no answers are recorded. Every step that needs approval waits. A fingerprint is the subject's text, not
+ * its hash.
+ */
 export const unasked: ApprovalFacts = {
   revision: 0,
   fingerprintOf: subjectText,
   stateOf: () => ({ state: 'open' }),
 };
 
-/** Kind of the question that a campaign asks before it rotates a CA. */
+/** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** Kind of the question that asks whether a change of the Secrets encryption key may skip a control plane that can't be observed. */
+/** The `kind` of the approval request to change the Secrets encryption key without a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */
@@ -62,17 +71,20 @@ export function subjectText({ kind, target, from, to, revision }: ApprovalSubjec
   return canonicalJson({ kind, target, from, to, revision });
 }
 
-/** One line for people: `upgrade etcd: v3.6.15 → v3.6.16`. */
+/** Describes the subject in one line, such as `upgrade: etcd, v3.6.15 → v3.6.16`. */
 export function describeSubject({ kind, target, from, to }: Omit<ApprovalSubject, 'revision'>): string {
   return `${kind.replaceAll('-', ' ')}: ${target}, ${from} → ${to}`;
 }
 
-/** Approvals that these steps have used up. `undone` lists the kinds of steps that failed on some nodes; their approvals stay valid. */
+/**
+ * Returns the approvals that `steps` have consumed. `undone` lists the kinds of steps that failed on some nodes. The approvals of those
+ * kinds stay valid.
+ */
 export function servedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): string[] {
   return steps.filter((step) => concludes(step) && !undone.has(step.kind)).flatMap(({ approvals = [] }) => approvals);
 }
 
-/** Whether this step uses its approval up. Other approvals stay valid until the cluster has converged, or until they expire. */
+/** Whether running the step consumes its approval. Approvals of other steps stay valid until the cluster converges or they expire. */
 export function concludes({ kind, risk }: Step): boolean {
   return kind === 'remove-node' || kind === 'delete-node-object' || kind === 'delete-resources' || risk === 'outage';
 }

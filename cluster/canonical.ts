@@ -1,9 +1,9 @@
-/** JSON with sorted keys and without undefined values: equal things have equal text. */
+/** Returns JSON with sorted keys and without undefined values, so that equal values produce the same text. */
 export function canonicalJson(value: unknown): string {
   return JSON.stringify(sorted(value));
 }
 
-/** JSON.stringify leaves out undefined values itself. */
+/** Sorts object keys recursively. Undefined values are kept here, because JSON.stringify omits them. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (value === null || typeof value !== 'object') return value;

@@ -6,21 +6,21 @@ import { pluginAuthority, type Authority, type CertificateKind, type Certificate
 import { signature } from './trust.ts';
 
 /**
- * The user name with which API servers authenticate to kubelets. It has to be bound to the ClusterRole `system:kubelet-api-admin`, or to
- * our own ClusterRole. (CKE used the serving certificate, user `kubernetes`.)
+ * The user name with which API servers authenticate to kubelets. The user must be bound to the ClusterRole `system:kubelet-api-admin` or
+ * to our own ClusterRole. (CKE authenticated with the API server's serving certificate, as the user `kubernetes`.)
  */
 export const kubeletClientUser = 'kube-apiserver-kubelet-client';
 
 /** The only name that an API server accepts from an aggregating proxy (`--requestheader-allowed-names`). */
 export const frontProxyUser = 'front-proxy-client';
 
-/** The only common name with which Vault lets vault-kms log in. */
+/** The only common name that Vault accepts when vault-kms logs in. */
 export const kmsUser = 'vault-kms';
 
-/** Default user of a kubeconfig, and how many hours its certificate is valid. */
+/** The default user and groups of an admin kubeconfig, and the default and maximum lifetime of its certificate in hours. */
 export const adminDefaults = { user: 'cke:user:admin', groups: ['system:masters'], ttlHours: 2, maximumTtlHours: 48 };
 
-/** Kinds of certificates that name their node, so that each node has its own. */
+/** Kinds of certificates that identify a node. Each node has its own certificate of these kinds. */
 export type NodeCertificateKind =
   'etcd-server' | 'etcd-peer' | 'apiserver' | 'controller-manager' | 'scheduler' | 'kubelet';
 
@@ -42,9 +42,9 @@ export type CatalogueEntry =
   | { kind: 'admin'; declaration: CertificateSettings; user?: string; groups?: readonly string[]; ttlHours?: number };
 
 /**
- * The desired certificate of a kind: subject, SANs, usages and lifetime. SANs are exactly the declared identities (C-04). Lifetimes come
- * from the declaration, except `admin` and `etcd-root` (2 h).
- * @throws CkeError InvalidRequest for a user or lifetime that is not allowed
+ * Returns the desired certificate for an entry: subject, SANs, usages and lifetime. The SANs are exactly the declared identities (C-04).
+ * The lifetime comes from the declaration, except that `admin` defaults to 2 hours and `etcd-root` always has 2 hours.
+ * @throws CkeError InvalidRequest if the user or the lifetime is not allowed
  */
 export function certificateRequest(entry: CatalogueEntry): CertificateRequest {
   const request = identityRequest(entry);
@@ -95,7 +95,9 @@ interface Identity {
 const clients: Record<ClientKind, Identity> = {
   'apiserver-etcd-client': { authority: 'etcd-client', commonName: 'kube-apiserver' },
   'etcd-root': { authority: 'etcd-client', commonName: 'root' },
-  /** For TLS health checks only. No etcd user has this name, so the certificate reads no keys once authentication is enabled. */
+  /**
+   * Used only for TLS health checks. No etcd user has this name, so the certificate can't read keys once etcd authentication is enabled.
+   */
   'etcd-rivers': { authority: 'etcd-client', commonName: 'etcd-rivers' },
   'apiserver-kubelet-client': { authority: 'kubernetes', commonName: kubeletClientUser },
   'kube-proxy': { ...systemUser('system:kube-proxy'), organizations: ['system:node-proxier'] },
@@ -116,9 +118,9 @@ function nodeCertificate(
   { organizations = [], ...identity }: Identity & Pick<CertificateRequest, 'usages'>,
 ): CertificateRequest {
   const { kind, declaration, node } = entry;
-  const own = node.name === node.address ? [] : [node.name];
+  const nodeNames = node.name === node.address ? [] : [node.name];
   const service = kind === 'apiserver' ? [apiServiceAddress(declaration)] : [];
-  const further = kind === 'apiserver' ? (declaration.certificates.sans ?? []) : [];
+  const extraSans = kind === 'apiserver' ? (declaration.certificates.sans ?? []) : [];
   const isAddress = (name: string) => addressNumber(name) !== undefined;
   return {
     kind,
@@ -127,10 +129,10 @@ function nodeCertificate(
     organizations,
     dnsNames: unique([
       ...dnsNames(kind, declaration),
-      ...(kind === 'etcd-peer' ? [] : own),
-      ...further.filter((name) => !isAddress(name)),
+      ...(kind === 'etcd-peer' ? [] : nodeNames),
+      ...extraSans.filter((name) => !isAddress(name)),
     ]),
-    ipAddresses: unique(['127.0.0.1', node.address, ...service, ...further.filter(isAddress)]),
+    ipAddresses: unique(['127.0.0.1', node.address, ...service, ...extraSans.filter(isAddress)]),
     ...lifetimeOf(entry),
   };
 }
@@ -163,7 +165,10 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
   };
 }
 
-/** The certificate of an application's etcd user. Its common name is the user's name (C-04), so our own user names are refused. */
+/**
+ * The certificate of an application's etcd user. The common name is the user name (C-04), so the names that the cluster's own etcd clients
+ * use are refused.
+ */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
   const ours = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
@@ -191,7 +196,7 @@ function demandSubjectName(name: string): void {
   const reserved = name.startsWith('system:') && name !== 'system:masters';
   if (!reserved && /^[A-Za-z0-9][A-Za-z0-9:._@/-]{0,63}$/.test(name)) return;
   const characters = 'up to 64 letters, digits and : . _ @ / -';
-  throw refusedName(name, `${characters}, and of the names that begin with system: only system:masters`);
+  throw refusedName(name, `${characters}, not beginning with "system:" (except system:masters)`);
 }
 
 function refusedName(name: string, want: string): CkeError {
@@ -204,12 +209,12 @@ function refusedName(name: string, want: string): CkeError {
   });
 }
 
-function lifetimeOutOfBounds(hours: number, most: number): CkeError {
+function lifetimeOutOfBounds(hours: number, maxHours: number): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: 'the lifetime that was asked for a certificate is out of bounds',
+    message: 'the requested certificate lifetime is out of bounds',
     got: `${hours} hours`,
-    want: `more than 0 and at most ${most} hours`,
+    want: `more than 0 and at most ${maxHours} hours`,
     remedy: 'never',
   });
 }

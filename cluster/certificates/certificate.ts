@@ -1,4 +1,4 @@
-/** The six trust domains of a cluster, each a PKI mount of its own in Vault. */
+/** The six CAs of a cluster. Each CA has its own PKI mount in Vault. */
 export const authorities = [
   'server',
   'etcd-peer',
@@ -9,8 +9,8 @@ export const authorities = [
 ] as const;
 
 /**
- * The CA that issues certificates for vault-kms only. Vault verifies these certificates when the plugin logs in. This CA exists only if
- * Vault is prepared for the provider `kms`.
+ * The CA that issues certificates only for vault-kms, the API server's KMS plugin. Vault verifies these certificates when the plugin logs
+ * in. The CA exists only if Vault has been set up for the Secrets encryption provider `kms`.
  */
 export const pluginAuthority = 'vault-kms' as const;
 
@@ -37,7 +37,7 @@ export const certificateKinds = [
 
 export type CertificateKind = (typeof certificateKinds)[number];
 
-/** A desired certificate: everything that Vault needs to issue it, and nothing secret. */
+/** A desired certificate. It contains everything that Vault needs to issue the certificate, and no secrets. */
 export interface CertificateRequest {
   kind: CertificateKind;
   authority: Authority;
@@ -52,7 +52,7 @@ export interface CertificateRequest {
   renewBeforeHours: number;
   /** Vault's name for the issuer that has to sign the certificate. If absent, the CA's default issuer signs. */
   issuer?: string;
-  /** After a rollback: the issuer that was dropped in favour of `issuer`. */
+  /** Set after a CA rotation was rolled back: the issuer that the rollback dropped in favour of `issuer`. */
   insteadOf?: string;
 }
 
@@ -63,8 +63,8 @@ export interface IssuedCertificate {
   notBefore: string;
   notAfter: string;
   /**
-   * One plus the number of rotations that people had ordered when the certificate was issued. Records of older releases lack this field,
-   * which counts as 1.
+   * The generation starts at 1 and increases when an operator orders the certificate to be reissued. Records of older releases lack this
+   * field; their generation is 1.
    */
   generation?: number;
 }

@@ -4,28 +4,28 @@ import type { CertificateKind, IssuedCertificate } from './certificate.ts';
 const hour = 3_600_000;
 
 /** Milliseconds by which Vault's clock and ours may differ. */
-const slack = 5 * 60_000;
+const maxClockSkewMs = 5 * 60_000;
 
-/** A person's order to issue new certificates: all, or only those of a kind, of a node, or both. */
+/** An operator's order to reissue certificates. It covers all certificates, unless `kind` or `node` narrows it down. */
 export interface ReissueOrder {
-  /** The previous rotation's generation plus one. Matching certificates with a lower generation are renewed. */
+  /** The previous order's generation plus one. Matching certificates with a lower generation are renewed. */
   generation: number;
   kind?: CertificateKind;
   node?: string;
   by: string;
   /** RFC 3339. */
   at: string;
-  /** Identifies the order, so that a retry does not write it twice. */
+  /** Identifies the order, so that a retry does not record the order twice. */
   id: string;
 }
 
-/** The generation of a certificate that is issued now: the highest generation among the orders that cover it, or 1 without any. */
+/** Returns the generation for a newly issued certificate: the highest generation of all matching orders, or 1 if no order matches. */
 export function wantedGeneration(
   rotations: readonly ReissueOrder[],
   { kind, node }: { kind: CertificateKind; node: string },
 ): number {
-  const about = rotations.filter((one) => (one.kind ?? kind) === kind && (one.node ?? node) === node);
-  return Math.max(1, ...about.map(({ generation }) => generation));
+  const matching = rotations.filter((one) => (one.kind ?? kind) === kind && (one.node ?? node) === node);
+  return Math.max(1, ...matching.map(({ generation }) => generation));
 }
 
 export interface Renewal {
@@ -61,26 +61,26 @@ export function whyRenew({
   const [first] = certificates
     .filter((one) => Date.parse(one.notAfter) - now <= renewBeforeHours * hour)
     .toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
-  if (first) return `its ${first.kind} certificate ${ends(first, now)} at ${first.notAfter}`;
-  const late = certificates.find(({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hour + slack);
+  if (first) return `its ${first.kind} certificate ${expiryVerb(first, now)} at ${first.notAfter}`;
+  const late = certificates.find(({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hour + maxClockSkewMs);
   if (late) return `its ${late.kind} certificate ends at ${late.notAfter}, which is later than its lifetime allows now`;
   const old = certificates.find((one) => (one.generation ?? 1) < wantedGeneration(rotations, { ...one, node }));
   if (old === undefined) return undefined;
   const wanted = wantedGeneration(rotations, { ...old, node });
-  const asked = rotations.find(({ generation }) => generation === wanted);
-  return `${asked?.by} asked for generation ${wanted} of its ${old.kind} certificate`;
+  const order = rotations.find(({ generation }) => generation === wanted);
+  return `${order?.by} asked for generation ${wanted} of its ${old.kind} certificate`;
 }
 
-const ends = ({ notAfter }: IssuedCertificate, now: number): string =>
+const expiryVerb = ({ notAfter }: IssuedCertificate, now: number): string =>
   Date.parse(notAfter) <= now ? 'has expired' : 'expires';
 
-/** When a certificate is renewed automatically: milliseconds since 1970. */
+/** Returns the time at which a certificate is renewed automatically, in milliseconds since the Unix epoch. */
 export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, renewBeforeHours: number): number =>
   Date.parse(notAfter) - renewBeforeHours * hour;
 
 /**
- * State of a certificate. `due` means that it should be renewed now. `overdue` means that half of the renewal window has passed, and
- * people are warned.
+ * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `overdue` means that half of the
+ * renewal window has passed, so operators are warned.
  */
 export function expiryStateOf(
   { notAfter }: Pick<IssuedCertificate, 'notAfter'>,
@@ -93,7 +93,7 @@ export function expiryStateOf(
   return left <= renewBeforeHours * hour ? 'due' : 'fresh';
 }
 
-/** A sentence about the first overdue certificate; undefined when there is none. */
+/** Describes the overdue or expired certificate that ends first. Returns undefined if no certificate is overdue or expired. */
 export function overdue(
   certificates: readonly IssuedCertificate[],
   at: string,

@@ -4,7 +4,10 @@ import type { Declaration } from '../declaration/declaration.ts';
 import type { Observation } from '../observation.ts';
 import type { IssuedCertificate } from './certificate.ts';
 
-/** The certificates that a component on a node uses: those it was started with, or newer ones if it was observed using them. */
+/**
+ * Returns the certificates that a component on a node uses. These are the certificates that its container was started with, unless the
+ * container was later observed using newer ones.
+ */
 export function heldCertificates(
   { nodes, records }: Pick<Observation, 'nodes' | 'records'>,
   node: string,

@@ -1,19 +1,22 @@
 import type { Component } from '../components/component.ts';
 import type { CertificateKind } from './certificate.ts';
 
-/** Who holds a certificate of a kind: a component on the nodes, this program, people, or applications and webhooks in the cluster. */
+/** The holder of a certificate: a component on the nodes, this program (`worker`), people, or applications and webhooks in the cluster. */
 export type Holder = Component | 'worker' | 'people' | 'applications' | 'webhooks';
 
 export interface Holding {
   holder: Holder;
-  /** Each entry is a path on the node without the extension (`.crt` and `.key`), a kubeconfig, or a description of another place. */
+  /**
+   * Where the certificate is kept. Each entry is a path on the node without the extension (`.crt`, `.key`), the path of a kubeconfig, or a
+   * description in words.
+   */
   places: string[];
   lifetime: 'declared' | '2 hours' | 'as asked';
 }
 
 const pki = '/etc/kubernetes/pki';
 
-/** Where each kind of certificate is kept. Only root can read the keys; every component reads them as root. */
+/** Where each kind of certificate is kept. The private keys on nodes are readable only by root, and every component reads them as root. */
 export const holdings: Record<CertificateKind, Holding> = {
   'etcd-server': on('etcd', '/etc/etcd/pki/server'),
   'etcd-peer': on('etcd', '/etc/etcd/pki/peer'),
@@ -42,8 +45,8 @@ function on(holder: Component, ...places: string[]): Holding {
 }
 
 /**
- * How a component starts to use a new certificate. etcd reads its files at each handshake, and the API server watches them; all other
- * components read their files once, so they need a restart.
+ * How a component picks up a new certificate. etcd reads its certificate files at each handshake, and the API server watches its files.
+ * All other components read their files only at startup, so they need a restart.
  */
 export function takesUp(component: Component): 'reload' | 'restart' {
   return component === 'etcd' || component === 'kube-apiserver' ? 'reload' : 'restart';

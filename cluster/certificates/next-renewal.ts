@@ -4,8 +4,8 @@ import { lifetimesOf, renewsAt } from './expiry.ts';
 import { allHeld } from './held.ts';
 
 /**
- * Seconds until the next certificate has to be renewed, 1 at least; Infinity without certificates. Certificates that are due now are left
- * out: this operation renews them, or has just failed to.
+ * Returns the seconds (at least 1) until the next certificate must be renewed, or Infinity if no renewal is ahead. Certificates that are
+ * already due are ignored, because the current operation renews them or has just failed to renew them.
  */
 export function secondsUntilRenewal(seen: { declaration: Declaration; observation: Observation }): number {
   const { renewBeforeHours } = lifetimesOf(seen.declaration);

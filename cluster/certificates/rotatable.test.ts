@@ -29,7 +29,7 @@ test.each(['', '{provider: secretbox}', '{provider: none}'])(
 test('the refusal says which CA, why, and what to do', () => {
   expect(refusal('vault-kms', '{provider: secretbox}')).toMatchObject({
     code: 'RotationRefused',
-    message: expect.stringMatching(/^vault-kms of test is not rotated: .*provider kms/),
+    message: expect.stringMatching(/^cannot rotate the CA vault-kms of test: .*provider kms/),
     got: 'secrets_encryption.provider secretbox',
     want: expect.stringContaining('another CA: server, etcd-peer'),
     fix: expect.stringContaining('cke-client apply'),

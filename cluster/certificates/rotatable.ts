@@ -5,7 +5,7 @@ import { pluginAuthority } from './certificate.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
 /**
- * Refuses to rotate the CA of vault-kms unless the provider is `kms`, because nothing else uses that CA.
+ * Refuses to rotate the CA of vault-kms unless the Secrets encryption provider is `kms`. No other provider uses that CA.
  * @throws CkeError RotationRefused
  */
 export function demandRotatable(declaration: Pick<Declaration, 'name' | 'secrets_encryption'>, of: Rotatable): void {
@@ -13,10 +13,10 @@ export function demandRotatable(declaration: Pick<Declaration, 'name' | 'secrets
   const { name, secrets_encryption } = declaration;
   throw new CkeError({
     code: 'RotationRefused',
-    message: `${of} of ${name} is not rotated: it is the CA of the plugin of the provider kms, which ${name} does not have`,
+    message: `cannot rotate the CA ${of} of ${name}: only the encryption provider kms uses this CA, and ${name} does not use kms`,
     got: `secrets_encryption.provider ${secrets_encryption?.provider ?? 'not declared'}`,
     want: `secrets_encryption.provider kms, or another CA: ${rotatables.filter((one) => one !== of).join(', ')}`,
-    fix: 'nothing has to be rotated here; for the provider kms declare it: cke-client apply cluster.yaml',
+    fix: 'no rotation is needed; to use the provider kms, declare it and run: cke-client apply cluster.yaml',
     remedy: 'never',
   });
 }

@@ -44,13 +44,13 @@ describe('which rule of its signer does a request break?', () => {
     ['a kubelet in no group', { ...kubeletClient, organizations: [] }, 'organizations are none'],
     ['a kubelet in one more group', { ...kubeletClient, organizations: ['system:nodes', 'x'] }, '"system:nodes" alone'],
     ['a person as a kubelet', { ...kubeletClient, commonName: 'alice' }, 'common name "alice"'],
-    ['a kubelet with an address', { ...kubeletClient, ipAddresses: ['10.0.0.1'] }, 'there is "10.0.0.1"'],
+    ['a kubelet with an address', { ...kubeletClient, ipAddresses: ['10.0.0.1'] }, 'the request has "10.0.0.1"'],
     ['a kubelet that serves', { ...kubeletClient, usages: ['server auth', 'digital signature'] }, 'usages are'],
-    ['a kubelet that signs nothing', { ...kubeletClient, usages: ['client auth'] }, 'have to be "client auth", "dig'],
+    ['a kubelet that signs nothing', { ...kubeletClient, usages: ['client auth'] }, 'must be "client auth", "dig'],
 
     ['a kubelet’s server', kubeletServer, undefined],
     ['one that nobody finds', { ...kubeletServer, dnsNames: [], ipAddresses: [] }, 'no DNS name and no IP address'],
-    ['one with a mail address', { ...kubeletServer, emailAddresses: ['a@b.c'] }, 'there is "a@b.c"'],
+    ['one with a mail address', { ...kubeletServer, emailAddresses: ['a@b.c'] }, 'the request has "a@b.c"'],
     ['one that is a client, too', { ...kubeletServer, usages: [...kubeletServer.usages, 'client auth'] }, 'usages are'],
     [
       'one of another group',
@@ -58,8 +58,8 @@ describe('which rule of its signer does a request break?', () => {
       'organizations are "system:masters"',
     ],
 
-    ['another signer', { ...alice, signer: 'example.com/x' }, 'example.com/x is no signer of Kubernetes itself'],
-    ['the signer of old', { ...alice, signer: 'kubernetes.io/legacy-unknown' }, 'no signer'],
+    ['another signer', { ...alice, signer: 'example.com/x' }, 'example.com/x is not a built-in Kubernetes signer'],
+    ['the signer of old', { ...alice, signer: 'kubernetes.io/legacy-unknown' }, 'not a built-in'],
   ])('%s', (_who, request, because) => {
     if (because === undefined) expect(whyNotSigned(request)).toBeUndefined();
     else expect(whyNotSigned(request)).toContain(because);

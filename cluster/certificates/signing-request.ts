@@ -3,7 +3,7 @@ import { flagOf } from '../declaration/extra-args.ts';
 
 export type SubjectDetail = 'country' | 'province' | 'locality' | 'street_address' | 'postal_code' | 'ou';
 
-/** The contents of a CertificateSigningRequest. An approval covers exactly these. */
+/** The contents of a CertificateSigningRequest. Approving the request approves exactly these fields. */
 export interface SigningRequest {
   signer: string;
   commonName: string;
@@ -14,7 +14,7 @@ export interface SigningRequest {
   ipAddresses: string[];
   emailAddresses: string[];
   uris: string[];
-  /** As Kubernetes spells them, e.g. `client auth`. */
+  /** Key usages in Kubernetes' spelling, e.g. `client auth`. */
   usages: string[];
   expirationSeconds?: number;
 }
@@ -28,15 +28,15 @@ export interface ApprovedRequest {
 interface Signer {
   /** What the certificate may be used for. */
   usage: 'client' | 'server';
-  /** The part of kube-controller-manager's flags that names this signer: `--cluster-signing-…-cert-file`. */
+  /** The signer's name in the kube-controller-manager flag `--cluster-signing-<name>-cert-file`. */
   flag: string;
-  /** The signer's rules, in the order in which they are checked. Each returns what is wrong, as a sentence. */
+  /** The signer's rules, in the order in which they are checked. A rule returns a message if the request violates it. */
   rules: ((request: SigningRequest) => string | undefined)[];
 }
 
 /**
- * Kubernetes' own signers and their rules. `kubernetes.io/legacy-unknown` is not among them: the API accepts no request for it
- * since Kubernetes 1.22.
+ * The built-in signers of Kubernetes and their rules. `kubernetes.io/legacy-unknown` is omitted, because the API has rejected requests for
+ * that signer since Kubernetes 1.22.
  */
 const signers: ReadonlyMap<string, Signer> = new Map([
   [
@@ -53,23 +53,26 @@ const signers: ReadonlyMap<string, Signer> = new Map([
   ],
 ]);
 
-/** Whether this program signs requests for this signer. Other signers have controllers of their own. */
+/**
+ * Whether `name` is a built-in signer of Kubernetes. This program signs only for built-in signers; other signers have their own
+ * controllers.
+ */
 export const isBuiltInSigner = (name: string): boolean => signers.has(name);
 
 /** What the signer's certificates may be used for. */
 export const usageOf = ({ signer }: SigningRequest): 'client' | 'server' => signers.get(signer)?.usage ?? 'client';
 
-/** The first rule of the signer that the request breaks, as a sentence; undefined when it may be signed. */
+/** Describes the first signer rule that the request violates. Returns undefined if the request may be signed. */
 export function whyNotSigned(request: SigningRequest): string | undefined {
   const signer = signers.get(request.signer);
-  if (signer === undefined) return `${request.signer} is no signer of Kubernetes itself`;
+  if (signer === undefined) return `${request.signer} is not a built-in Kubernetes signer`;
   return signer.rules.map((rule) => rule(request)).find((because) => because !== undefined);
 }
 
-/** The shortest lifetime that the API accepts. The certificate's validity begins five minutes in the past. */
+/** The shortest lifetime that the Kubernetes API accepts. A certificate's validity is backdated by five minutes. */
 const shortestSeconds = 600;
 
-/** The requested lifetime, but no longer than that of the cluster's own certificates. */
+/** Returns the requested lifetime in seconds, capped at the lifetime of the cluster's own certificates. */
 export function secondsToLive(
   { expirationSeconds }: SigningRequest,
   { certificates }: Pick<Declaration, 'certificates'>,
@@ -79,8 +82,8 @@ export function secondsToLive(
 }
 
 /**
- * Whether the declaration gives kube-controller-manager a CA for this signer. Then kube-controller-manager signs, and this program
- * doesn't.
+ * Whether the declaration gives kube-controller-manager a CA for this signer. If so, kube-controller-manager signs the requests instead of
+ * this program.
  */
 export function isSignedByControllerManager({ options }: Declaration, signer: string): boolean {
   const flags = options['kube-controller-manager'].extra_args.map((entry) => flagOf(entry)?.name);
@@ -88,10 +91,13 @@ export function isSignedByControllerManager({ options }: Declaration, signer: st
   return flags.includes('cluster-signing-cert-file') || flags.includes(own);
 }
 
-/** Refuses the group `system:masters`. The API server refuses such requests too, unless that admission plug-in is disabled. */
+/**
+ * Refuses the group `system:masters`. The API server refuses such requests too, unless its CertificateSubjectRestriction admission plug-in
+ * is disabled.
+ */
 function noAdministrator({ organizations }: SigningRequest): string | undefined {
   return organizations.includes('system:masters')
-    ? 'the group system:masters is not given by request: cke-client kubeconfig gives it for some hours'
+    ? 'a signing request cannot obtain the group system:masters; cke-client kubeconfig grants that group for a limited time'
     : undefined;
 }
 
@@ -102,19 +108,19 @@ function clientUsages({ usages }: SigningRequest): string | undefined {
   return usages.includes('client auth') ? undefined : 'usage "client auth" is missing';
 }
 
-/** Kubelets with an RSA key ask for key encipherment, too. */
+/** Allows `key encipherment` in addition to the required usages, because kubelets with an RSA key request it. */
 function exactUsages(purpose: 'client auth' | 'server auth') {
   const required = [purpose, 'digital signature'];
   const allowed = [...required, 'key encipherment'];
   return ({ usages }: SigningRequest): string | undefined =>
     required.every((usage) => usages.includes(usage)) && usages.every((usage) => allowed.includes(usage))
       ? undefined
-      : `usages are ${listed(usages)}, and have to be ${listed(required)}, with or without "key encipherment"`;
+      : `usages are ${listed(usages)}, but must be ${listed(required)}, with or without "key encipherment"`;
 }
 
 function nodeSubject({ commonName, organizations }: SigningRequest): string | undefined {
   if (organizations.join() !== 'system:nodes')
-    return `organizations are ${listed(organizations)}, and have to be "system:nodes" alone`;
+    return `organizations are ${listed(organizations)}, but must be "system:nodes" alone`;
   return commonName.startsWith('system:node:')
     ? undefined
     : `common name "${commonName}" does not begin with system:node:`;
@@ -122,13 +128,13 @@ function nodeSubject({ commonName, organizations }: SigningRequest): string | un
 
 function withoutNames(request: SigningRequest): string | undefined {
   const names = [request.dnsNames, request.ipAddresses, request.emailAddresses, request.uris].flat();
-  return names.length === 0 ? undefined : `subjectAltNames are not allowed, and there is "${names[0]}"`;
+  return names.length === 0 ? undefined : `subjectAltNames are not allowed, but the request has "${names[0]}"`;
 }
 
 function namesOfServer({ dnsNames, ipAddresses, emailAddresses, uris }: SigningRequest): string | undefined {
   const [other] = [...emailAddresses, ...uris];
-  if (other !== undefined) return `subjectAltNames are DNS names and IP addresses only, and there is "${other}"`;
-  return dnsNames.length + ipAddresses.length > 0 ? undefined : 'there is no DNS name and no IP address in it';
+  if (other !== undefined) return `subjectAltNames must be DNS names or IP addresses, but the request has "${other}"`;
+  return dnsNames.length + ipAddresses.length > 0 ? undefined : 'the request has no DNS name and no IP address';
 }
 
 const listed = (some: string[]): string => (some.length === 0 ? 'none' : some.map((one) => `"${one}"`).join(', '));

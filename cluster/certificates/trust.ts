@@ -3,56 +3,66 @@ import { authorities, pluginAuthority } from './certificate.ts';
 /** The key pair that signs service-account tokens. It is not a CA, but is rotated in the same stages. */
 export const tokenSigner = 'service-account-signer';
 
-/** Everything that can be rotated. The CA of vault-kms can be rotated only with the provider `kms` (`demandRotatable`). */
+/**
+ * All CAs and keys that can be rotated. The CA of vault-kms can be rotated only if the Secrets encryption provider is `kms` (see
+ * `demandRotatable`).
+ */
 export const rotatables = [...authorities, tokenSigner, pluginAuthority] as const;
 
 export type Rotatable = (typeof rotatables)[number];
 
 /**
- * The stages of a rotation. Each begins only when the previous stage is observed to be complete everywhere (rules C-01, C-06).
- * `trust-both`: verifiers trust the new issuer in addition to the old one. `reissue`: the new issuer reissues every leaf certificate.
- * `overlap` (tokens only): tokens that the old key signed are left to expire. `drop-old`: verifiers stop trusting the old issuer.
+ * The stages of a rotation. A stage begins only after the previous stage is observed to be complete everywhere (rules C-01, C-06).
+ * - `trust-both`: verifiers trust the new issuer in addition to the old issuer.
+ * - `reissue`: the new issuer reissues every leaf certificate.
+ * - `overlap` (tokens only): the rotation waits for the tokens signed with the old key to expire.
+ * - `drop-old`: verifiers stop trusting the old issuer.
  */
 export const rotationStages = ['trust-both', 'reissue', 'overlap', 'drop-old'] as const;
 
 export type RotationStage = (typeof rotationStages)[number];
 
 /**
- * What happens to pods that started before a new CA was published. `ask`: a person is asked to restart them. `restart`: they are restarted
- * automatically. `leave`: they are left alone.
+ * What happens to pods that started before a new CA was published.
+ * - `ask`: an operator is asked to restart the pods.
+ * - `restart`: the pods are restarted automatically.
+ * - `leave`: the pods are left alone.
  */
 export type PodPolicy = 'ask' | 'restart' | 'leave';
 
 export interface Rotation {
   stage: RotationStage;
-  /** Issuers are identified by their names in Vault, which are never reused. */
+  /** `from` and `to` are the names of the old and the new issuer in Vault. Issuer names are never reused. */
   from: string;
   to: string;
-  /** Who began the rotation, and when (RFC 3339); `since` is when the current stage began. */
+  /** `by` started the rotation at `startedAt`. The current stage began at `since`. Times are RFC 3339. */
   by: string;
   startedAt: string;
   since: string;
-  /** `back` after a person has rolled the rotation back: then `to` is the issuer from before the rotation. */
+  /** `back` means that an operator has rolled the rotation back. In that case `to` is the original issuer. */
   direction: 'forward' | 'back';
-  /** Nodes that a person has told the rotation not to wait for. */
+  /** Nodes that an operator has excluded. The rotation does not wait for them. */
   without: string[];
   pods: PodPolicy;
   /**
-   * After a rollback: the issuer that was dropped. Certificates that the old issuer signs after the rollback record this name, which
-   * distinguishes them from certificates from before the rotation.
+   * Set after a rollback: the name of the issuer that was dropped. Certificates that the original issuer signs after the rollback record
+   * this name. The name distinguishes them from certificates that were issued before the rotation.
    */
   insteadOf?: string;
 }
 
-/** Which issuers of a CA are trusted: `settled` on one, or in the middle of a rotation from one to another. */
+/** Which issuers of a CA are trusted. Either the CA is `settled` on a single issuer, or a rotation between two issuers is in progress. */
 export type AuthorityTrust = { stage: 'settled'; issuer: string; insteadOf?: string } | Rotation;
 
-/** Trust by CA. A CA that was never rotated has no entry: then all its issuers in Vault are trusted, and the default one signs. */
+/**
+ * The trusted issuers of each CA. A CA that was never rotated has no entry. For such a CA, all its issuers in Vault are trusted, and the
+ * default issuer signs.
+ */
 export type ClusterTrust = Partial<Record<Rotatable, AuthorityTrust>>;
 
 /**
- * The issuers that verifiers must trust; undefined if the CA was never rotated. The list is sorted, so that switching only the signer
- * changes no CA bundle and restarts no component that only verifies.
+ * Returns the issuers that verifiers must trust, or undefined if the CA was never rotated. The list is sorted, so that CA bundles stay the
+ * same when only the signing issuer changes. Components that only verify certificates are therefore not restarted.
  */
 export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): string[] | undefined {
   const one = trust?.[of];
@@ -66,7 +76,7 @@ export function signingIssuer(trust: ClusterTrust | undefined, of: Rotatable): s
   return signature(trust, of).issuer;
 }
 
-/** The issuer that signs, and the issuer that a rollback dropped in its favour; empty if the CA was never rotated. */
+/** Returns the signing issuer and, after a rollback, the dropped issuer (`insteadOf`). The result is empty if the CA was never rotated. */
 export function signature(trust: ClusterTrust | undefined, of: Rotatable): { issuer?: string; insteadOf?: string } {
   const one = trust?.[of];
   if (one === undefined) return {};
@@ -76,7 +86,7 @@ export function signature(trust: ClusterTrust | undefined, of: Rotatable): { iss
   return { issuer: one.to, ...(one.direction === 'back' && mark) };
 }
 
-/** The rotations that have not ended. */
+/** Returns the rotations that are in progress. */
 export function openRotations(trust: ClusterTrust | undefined): { of: Rotatable; rotation: Rotation }[] {
   return rotatables.flatMap((of) => {
     const one = trust?.[of];
@@ -84,7 +94,7 @@ export function openRotations(trust: ClusterTrust | undefined): { of: Rotatable;
   });
 }
 
-/** The trust after a completed stage. `at` is RFC 3339. */
+/** Returns the CA's trust state after the rotation's current stage has completed. `at` is RFC 3339. */
 export function trustAfterStage(of: Rotatable, rotation: Rotation, at: string): AuthorityTrust {
   switch (rotation.stage) {
     case 'trust-both':

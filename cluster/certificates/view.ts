@@ -7,7 +7,7 @@ import type { CertificateKind, CertificateRequest } from './certificate.ts';
 import { lifetimesOf, renewsAt, expiryStateOf } from './expiry.ts';
 import { heldCertificates } from './held.ts';
 
-/** A certificate that a node holds, for people and for gauges. Times are RFC 3339. */
+/** A certificate that a node holds, as shown to operators and exported in metrics. Times are RFC 3339. */
 export interface CertificateView {
   kind: CertificateKind;
   node: string;
@@ -20,7 +20,7 @@ export interface CertificateView {
   notBefore: string;
   notAfter: string;
   generation: number;
-  /** When it is renewed automatically. */
+  /** When the certificate will be renewed automatically. */
   renewsAt: string;
   state: ReturnType<typeof expiryStateOf>;
 }
@@ -29,7 +29,7 @@ export interface CertificatesView {
   cluster: string;
   at: string;
   certificates: CertificateView[];
-  /** Nodes whose certificates could not be seen, with the reason. */
+  /** Nodes whose certificates could not be observed, with the reason. */
   unknown: { node: string; because: string }[];
 }
 
@@ -38,13 +38,13 @@ export interface Scope {
   node?: string;
 }
 
-interface Seen {
+interface ObservedCluster {
   declaration: Declaration;
   observation: Observation;
 }
 
-/** Pure: the certificates that nodes hold, by node and kind. */
-export function viewCertificates({ declaration, observation }: Seen, scope: Scope = {}): CertificatesView {
+/** Lists the certificates that the nodes hold. `scope` can limit the list to one node or one kind. This function is pure. */
+export function viewCertificates({ declaration, observation }: ObservedCluster, scope: Scope = {}): CertificatesView {
   const nodes = declaration.nodes.filter(({ name }) => (scope.node ?? name) === name);
   const certificates = nodes.flatMap((node) =>
     componentsOf(declaration, node).flatMap((component) =>
@@ -64,7 +64,7 @@ export function viewCertificates({ declaration, observation }: Seen, scope: Scop
 }
 
 function viewComponent(
-  { declaration, observation }: Seen,
+  { declaration, observation }: ObservedCluster,
   { node, component }: { node: string; component: Component },
 ): CertificateView[] {
   const seen = observation.nodes[node];
@@ -92,7 +92,7 @@ function subjectOf(request: CertificateRequest | undefined): string {
   return [`CN=${request.commonName}`, ...request.organizations.map((name) => `O=${name}`)].join(', ');
 }
 
-/** Whether a person should look: a certificate is overdue, or a node could not be observed. */
+/** Whether the certificates need an operator's attention: a certificate is overdue or expired, or a node could not be observed. */
 export function isAlarming({ certificates, unknown }: Pick<CertificatesView, 'certificates' | 'unknown'>): boolean {
   return unknown.length > 0 || certificates.some(({ state }) => state === 'overdue' || state === 'expired');
 }

@@ -9,14 +9,14 @@ const path = '/etc/kubernetes/apiserver/admission.yml';
 const flag = 'admission-control-config-file';
 
 /**
- * Flags that set the Pod Security Standard for namespaces without Pod Security labels. The user's own admission configuration replaces
- * ours.
+ * Returns the flags that set the Pod Security Standard for namespaces without Pod Security labels. Returns no flags if the user has
+ * declared their own admission configuration.
  */
 export function admissionArgs(declaration: Declaration): string[] {
   return podSecurityOf(declaration) ? [`--${flag}=${path}`] : [];
 }
 
-/** The file that `admissionArgs` names. */
+/** Returns the admission configuration file that the flag from `admissionArgs` points to. */
 export function admissionFiles(declaration: Declaration): FileSpec[] {
   const levels = podSecurityOf(declaration);
   if (levels === undefined) return [];

@@ -5,7 +5,7 @@ import type { BindMount, FileSpec } from './spec.ts';
 
 const policy = '/etc/kubernetes/apiserver/audit-policy.yaml';
 
-/** Flags of auditing. A log file is rotated: 10 files of 100 MB, 30 days at most. */
+/** Returns the API server's audit flags. A log file is rotated at 100 MB; at most 10 old files are kept, for at most 30 days. */
 export function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions): string[] {
   if (!audit_log_enabled) return [];
   const rotation = ['--audit-log-maxage=30', '--audit-log-maxbackup=10', '--audit-log-maxsize=100'];
@@ -16,12 +16,15 @@ export function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions)
   ];
 }
 
-/** The audit policy. (CKE put a digest into the file's name; here the changed file itself counts as drift.) */
+/** Returns the audit policy file. (CKE put a digest into the file name to detect changes. This program compares the file's content.) */
 export function auditFiles({ audit_log_enabled, audit_log_policy }: KubeApiOptions): FileSpec[] {
   return audit_log_enabled ? [textFile(policy, audit_log_policy)] : [];
 }
 
-/** Mounts the log file's directory, because the container's root is read-only. Skipped if `extra_binds` already covers the directory. */
+/**
+ * Mounts the log file's directory, because the container's root filesystem is read-only. The mount is omitted if `extra_binds` already
+ * covers the directory.
+ */
 export function auditMounts({ audit_log_enabled, audit_log_path, extra_binds }: KubeApiOptions): BindMount[] {
   if (!audit_log_enabled || audit_log_path === '-') return [];
   const directory = audit_log_path.slice(0, audit_log_path.lastIndexOf('/'));

@@ -9,18 +9,19 @@ import { blockYaml } from './yaml-text.ts';
 const path = '/etc/kubernetes/apiserver/authentication.yml';
 
 /**
- * Allows anonymous requests to the health paths only, because rivers on every node checks them without a certificate. This needs an
- * AuthenticationConfiguration, which Kubernetes 1.32 and later support by default. API servers don't accept our file together with OIDC
- * flags or the user's own file. If the user declares either, Kubernetes' default applies: anonymous requests are accepted, and RBAC limits
- * them to the health paths and discovery.
+ * Allows anonymous requests, but only to the health paths. rivers on every node checks these paths without a client certificate. The
+ * restriction needs an AuthenticationConfiguration file, which Kubernetes 1.32 and later support by default.
+ *
+ * An API server doesn't accept our file together with OIDC flags or with the user's own file. If the user declares either, our file is
+ * omitted and Kubernetes' default applies: anonymous requests are accepted, and RBAC limits them to the health paths and discovery.
  */
 export function authenticationArgs(options: KubeApiOptions): string[] {
-  return userDecides(options) ? [] : [`--authentication-config=${path}`];
+  return userConfiguresAuthentication(options) ? [] : [`--authentication-config=${path}`];
 }
 
-/** The file that `authenticationArgs` names. */
+/** Returns the AuthenticationConfiguration file that the flag from `authenticationArgs` points to. */
 export function authenticationFiles({ options, kubernetes_version }: Declaration): FileSpec[] {
-  if (userDecides(options['kube-api'])) return [];
+  if (userConfiguresAuthentication(options['kube-api'])) return [];
   const text = blockYaml({
     apiVersion: `apiserver.config.k8s.io/${rulesOf(kubernetes_version).authentication}`,
     kind: 'AuthenticationConfiguration',
@@ -29,7 +30,7 @@ export function authenticationFiles({ options, kubernetes_version }: Declaration
   return [textFile(path, text)];
 }
 
-function userDecides({ extra_args }: KubeApiOptions): boolean {
+function userConfiguresAuthentication({ extra_args }: KubeApiOptions): boolean {
   return extra_args.some((text) => {
     const name = flagOf(text)?.name ?? '';
     return name === 'authentication-config' || name === 'anonymous-auth' || name.startsWith('oidc-');

@@ -4,20 +4,20 @@ import { optionsOf } from '../declaration/pools.ts';
 /** Where container runtimes look for CNI programs. */
 export const cniProgramDirectory = '/opt/cni/bin';
 
-/** The plug-ins that the CNI project publishes. All others come with their network add-on. */
+/** The plug-ins that the CNI project publishes. Any other plug-in is installed by the network add-on that uses it. */
 export const publishedPrograms =
   'bandwidth bridge dhcp dummy firewall host-device host-local ipvlan loopback macvlan portmap ptp sbr static tap tuning vlan vrf'.split(
     ' ',
   );
 
-/** The published plug-ins that a node's CNI configuration names. Without them no pod starts on the node. */
+/** Returns the plug-ins from `publishedPrograms` that a node's CNI configuration uses. No pod can start on the node without them. */
 export function declaredCniPrograms({ declaration, node }: Omit<CniInput, 'podCidr'>): string[] {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;
   const named = file === undefined ? [] : typesIn(JSON.parse(file.content));
   return publishedPrograms.filter((program) => named.includes(program));
 }
 
-/** The programs that a CNI configuration names, at any depth: plug-ins and their IPAM. */
+/** Returns the `type` fields of a CNI configuration at any depth. They name the plug-in programs, including IPAM plug-ins. */
 function typesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([field, inner]) =>
@@ -32,8 +32,8 @@ interface CniInput {
 }
 
 /**
- * The CNI configuration of a node with its pod CIDR filled in for `$POD_CIDR`. Undefined when none is declared, or when it uses
- * `$POD_CIDR` and the node has no pod CIDR yet.
+ * Returns a node's CNI configuration, with `$POD_CIDR` replaced by the node's pod CIDR. Returns undefined if no configuration is declared,
+ * or if the configuration uses `$POD_CIDR` and the node has no pod CIDR yet.
  */
 export function cniConfiguration({ declaration, node, podCidr }: CniInput): { path: string; text: string } | undefined {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;

@@ -28,8 +28,8 @@ export const definitions: Record<Component, ComponentDefinition> = {
 };
 
 /**
- * The wanted spec of a component's container on a node. Free of secrets; equal declarations give equal specs.
- * @throws RangeError for etcd on a node without a membership, and for vault-kms without an address of Vault
+ * Returns the desired spec of a component's container on a node. The spec contains no secrets. Equal declarations produce equal specs.
+ * @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms
  */
 export function componentSpec({ component, ...place }: ComponentPlace & { component: Component }): ComponentSpec {
   const { declaration, node } = place;

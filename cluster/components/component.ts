@@ -14,9 +14,9 @@ interface Naming {
 }
 
 /**
- * The containers that we run on nodes, in the order in which they start, and what cluster.yaml calls them. The containers have the same
- * names as in CKE, so that CKE's runbooks still work. `definitions` (component-spec.ts) describes each container, and `decide()` says when
- * it runs.
+ * The containers that we run on nodes, in start order, and their field names in cluster.yaml. The containers have the same names as in
+ * CKE, so that CKE's runbooks still work. `definitions` (component-spec.ts) describes each container, and `decide()` determines when to
+ * start it.
  */
 export const namingOf = {
   rivers: { runsOn: 'every node', options: 'rivers', image: 'rivers', ports: [16443] },

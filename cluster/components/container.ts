@@ -1,12 +1,12 @@
 import type { Mount, ServiceParams } from '../declaration/service-options.ts';
 import type { BindMount, ContainerSpec } from './spec.ts';
 
-/** Our part of a component's container. */
+/** The container settings that a component defines. `containerOf` combines them with the user's settings. */
 export interface ContainerParts {
-  /** Name of the binary in the image, found on its PATH. */
+  /** Name of the binary, which is looked up on the image's PATH. */
   binary: string;
   args: string[];
-  /** Where the user's `extra_args` go. If absent, they are appended to the command line. */
+  /** Where the user's `extra_args` are applied. By default they are appended to the command line. */
   extraArgs?: 'into its configuration';
   /** Our environment variables; a user's variable with the same name replaces ours. */
   env?: Record<string, string>;
@@ -58,7 +58,7 @@ export function bind(
   return { source: path, destination: path, ...options };
 }
 
-/** The directory that holds a component's file set, read-only. Without it the container must not start. */
+/** A read-only mount of the directory that holds a component's files. The container does not start if the directory is missing. */
 export function fileRoot(root: '/etc/kubernetes' | '/etc/etcd' | '/etc/rivers'): BindMount {
   return bind(root, { access: 'ro', source_kind: 'required' });
 }

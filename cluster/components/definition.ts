@@ -8,11 +8,17 @@ import type { ComponentSpec } from './spec.ts';
 
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */
 export interface ComponentDefinition {
-  /** Whether a node runs the component. `always` means all nodes that `runsOn` names (component.ts), in clusters that exist, too. */
+  /**
+   * Whether a node runs the component. `always` means every node that `runsOn` (component.ts) selects. This also applies to existing
+   * clusters: a newly added `always` component is deployed there too.
+   */
   runs: 'always' | ((declaration: ComponentSwitches, node: NodeDeclaration) => boolean);
-  /** @throws RangeError for etcd without a membership, and for vault-kms without Vault's address: no container can be defined */
+  /** @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms */
   parts(place: ComponentPlace): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
-  /** The health port. Components without one count as healthy while they run; etcd and API servers are checked in other ways. */
+  /**
+   * A component without a health port counts as healthy while its container runs. etcd and API servers are exceptions: they have their own
+   * health checks.
+   */
   healthPort: 'none' | ((place: Pick<ComponentPlace, 'declaration' | 'node'>) => HealthPort);
 }
 
@@ -24,7 +30,7 @@ export interface ComponentPlace {
   node: NodeDeclaration;
   /** How the etcd member is started; absent for other components. */
   membership?: EtcdMembershipSpec;
-  /** Ciphers for Secrets in etcd. If absent, the keys that Vault had when the cluster was created are used. */
+  /** The ciphers that encrypt Secrets in etcd. By default, the cluster's initial keys in Vault are used. */
   ciphers?: Cipher[] | undefined;
 }
 
@@ -34,11 +40,11 @@ export interface HealthPort {
   port: number;
   /** Path that answers 200 while the component is healthy. */
   path: string;
-  /** From where the port can be reached: the network, or only the node itself. */
+  /** Whether the port is reachable over the network, or only from the node itself. */
   from: 'network' | 'node';
 }
 
-/** From where a port that listens on this address can be reached. */
+/** Returns `node` if a port that listens on `address` is reachable only from the node itself, and `network` otherwise. */
 export function reachOf(address: Json | undefined): HealthPort['from'] {
   return typeof address === 'string' && /^(127\.|localhost|\[?::1\b)/u.test(address) ? 'node' : 'network';
 }

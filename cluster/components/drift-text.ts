@@ -3,31 +3,31 @@ export function quoted(text: string): string {
   return text === '' ? '""' : shorten(text, 60);
 }
 
-/** The text, cut to `most` characters with an ellipsis. */
-export function shorten(text: string, most: number): string {
-  return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
+/** Truncates the text to `maxLength` characters, including the ellipsis. */
+export function shorten(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** The first three names, and how many more there are. */
+/** Lists the first three names, followed by the number of remaining names. */
 export function list(names: string[]): string {
   const shown = names.slice(0, 3).join(', ');
   return names.length > 3 ? `${shown} and ${names.length - 3} more` : shown;
 }
 
 /**
- * Describes how a list of strings has changed, such as `args: --v=2 → --v=4`. Entries with the same name (by `nameOf`) are paired. If only
- * the order differs, the text says so.
+ * Describes how a list of strings has changed, such as `args: --v=2 → --v=4`. A removed entry and an added entry are shown as one change
+ * if `nameOf` returns the same name for both. A mere change of order is reported, too.
  */
 export function listDrift(
   field: string,
-  made: string[],
+  current: string[],
   wanted: string[],
   nameOf: (entry: string) => string,
 ): string[] {
-  const gone = without(made, wanted);
-  const added = without(wanted, made);
+  const gone = without(current, wanted);
+  const added = without(wanted, current);
   if (gone.length === 0 && added.length === 0) {
-    return made.join('\n') === wanted.join('\n') ? [] : [`${field}: in another order`];
+    return current.join('\n') === wanted.join('\n') ? [] : [`${field}: in another order`];
   }
   const changes = gone.map((entry) => {
     const partner = added.findIndex((other) => nameOf(other) === nameOf(entry));
@@ -37,10 +37,10 @@ export function listDrift(
   return [`${field}: ${list([...changes, ...added.map((entry) => `${quoted(entry)} added`)])}`];
 }
 
-/** The entries of `these` without those of `those`; each repetition counts separately. */
-function without(these: string[], those: string[]): string[] {
-  const rest = [...those];
-  return these.filter((entry) => {
+/** Returns `entries` minus `removed`. Each entry of `removed` removes at most one occurrence. */
+function without(entries: string[], removed: string[]): string[] {
+  const rest = [...removed];
+  return entries.filter((entry) => {
     const at = rest.indexOf(entry);
     if (at < 0) return true;
     rest.splice(at, 1);

@@ -4,26 +4,33 @@ import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
 /**
- * Maximum length of a drift's explanation, in characters. The explanation is shown in step titles, in the history, and on one line of a
- * terminal.
+ * Maximum length of the text that `explainDrift` returns, in characters. The text is shown in step titles and in the history, and must fit
+ * on one terminal line.
  */
-const longest = 160;
+const maxExplanationLength = 160;
 
 /**
- * Why a container with this label differs from the wanted spec: the changed fields, from → to, in at most 160 characters; undefined when
- * nothing differs. Lifetimes and renewal times of certificates are ignored: changing them needs no new container.
+ * Explains how a container differs from the desired spec. `labelJson` is the container label that stores the spec it was created from. The
+ * result lists the changed fields as `old → new` in at most 160 characters, or is undefined if nothing differs. Certificate lifetimes and
+ * renewal times are ignored, because changing them does not require a new container.
  */
 export function explainDrift(wanted: ComponentSpec, labelJson: string | undefined): string | undefined {
   if (labelJson === undefined) return 'it does not say which specification it was made from';
   if (labelJson === specText(wanted)) return undefined;
-  const made = parseSpec(labelJson);
-  if (made === undefined) return 'its specification can’t be read';
-  if (comparable(made) === comparable(wanted)) return undefined;
-  const differences = [...containerDrift(made.container, wanted.container), ...fileDrift(made.files, wanted.files)];
-  return shorten(differences.length === 0 ? 'its specification has another form' : differences.join('; '), longest);
+  const current = parseSpec(labelJson);
+  if (current === undefined) return 'its specification can’t be read';
+  if (comparable(current) === comparable(wanted)) return undefined;
+  const differences = [
+    ...containerDrift(current.container, wanted.container),
+    ...fileDrift(current.files, wanted.files),
+  ];
+  return shorten(
+    differences.length === 0 ? 'its specification has another form' : differences.join('; '),
+    maxExplanationLength,
+  );
 }
 
-/** The spec in a container's label; undefined for a text in a format that this program does not write. */
+/** Parses the spec in a container's label. Returns undefined if the text is not in the format that this program writes. */
 export function parseSpec(text: string): ComponentSpec | undefined {
   try {
     const parsed: unknown = JSON.parse(text);
@@ -33,7 +40,7 @@ export function parseSpec(text: string): ComponentSpec | undefined {
   }
 }
 
-/** The label may come from another release: check that the lists to compare exist. */
+/** Checks that the lists to be compared exist, because another release of this program may have written the label. */
 function isSpec(value: unknown): value is ComponentSpec {
   if (typeof value !== 'object' || value === null || !('container' in value) || !('files' in value)) return false;
   const { container, files } = value;
@@ -50,29 +57,29 @@ function comparable(spec: ComponentSpec): string {
   return canonicalJson({ ...spec, files });
 }
 
-function containerDrift(made: ContainerSpec, wanted: ContainerSpec): string[] {
+function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[] {
   return [
-    ...scalarDrift('image', made.image, wanted.image),
-    ...scalarDrift('privilege', made.privilege, wanted.privilege),
-    ...scalarDrift('capabilities', capabilityText(made), capabilityText(wanted)),
-    ...listDrift('args', made.command, wanted.command, argumentName),
-    ...envDrift(made.env ?? {}, wanted.env),
+    ...scalarDrift('image', current.image, wanted.image),
+    ...scalarDrift('privilege', current.privilege, wanted.privilege),
+    ...scalarDrift('capabilities', capabilityText(current), capabilityText(wanted)),
+    ...listDrift('args', current.command, wanted.command, argumentName),
+    ...envDrift(current.env ?? {}, wanted.env),
     ...listDrift(
       'mounts',
-      made.mounts.map(mountText),
+      current.mounts.map(mountText),
       wanted.mounts.map(mountText),
       (text) => text.split(' ')[0] ?? '',
     ),
-    ...listDrift('tmpfs', made.tmpfs, wanted.tmpfs, (text) => text),
-    ...scalarDrift('root_filesystem', made.root_filesystem ?? 'read-only', wanted.root_filesystem ?? 'read-only'),
-    ...scalarDrift('pid', made.pid, wanted.pid),
-    ...scalarDrift('restart', made.restart, wanted.restart),
-    ...scalarDrift('stop_seconds', made.stop_seconds, wanted.stop_seconds),
+    ...listDrift('tmpfs', current.tmpfs, wanted.tmpfs, (text) => text),
+    ...scalarDrift('root_filesystem', current.root_filesystem ?? 'read-only', wanted.root_filesystem ?? 'read-only'),
+    ...scalarDrift('pid', current.pid, wanted.pid),
+    ...scalarDrift('restart', current.restart, wanted.restart),
+    ...scalarDrift('stop_seconds', current.stop_seconds, wanted.stop_seconds),
   ];
 }
 
-function scalarDrift(field: string, made: string | number, wanted: string | number): string[] {
-  return made === wanted ? [] : [`${field}: ${quoted(String(made))} → ${quoted(String(wanted))}`];
+function scalarDrift(field: string, current: string | number, wanted: string | number): string[] {
+  return current === wanted ? [] : [`${field}: ${quoted(String(current))} → ${quoted(String(wanted))}`];
 }
 
 function capabilityText({ capabilities }: ContainerSpec): string {
@@ -84,9 +91,9 @@ function argumentName(argument: string): string {
 }
 
 /** Reports only the names of changed variables, because their values may be secret. */
-function envDrift(made: Record<string, string>, wanted: Record<string, string>): string[] {
-  const names = new Set([...Object.keys(made), ...Object.keys(wanted)]);
-  const changed = [...names].filter((name) => made[name] !== wanted[name]);
+function envDrift(current: Record<string, string>, wanted: Record<string, string>): string[] {
+  const names = new Set([...Object.keys(current), ...Object.keys(wanted)]);
+  const changed = [...names].filter((name) => current[name] !== wanted[name]);
   return changed.length === 0 ? [] : [`env: ${list(changed)} changed`];
 }
 

@@ -3,12 +3,12 @@ export function endpoint(address: string, port: number): string {
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
-/** The address that listens on all interfaces, in the family of `address`. */
+/** Returns the wildcard address (`0.0.0.0` or `::`) of the IP family of `address`. */
 export function anyAddress(address: string): string {
   return address.includes(':') ? '::' : '0.0.0.0';
 }
 
-/** Ports of the components, the same as in CKE. The two proxies listen on 127.0.0.1 only. */
+/** The ports of the components, which are the same as in CKE. rivers and etcd-rivers listen only on 127.0.0.1. */
 export const ports = {
   rivers: 16443,
   etcdRivers: 12379,
@@ -23,7 +23,10 @@ export const ports = {
   kmsHealth: 10270,
 } as const;
 
-/** Path of the API server's readiness check. It leaves out the KMS plugin: without Vault the API server still reads with cached keys. */
+/**
+ * Path of the API server's readiness check. The check excludes the KMS plugin, because the API server can still read Secrets with cached
+ * keys while Vault is down.
+ */
 export const readyPath = '/readyz?exclude=kms-providers';
 
 /** The URL at which programs on a node reach the API, through rivers. */

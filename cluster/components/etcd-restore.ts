@@ -11,7 +11,10 @@ interface RestoreInput {
   membership: Extract<EtcdMembershipSpec, { start: 'first' }>;
 }
 
-/** Paths on the node during a restore: the snapshot, and the temporary data directory, which is renamed once it is complete (W-09). */
+/**
+ * Returns the paths that a restore uses on the node: the snapshot and a temporary data directory. The directory is renamed once the
+ * restore has filled it (W-09).
+ */
 export function restorePaths(declaration: Pick<Declaration, 'options'>, directory: string) {
   const volume = etcdVolume(declaration);
   return { volume, snapshot: `${volume}/${directory}.db`, unfinished: `${volume}/${directory}.unfinished` };
@@ -21,9 +24,9 @@ export function restorePaths(declaration: Pick<Declaration, 'options'>, director
  * Clients of the old cluster may have seen revisions that the snapshot doesn't have. The restore skips these revisions and marks them
  * compacted, so that clients refill their caches.
  */
-const pastAllKnown = ['--bump-revision=1000000000', '--mark-compacted'];
+const revisionBumpArgs = ['--bump-revision=1000000000', '--mark-compacted'];
 
-/** Creates a data directory from a snapshot, for one member of the restored cluster, with `etcdutl` from etcd's image. */
+/** Returns the container that creates one member's data directory from a snapshot. The container runs `etcdutl` from the etcd image. */
 export function etcdRestoreSpec({ declaration, node, membership }: RestoreInput): ContainerSpec {
   const { volume, snapshot, unfinished } = restorePaths(declaration, membership.directory);
   return {
@@ -38,7 +41,7 @@ export function etcdRestoreSpec({ declaration, node, membership }: RestoreInput)
       `--initial-cluster=${initialCluster(membership.members)}`,
       `--initial-cluster-token=${membership.token}`,
       `--initial-advertise-peer-urls=${peerUrl(node.address)}`,
-      ...pastAllKnown,
+      ...revisionBumpArgs,
     ],
     env: {},
     mounts: [{ source: volume, destination: volume, access: 'rw', source_kind: 'required' }],

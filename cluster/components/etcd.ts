@@ -6,8 +6,8 @@ import { anyAddress, endpoint, ports } from './endpoint.ts';
 import { authorityFile, certificatePair } from './files.ts';
 
 /**
- * How a member is started (W-04 to W-06). With `first`, the member has an empty data directory, and joins or bootstraps a cluster. Every
- * later start is `settled`, and fails if the directory is empty.
+ * How an etcd member is started (W-04 to W-06). At the `first` start, the member has an empty data directory, and joins or bootstraps a
+ * cluster. Every later start is `settled`, and fails if the data directory is empty.
  */
 export type EtcdMembershipSpec =
   | { start: 'settled'; directory: string }
@@ -20,17 +20,20 @@ export type EtcdMembershipSpec =
       members: { name: string; address: string }[];
     };
 
-/** The host directory that contains the data directories of a node's memberships. */
+/** The host directory that contains all etcd data directories of a node. */
 export function etcdVolume({ options }: Pick<Declaration, 'options'>): string {
   return `/var/lib/${options.etcd.volume_name}`;
 }
 
-/** The host directory of one membership. Each membership gets a new directory, so that no member ever starts on another member's data. */
+/**
+ * The host path of a member's data directory. A node gets a new directory each time it joins etcd, so that a member never starts with
+ * another member's data.
+ */
 export function etcdDataDirectory(declaration: Pick<Declaration, 'options'>, directory: string): string {
   return `${etcdVolume(declaration)}/${directory}`;
 }
 
-/** The etcd member of a control plane; its name is the node's address, as in CKE's runbooks. */
+/** The etcd member of a control plane. The member's name is the node's address, as in CKE's runbooks. */
 export const etcd: ComponentDefinition = {
   runs: 'always',
   healthPort: 'none',
@@ -91,14 +94,14 @@ const corruptionArgs = [
 const settledCluster = '--initial-cluster=settled=';
 
 /**
- * Whether a container with this spec (as text) exits with an error when its data directory is empty, instead of bootstrapping a cluster
- * (W-06).
+ * Whether the spec text belongs to a `settled` member. Such a member exits with an error if its data directory is empty, instead of
+ * bootstrapping a cluster (W-06).
  */
 export const isSettledSpec = (spec: string): boolean => spec.includes(settledCluster);
 
 /**
- * A settled member gets an `--initial-cluster` that does not list the member itself. etcd ignores the flag when there is data, and fails
- * when there is none (W-06).
+ * A settled member gets an `--initial-cluster` that does not list the member itself. etcd ignores the flag if the data directory has data,
+ * and refuses to start if the directory is empty (W-06).
  */
 function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpec): string[] {
   if (membership.start === 'settled') return [`${settledCluster}${peerUrl(loopback(address))}`];

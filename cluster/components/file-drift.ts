@@ -2,11 +2,11 @@ import { canonicalJson } from '../canonical.ts';
 import { list, listDrift, quoted } from './drift-text.ts';
 import type { FileSpec } from './spec.ts';
 
-/** How a set of files has changed, one entry per file: `file <path>: maxPods 110 → 50`. */
-export function fileDrift(made: FileSpec[], wanted: FileSpec[]): string[] {
-  const before = new Map(made.map((file) => [file.path, file]));
+/** Describes how a set of files has changed, with one entry per changed file, such as `file <path>: maxPods 110 → 50`. */
+export function fileDrift(current: FileSpec[], wanted: FileSpec[]): string[] {
+  const before = new Map(current.map((file) => [file.path, file]));
   const after = new Map(wanted.map((file) => [file.path, file]));
-  const gone = made.filter(({ path }) => !after.has(path)).map(({ path }) => `file ${path} removed`);
+  const gone = current.filter(({ path }) => !after.has(path)).map(({ path }) => `file ${path} removed`);
   const rest = wanted.flatMap((file) => {
     const old = before.get(file.path);
     if (old === undefined) return [`file ${file.path} added`];
@@ -16,23 +16,25 @@ export function fileDrift(made: FileSpec[], wanted: FileSpec[]): string[] {
   return [...gone, ...rest];
 }
 
-function contentDrift(made: FileSpec, wanted: FileSpec): string | undefined {
-  if (made.content !== wanted.content) return `${made.content} → ${wanted.content}`;
-  if (made.content === 'text' && wanted.content === 'text' && made.text !== wanted.text) {
-    return textDrift(made.text, wanted.text);
+function contentDrift(current: FileSpec, wanted: FileSpec): string | undefined {
+  if (current.content !== wanted.content) return `${current.content} → ${wanted.content}`;
+  if (current.content === 'text' && wanted.content === 'text' && current.text !== wanted.text) {
+    return textDrift(current.text, wanted.text);
   }
-  // Private keys are skipped: the key's certificate, in the same file set, shows the change.
-  if ('certificate' in made && 'certificate' in wanted && wanted.content !== 'private-key') {
-    const difference = fieldDrift(made.certificate, wanted.certificate, ['lifetimeHours', 'renewBeforeHours']);
+  // Private keys are skipped, because the matching certificate file reports the same change.
+  if ('certificate' in current && 'certificate' in wanted && wanted.content !== 'private-key') {
+    const difference = fieldDrift(current.certificate, wanted.certificate, ['lifetimeHours', 'renewBeforeHours']);
     if (difference !== undefined) return difference;
   }
-  return fieldDrift(made, wanted, ['text', 'certificate', 'path']);
+  return fieldDrift(current, wanted, ['text', 'certificate', 'path']);
 }
 
-function fieldDrift(made: object, wanted: object, apart: string[]): string | undefined {
-  const fields = [...new Set([...Object.keys(made), ...Object.keys(wanted)])].filter((field) => !apart.includes(field));
+function fieldDrift(current: object, wanted: object, ignored: string[]): string | undefined {
+  const fields = [...new Set([...Object.keys(current), ...Object.keys(wanted)])].filter(
+    (field) => !ignored.includes(field),
+  );
   const changes = fields.flatMap((field) => {
-    const [before, after] = [Reflect.get(made, field) as unknown, Reflect.get(wanted, field) as unknown];
+    const [before, after] = [Reflect.get(current, field) as unknown, Reflect.get(wanted, field) as unknown];
     if (canonicalJson([before]) === canonicalJson([after])) return [];
     return [`${field} ${valueText(before)} → ${valueText(after)}`];
   });
@@ -45,9 +47,12 @@ function valueText(value: unknown): string {
   return quoted(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
-/** The lines that differ, with `key: value` lines of the same key paired. Our files are block-style YAML or HAProxy configurations. */
-function textDrift(made: string, wanted: string): string {
-  const [change = ''] = listDrift('', contentLines(made), contentLines(wanted), nameOfLine);
+/**
+ * Describes the lines that differ. An old and a new `key: value` line with the same key are shown as one change. Comparing lines is
+ * enough, because our files are block-style YAML or HAProxy configurations.
+ */
+function textDrift(current: string, wanted: string): string {
+  const [change = ''] = listDrift('', contentLines(current), contentLines(wanted), nameOfLine);
   const text = change.replace(/^: /, '');
   return text.replaceAll(/(^|, )([\w.-]+): (.*?) → \2: /g, '$1$2 $3 → ');
 }

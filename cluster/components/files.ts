@@ -18,7 +18,7 @@ export function authorityFile(path: string, authority: Authority, { trust }: Pic
   return { path, mode: '0644', content: 'authority', authority, ...(issuers && { issuers }) };
 }
 
-/** Public keys for service-account tokens: every key that may have signed a token that is still valid (C-06). */
+/** The public keys that verify service-account tokens. The file contains every key that may have signed an unexpired token (C-06). */
 export function tokenVerifierFile(path: string, { trust }: Pick<Declaration, 'trust'>): FileSpec {
   const keys = trustedIssuers(trust, tokenSigner);
   return { path, mode: '0644', content: 'service-account', part: 'public', ...(keys && { keys }) };

@@ -12,13 +12,14 @@ interface ProxyConfiguration {
   upstreams: NodeDeclaration[];
   upstreamPort: number;
   /**
-   * Path, expected status (regular expression), CA file, name in the server's certificate, and our client certificate if one is needed.
+   * The health check. `status` is a regular expression for the expected HTTP status, `authority` is the CA file, and `host` is the name
+   * expected in the server's certificate. `certificate` is our client certificate, if the server requires one.
    */
   check: { path: string; status: string; interval: string; authority: string; host: string; certificate?: string };
   params: ServiceParams;
 }
 
-/** A container of HAProxy, which reads all of its settings from this file. */
+/** Returns an HAProxy container that reads all its settings from the file `configuration`. */
 export const proxyContainer = (configuration: string): ContainerParts => ({
   binary: 'haproxy',
   args: ['-db', '-f', configuration],
@@ -27,15 +28,18 @@ export const proxyContainer = (configuration: string): ContainerParts => ({
 });
 
 /**
- * A TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its check; while no upstream passes, it
- * goes to any upstream that accepts the connection. `extra_args` are the flags of CKE's rivers, and keep their meaning.
+ * Returns the configuration of a TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its health
+ * check. If no upstream passes, the connection goes to any upstream that accepts it. `extra_args` takes the flags of CKE's rivers, with
+ * the same meaning.
  *
- * A failed check never ends a connection: a busy upstream can fail checks and still answer requests. A connection ends when the upstream
- * closes it, or when the upstream's kernel stops acknowledging packets (`tcp-ut`): connections to a machine without power are closed after
- * 5 s.
+ * A failed check never closes a connection, because a busy upstream can fail checks and still answer requests. A connection ends when the
+ * upstream closes it, or when the upstream's kernel stops acknowledging packets (`tcp-ut`). By default, connections to a machine that has
+ * lost power are closed after 5 s.
  *
- * Only the checks verify an upstream's certificate; clients do their own verification. In the foreground HAProxy logs to standard error
- * which upstreams go down and come up; a log target would log each event twice.
+ * HAProxy verifies an upstream's certificate only in health checks; clients do their own verification.
+ *
+ * No log target is configured, because each event would be logged twice. In the foreground, HAProxy already reports on standard error when
+ * an upstream goes down or comes up.
  */
 export function proxyConfiguration(proxy: ProxyConfiguration): string {
   const { name, listen, upstreams, upstreamPort, check } = proxy;
@@ -48,7 +52,7 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     '  maxconn 4096',
     '  nbthread 2',
     `  hard-stop-after ${settings.shutdown}`,
-    // Keys are read as root before `uid` and `gid` take effect.
+    // HAProxy reads its private keys as root, before `uid` and `gid` take effect.
     '  uid 65534',
     '  gid 65534',
     '  ssl-load-extra-del-ext',
@@ -77,7 +81,8 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     '  option httpchk',
     `  http-check send meth GET uri ${check.path} ver HTTP/1.1 hdr Host localhost`,
     `  http-check expect rstatus ^(${check.status})$`,
-    // HAProxy limits a check's TLS handshake to `inter`, so an upstream is down only after four failed checks in a row.
+    // A check fails if its TLS handshake takes longer than `inter`. To tolerate slow handshakes, an upstream is marked down only
+    // after four failed checks in a row.
     `  default-server check check-ssl verify required ca-file ${check.authority} verifyhost ${check.host}${client(check)}` +
       ` inter ${settings.interval} fastinter 250ms fall 4 rise 1`,
     ...upstreams.map((node) => `  server ${node.name} ${at(node)}`),

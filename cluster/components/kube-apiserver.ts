@@ -15,7 +15,7 @@ import type { FileSpec } from './spec.ts';
 import { kmsSocketMount } from './vault-kms.ts';
 
 const pki = '/etc/kubernetes/pki';
-const own = '/etc/kubernetes/apiserver';
+const configDirectory = '/etc/kubernetes/apiserver';
 
 /**
  * The API server of a control plane. It reaches etcd through etcd-rivers. This program maintains the endpoints of default/kubernetes, as
@@ -64,7 +64,7 @@ function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclarati
     '--authorization-mode=Node,RBAC',
     `--client-ca-file=${pki}/ca.crt`,
     `--enable-admission-plugins=${requiredAdmissionPlugins.join(',')}`,
-    `--encryption-provider-config=${own}/encryption.yml`,
+    `--encryption-provider-config=${configDirectory}/encryption.yml`,
     '--endpoint-reconciler-type=none',
     '--feature-gates=CoordinatedLeaderElection=true',
     '--profiling=false',
@@ -77,8 +77,8 @@ function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclarati
 }
 
 /**
- * Flags that make a stopping API server serve for a few more seconds while it reports not ready, so that clients move to other API servers
- * (A-01).
+ * Returns the flags for a graceful shutdown. A stopping API server reports not ready but keeps serving for a few seconds, so that clients
+ * can move to other API servers (A-01).
  */
 function drainArgs(declaration: Declaration): string[] {
   const seconds = shutdownDelaySeconds(declaration);
@@ -86,11 +86,15 @@ function drainArgs(declaration: Declaration): string[] {
 }
 
 /**
- * Pods keep watches open through the Service. Without this flag an API server that stops would wait for those watches until its deadline.
+ * Pods keep watches open through the Service default/kubernetes. Without this flag, a stopping API server would wait for those watches
+ * until its shutdown deadline.
  */
 const endWatches = '--shutdown-watch-termination-grace-period=5s';
 
-/** Seconds that a stopping API server keeps serving. The only API server of a cluster exits at once: no other could take over. */
+/**
+ * How many seconds a stopping API server keeps serving. If the cluster has only one API server, the delay is 0, because clients have no
+ * other server to move to.
+ */
 function shutdownDelaySeconds(declaration: Declaration): number {
   return controlPlanes(declaration).length === 1 ? 0 : declaration.update_strategy.api_server_drain_seconds;
 }
@@ -150,12 +154,12 @@ function pkiFiles(declaration: Declaration, node: NodeDeclaration): FileSpec[] {
   ];
 }
 
-/** The plugin's socket directory is mounted only if the API server uses vault-kms: other control planes have no such directory. */
+/** Mounts the socket directory of vault-kms only if the API server uses that plugin. Without the plugin, the directory does not exist. */
 function kmsMounts(ciphers: Cipher[] = []) {
   return ciphers.includes(kmsServerCipher) ? [kmsSocketMount('ro')] : [];
 }
 
 function encryptionFile(ciphers: Cipher[] | undefined): FileSpec {
   const content = { content: 'encryption-configuration' as const, ...(ciphers && { ciphers }) };
-  return { path: `${own}/encryption.yml`, mode: '0600', ...content };
+  return { path: `${configDirectory}/encryption.yml`, mode: '0600', ...content };
 }

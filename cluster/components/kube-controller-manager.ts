@@ -9,7 +9,10 @@ const directory = '/etc/kubernetes/controller-manager';
 const kubeconfig = `${directory}/kubeconfig`;
 const pair = `${directory}/controller-manager`;
 
-/** The controller-manager of a control plane. It uses the same certificate as a client and for its health port. */
+/**
+ * The kube-controller-manager of a control plane. One certificate is both its client certificate and the serving certificate of its health
+ * port.
+ */
 export const kubeControllerManager: ComponentDefinition = {
   runs: 'always',
   healthPort: ({ declaration }) =>

@@ -12,7 +12,7 @@ const directory = '/etc/kubernetes/proxy';
 const kubeconfig = `${directory}/kubeconfig`;
 const configuration = `${directory}/config.yml`;
 
-/** kube-proxy of a node, unless the declaration disables it. */
+/** kube-proxy runs on every node, unless the declaration disables it. */
 export const kubeProxy: ComponentDefinition = {
   runs: ({ options }) => !options['kube-proxy'].disable,
   healthPort({ declaration, node }) {
@@ -27,8 +27,8 @@ export const kubeProxy: ComponentDefinition = {
         args: [`--config=${configuration}`],
         mounts: [fileRoot('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
         tmpfs: ['/run'],
-        // In the published image `iptables` is a wrapper. At its first call it repoints its own symlinks to the iptables variant that the
-        // host uses.
+        // In the published image `iptables` is a wrapper that writes to the root filesystem. On its first call, the wrapper points its
+        // symlinks to the iptables variant that the host uses.
         root_filesystem: 'writable',
         privilege: 'privileged',
       },

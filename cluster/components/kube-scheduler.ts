@@ -10,7 +10,9 @@ const kubeconfig = `${directory}/kubeconfig`;
 const configuration = `${directory}/config.yml`;
 const pair = `${directory}/scheduler`;
 
-/** The scheduler of a control plane. It uses the same certificate as a client and for its health port. */
+/**
+ * The kube-scheduler of a control plane. One certificate is both its client certificate and the serving certificate of its health port.
+ */
 export const kubeScheduler: ComponentDefinition = {
   runs: 'always',
   healthPort: ({ declaration }) => tlsHealthPort(ports.scheduler, declaration.options['kube-scheduler']),

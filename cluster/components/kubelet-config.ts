@@ -5,15 +5,15 @@ import { configText } from './component-config.ts';
 import type { ComponentSpec, FileSpec } from './spec.ts';
 
 /**
- * Files of the kubelet. CKE kept the CA in /etc/kubernetes/pki/ca.crt; here that file belongs to the API server, and components don't share
- * files.
+ * Paths of the kubelet's files. CKE kept the kubelet's CA in /etc/kubernetes/pki/ca.crt. In this program that file belongs to the API
+ * server, and components don't share files.
  */
 export const kubeletPaths = {
   configuration: '/etc/kubernetes/kubelet/config.yml',
   kubeconfig: '/etc/kubernetes/kubelet/kubeconfig',
   authority: '/etc/kubernetes/kubelet/ca.crt',
   pair: '/etc/kubernetes/pki/kubelet',
-  /** The kubelet's home directory, in which it looks for registry logins as Docker does. */
+  /** The kubelet's home directory. Like Docker, the kubelet looks for registry credentials there. */
   home: '/etc/kubernetes/kubelet/registries',
 } as const;
 
@@ -52,14 +52,21 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
   });
 }
 
-/** Marks the line `resolvConf` in a kubelet's configuration when the path was detected on the node, not declared by the user. */
+/**
+ * A comment that is appended to the `resolvConf` line of a kubelet's configuration if the path was detected on the node rather than
+ * declared by the user.
+ */
 export const foundOnNode = '# found on the node';
 
 /**
- * The kubelet's files for a node whose resolvers are listed in the file `resolvConf`. A path that the user declared takes precedence. That
- * path is written into the configuration file even if it was declared as a flag, because the file check does not see flags. The detected
- * path is not part of the spec, which does not depend on what is found on a node. So no kubelet is recreated on a node whose
- * /etc/resolv.conf lists the resolvers.
+ * Returns the kubelet's files with `resolvConf` added to the configuration. The argument `resolvConf` is the detected path of the file
+ * that lists the node's DNS resolvers.
+ *
+ * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because the check
+ * of a node's files does not see flags.
+ *
+ * The detected path is not part of the spec, because a spec never depends on the state of a node. If the detected path is the default,
+ * /etc/resolv.conf, it is not added, so the kubelet on such a node is not recreated.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,
@@ -84,7 +91,7 @@ export function runtimeUrl(criEndpoint: string): string {
   return url.replace(/^unix:\/\/\/var\/run\//, 'unix:///run/');
 }
 
-/** The user's taints with the boot taints added; a boot taint replaces one with the same key. */
+/** Returns the user's `registerWithTaints` plus `boot_taints`. A boot taint replaces a user's taint with the same key. */
 function registeredTaints(config: ConfigDocument | undefined, bootTaints: Taint[]): Json[] {
   const declared = config?.['registerWithTaints'];
   const booted = new Set(bootTaints.map(({ key }) => key));

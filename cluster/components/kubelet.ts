@@ -10,8 +10,8 @@ import type { PrivateRegistry } from '../declaration/private-registries.ts';
 import type { BindMount, FileSpec } from './spec.ts';
 
 /**
- * The kubelet of a node, in a container. The paths that the kubelet manages are shared with the host. The manager sets the node's labels
- * and taints (cluster/node-attributes): a kubelet could only add them when it registers the node.
+ * The kubelet of a node. It runs in a container, and the paths that it manages are shared with the host. This program sets the node's
+ * labels and taints (cluster/node-attributes), because a kubelet can add them only when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
   runs: 'always',
@@ -39,8 +39,8 @@ export const kubelet: ComponentDefinition = {
         tmpfs: ['/tmp'],
         privilege: 'privileged',
         pid: 'host',
-        // After a boot the manager starts the kubelet, once the boot taints are back on the Node object. Docker's restart policy would not
-        // wait for that.
+        // After a reboot, this program first puts the boot taints back on the Node object and then starts the kubelet. Docker's
+        // restart policy would start the kubelet without waiting for the taints.
         ...(options.boot_taints.length > 0 && { restart: 'no' as const }),
       },
       root: '/etc/kubernetes',
@@ -55,7 +55,9 @@ export const kubelet: ComponentDefinition = {
   },
 };
 
-/** With these registry logins, pods need no pull secrets for private registries, not even the pods of cluster DNS. */
+/**
+ * Gives the kubelet the credentials of the private registries. No pod then needs a pull secret for them, including the cluster DNS pods.
+ */
 function loginFiles(registries: PrivateRegistry[]): FileSpec[] {
   if (registries.length === 0) return [];
   return [{ path: `${paths.home}/.docker/config.json`, mode: '0600', content: 'registry-logins', registries }];
@@ -84,7 +86,10 @@ const hostMounts: BindMount[] = [
   writable('/dev', 'required'),
 ];
 
-/** Data directories of known container runtimes: the kubelet watches their disk usage. For other runtimes the user declares the mount. */
+/**
+ * Data directories of known container runtimes. They are mounted because the kubelet monitors their disk usage. For any other runtime, the
+ * user must declare the mount.
+ */
 const runtimeData: Readonly<Record<string, string>> = {
   containerd: '/var/lib/containerd',
   crio: '/var/lib/containers',

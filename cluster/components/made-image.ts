@@ -1,4 +1,7 @@
-/** The image that a container was created from, according to its label; undefined for a label that this program did not write. */
+/**
+ * Returns the image that a container was created from, according to the spec in its label. Returns undefined if this program did not write
+ * the label.
+ */
 export function madeImage(label: string | undefined): string | undefined {
   try {
     const spec = JSON.parse(label ?? '{}') as { container?: { image?: unknown } };

@@ -6,7 +6,10 @@ import { canonicalJson } from '../canonical.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { Component } from './component.ts';
 
-/** A bind mount. If a `required` source is missing, Docker refuses to start the container (rule W-06). Docker creates other sources. */
+/**
+ * A bind mount. If a `required` source is missing, Docker refuses to start the container (rule W-06). If a `created` source is missing,
+ * Docker creates it.
+ */
 export interface BindMount {
   source: string;
   destination: string;
@@ -17,17 +20,17 @@ export interface BindMount {
   source_kind: 'created' | 'required';
 }
 
-/** How the container of a component is run. Host network, UTS namespace and log rotation are the same for all. */
+/** How a component's container is run. All containers use the same settings for the host network, the UTS namespace and log rotation. */
 export interface ContainerSpec {
   image: string;
-  /** The binary and its arguments, one `--key=value` each. */
+  /** The binary and its arguments. A flag and its value form one element: `--key=value`. */
   command: string[];
   env: Record<string, string>;
   mounts: BindMount[];
   tmpfs: string[];
   /**
-   * For programs that write to their own image. Omitted rather than false: labels of existing containers don't have the field, and must
-   * stay equal.
+   * Set for programs that write to their root filesystem. A read-only root filesystem is expressed by omitting the field. The labels of
+   * existing containers lack the field, and they must still match the spec.
    */
   root_filesystem?: 'writable';
   privilege: 'none' | 'privileged';
@@ -40,8 +43,8 @@ export interface ContainerSpec {
 }
 
 /**
- * One file of a component's file set. The spec only names secrets. The activity that installs the set reads them from Vault, so that no
- * secret ends up in a digest, a label or a Temporal payload.
+ * One of a component's files. The spec refers to secrets only by name. The activity that installs the files reads the secrets from Vault,
+ * so that no secret ends up in a digest, a label or a Temporal payload.
  */
 export type FileSpec = { path: string; mode: '0600' | '0644' } & FileContent;
 
@@ -50,9 +53,9 @@ export type FileContent =
   /** PEM certificate; its key is in the `private-key` file with the same request. */
   | { content: 'certificate'; certificate: CertificateRequest }
   | { content: 'private-key'; certificate: CertificateRequest }
-  /** PEM bundle of an authority's CA certificates: those of `issuers`, or by default of all its issuers in Vault. */
+  /** PEM bundle with the CA certificates of `issuers`. By default, the bundle contains all issuers that the authority has in Vault. */
   | { content: 'authority'; authority: Authority; issuers?: string[] }
-  /** kubeconfig for `server`, with the CA and a client certificate of `certificate` embedded. */
+  /** A kubeconfig for `server`. It embeds the CA and a client certificate that is issued as `certificate` describes. */
   | { content: 'kubeconfig'; cluster: string; server: string; certificate: CertificateRequest; issuers?: string[] }
   /**
    * Keys for service-account tokens, the same on all control planes: one private key signs, the public keys verify. `keys` names the key
@@ -61,15 +64,13 @@ export type FileContent =
   | { content: 'service-account'; part: 'public' | 'private'; keys?: string[]; insteadOf?: string }
   /** Docker's config.json with the registry logins that the kubelet passes to containerd. */
   | { content: 'registry-logins'; registries: PrivateRegistry[] }
-  /**
-   * Kubernetes EncryptionConfiguration with the keys that `ciphers` names; without `ciphers`, with the keys that Vault had when the
-   * cluster was created.
-   */
+  /** Kubernetes EncryptionConfiguration with the keys that `ciphers` names. By default, it has the cluster's initial keys from Vault. */
   | { content: 'encryption-configuration'; ciphers?: Cipher[] };
 
 /**
- * The wanted state of one component on one node: pure, secret-free data whose canonical JSON is compared for drift, and stored in the
- * container's label. `root` is the host directory that contains all the component's files; the file set is switched atomically.
+ * The desired state of one component on one node, as plain data without secrets. Its canonical JSON is stored in the container's label,
+ * and is compared to detect drift. `root` is the host directory that contains all the component's files. The files are replaced together,
+ * atomically.
  */
 export interface ComponentSpec {
   component: Component;
@@ -78,5 +79,5 @@ export interface ComponentSpec {
   files: FileSpec[];
 }
 
-/** The text in the label of a container with this spec. The text is cached, so a spec must never be mutated. */
+/** Returns the label text for a container with this spec. The text is cached per spec object, so a spec must never be mutated. */
 export const specText: (spec: ComponentSpec) => string = memoByIdentity(canonicalJson);

@@ -10,32 +10,36 @@ const directory = '/etc/kubernetes/vault-kms';
 const authority = `${directory}/vault-ca.crt`;
 const pair = `${directory}/client`;
 
-/** Directory on the host. It is gone after a reboot; Docker recreates it. */
+/** The host directory of the plugin's socket. A reboot removes the directory, and Docker recreates it. */
 export const kmsSocketDirectory = '/run/cke-kms';
 
-/** Path of the plugin's socket for the API server of the same node. */
+/** The socket through which the API server on the same node reaches the plugin. */
 export const kmsEndpoint = `unix://${kmsSocketDirectory}/vault-kms.sock`;
 
 /** The socket's directory is mounted, not the socket: each start of the plugin creates a new socket. */
 export const kmsSocketMount = (access: BindMount['access']): BindMount =>
   bind(kmsSocketDirectory, { access, source_kind: 'created' });
 
-/** Names in Vault that `cke-client init --kms-from` creates: the transit key, and the role with which the plugin logs in. */
+/** The names of the transit key and of the plugin's login role in Vault. `cke-client init --kms-from` creates both. */
 export const transitKeyName = 'secrets';
 export const kmsRoleName = 'vault-kms';
 export const transitMountOf = (cluster: string): string => `cke/${cluster}/transit`;
 export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vault-kms`;
 
 /**
- * vault-kubernetes-kms, which calls Vault to wrap and unwrap the API server's data keys. It logs in with a client certificate, because all
- * its other login methods put a secret on the command line or into the environment. It reads certificate and key at each login. Its health
- * port opens only after the login, and listens on every address of the node. Docker's bridge network would hide the port, but on that
- * network the plugin could not reach Vault while Docker's NAT rules are missing, and a starting API server needs Vault.
+ * The KMS plugin vault-kubernetes-kms, which calls Vault to wrap and unwrap the API server's data keys.
+ *
+ * The plugin logs in with a client certificate, because all its other login methods put a secret on the command line or into the
+ * environment. The plugin reads the certificate and key at each login.
+ *
+ * The health port opens only after the login, and listens on every address of the node. Running the plugin on Docker's bridge network
+ * would hide the port. But on that network the plugin can't reach Vault while Docker's NAT rules are missing, and an API server needs
+ * Vault to start.
  */
 export const vaultKms: ComponentDefinition = {
   runs: (declaration, node) => node.control_plane && wrapsByVault(declaration),
-  // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so that a
-  // firewall can close the port.
+  // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so it
+  // still works if a firewall blocks the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),
   parts({ declaration }) {
     const { name, secrets_encryption } = declaration;

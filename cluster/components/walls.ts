@@ -3,8 +3,8 @@ import { bind } from './container.ts';
 import type { BindMount, ComponentSpec } from './spec.ts';
 
 /**
- * Restricts the spec's container according to the cluster's generation of defaults: which host files the container sees, and which
- * capabilities it has.
+ * Restricts which host files the container sees and which capabilities it has. The restrictions depend on `generation`, the version of the
+ * default settings that the cluster declares in `defaults`.
  */
 export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
   const { visibleFiles, capabilities } = defaultsOf(generation);
@@ -18,8 +18,9 @@ export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
 }
 
 /**
- * Mounts of the component's file set, and of the folders with the symlinks into that set. With both mounted, a container sees renewed
- * certificates, just as if all of `root` were mounted. Other components' symlinks in these folders are broken inside the container.
+ * Mounts the directory that stores the component's files (`.sets/<component>`), and the folders that contain the symlinks to those files.
+ * With both mounted, the container sees renewed certificates, just as if all of `root` were mounted. Other components' symlinks in these
+ * folders are dangling inside the container.
  */
 function ownFiles({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

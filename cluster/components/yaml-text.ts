@@ -1,6 +1,8 @@
 import type { Json } from '../declaration/service-options.ts';
 
-/** A JSON value as block-style YAML, keys in the order given. Uses no library, so that workflow code may import it. */
+/**
+ * Formats a JSON value as block-style YAML, and preserves the order of keys. No library is used, so that workflow code may import this.
+ */
 export function blockYaml(value: Json): string {
   return isInline(value) ? `${scalar(value)}\n` : `${lines(value).join('\n')}\n`;
 }
@@ -21,7 +23,7 @@ function nested(item: Json, prefix: string): string[] {
 
 type Collection = Json[] | { [key: string]: Json };
 
-/** Scalars, and empty collections: they have no block form. */
+/** Whether the value is a scalar or an empty collection. Neither has a block form in YAML. */
 function isInline(value: Json): value is Exclude<Json, Collection> {
   return value === null || typeof value !== 'object' || Object.keys(value).length === 0;
 }
@@ -31,7 +33,7 @@ function scalar(value: Json): string {
   return isPlain(value) ? value : JSON.stringify(value);
 }
 
-/** Texts that every YAML reader reads as a plain string; all others are quoted. */
+/** Whether every YAML parser reads the text as a string even without quotes. */
 function isPlain(text: string): boolean {
   if (!/^[A-Za-z/][A-Za-z0-9_./@-]*( [A-Za-z0-9_./@-]+)*$/.test(text)) return false;
   return !/^(true|false|yes|no|on|off|null|y|n)$/i.test(text);

@@ -12,8 +12,8 @@ export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement
 }
 
 /**
- * Whether clients may be sent to any other API server than this one. While Kubernetes can't be observed, every API server that is running
- * or restarting counts.
+ * Whether clients may be sent to an API server on another node. While Kubernetes can't be observed, every running or restarting API server
+ * is assumed to receive clients.
  */
 export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
   const { kubernetes, nodes, departing = {} } = observation;

@@ -235,7 +235,7 @@ describe('what can’t be seen', () => {
       unreachable('cp-1'),
     )(converged());
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain("cp-1 can't be observed, and no API server is stopped meanwhile");
+    expect(says(facts)).toContain("cp-1 can't be observed; no API server is stopped until all can be observed");
   });
 
   test('Kubernetes can’t be observed: no API server can be withdrawn, so none is stopped', () => {

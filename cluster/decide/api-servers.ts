@@ -27,8 +27,9 @@ import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
 import { whyNoWayBack } from './way-back.ts';
 
 /**
- * Starts missing API servers together, and recovers failed ones one at a time, unless `blocks.recovery` leaves them alone. Replaces healthy
- * API servers one at a time. Each is withdrawn from the endpoints one round earlier (A-01, A-02).
+ * Starts all missing API servers at once. Recovers failed API servers one at a time, unless a rule in `blocks.recovery` forbids it.
+ * Replaces healthy but outdated API servers one at a time, and withdraws each from the endpoints one round before replacing it (A-01,
+ * A-02).
  */
 export const apiServers =
   (blocks: Blocks & { recovery: Block[] }): PhaseRule =>
@@ -58,12 +59,15 @@ export const apiServers =
     return combine([brought, { ...nothing, waits: recovery.waits, held }, replaceNext(facts, all, free)]);
   };
 
-/** Updates the endpoints, and replaces one of the `free` API servers once it is withdrawn from them. */
+/**
+ * Updates the endpoints, and replaces one API server after it has been withdrawn from the endpoints. `free` lists the outdated API servers
+ * whose replacement is not blocked.
+ */
 function replaceNext(facts: Facts, all: Placement[], free: Placement[]): Contribution {
   const next = free.find((one) => !isReadyEndpoint(facts, one)) ?? free[0];
   if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
   const replacement = replace(facts, next);
-  // An API server whose replacement waits for approval, or for a paused node, is not withdrawn from the endpoints meanwhile.
+  // The API server stays in the endpoints while its replacement waits for approval or for a paused node.
   const isPutOff = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
   const steps = endpointSteps(facts, all, isPutOff || isAlone(facts) ? undefined : next);
   if (isPutOff || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
@@ -71,11 +75,11 @@ function replaceNext(facts: Facts, all: Placement[], free: Placement[]): Contrib
 }
 
 const othersMayServe =
-  'it is the only API server that stays, and clients may still be sent to another one: the other is withdrawn from the endpoints first';
+  'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints';
 
 /**
- * The API server of a new control plane starts after its etcd member has become a voter: until then the node may still leave the
- * declaration.
+ * The API server of a new control plane starts only after its etcd member has become a voter. Until then, the node may still be removed
+ * from the declaration.
  */
 function hasVoterOrRuns({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
   if (container !== undefined || etcd.state !== 'observed') return true;
@@ -91,21 +95,23 @@ export const untilAllApiServersServe: Block = (facts) => () => {
   const all = apiServerPlacements(facts);
   const without = withoutForKeyChange(facts);
   const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
-  if (unseen.length > 0) return `${unseen.join(', ')} can't be observed, and no API server is stopped meanwhile`;
+  if (unseen.length > 0)
+    return `${unseen.join(', ')} can't be observed; no API server is stopped until all can be observed`;
   const sick = all.find((one) => one.condition !== 'healthy' || one.aside !== undefined);
-  if (sick) return `the API server on ${sick.node.name} does not serve, and no other is stopped meanwhile`;
+  if (sick)
+    return `the API server on ${sick.node.name} is not healthy; no other API server is stopped until it recovers`;
   if (all.length + without.length < controlPlanes(facts.declaration).length)
     return 'not every control plane is prepared yet';
   return undefined;
 };
 
-/** A-01: one of several API servers is withdrawn from the endpoints before it is stopped. */
+/** A-01: if a cluster has several API servers, each must be withdrawn from the endpoints before it is stopped. */
 export const untilKubernetesIsObserved: Block = (facts) => () =>
   apiServerPlacements(facts).length > 1 && facts.observation.kubernetes.state !== 'observed'
-    ? "Kubernetes can't be observed, so that the API server can't be withdrawn from the endpoints first"
+    ? "Kubernetes can't be observed, so the API server can't be withdrawn from the endpoints first"
     : undefined;
 
-/** S-01, S-02: no running component may end up too many minors behind. */
+/** S-01, S-02: blocks an API server upgrade that would leave a running component too many minor versions behind. */
 export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
   const because = to && whyTooFar(to, runningIn(observation, readImage));
@@ -113,8 +119,8 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
 };
 
 /**
- * Why the new version of a component may not even be started: an API server runs an older minor, or can't be observed and may run an older
- * minor. No component may be newer than an API server (S-02).
+ * Blocks the new version of a component, even from a first start, because no component may be newer than an API server (S-02). The block
+ * applies while an API server runs an older minor version, or while an API server that can't be observed might run one.
  */
 export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
@@ -141,8 +147,9 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
 }
 
 /**
- * Whether a component that is upgraded after the API servers already runs the wanted minor, or no such component was ever started. The
- * first such component could only start when every API server had the wanted minor, and API servers are never downgraded (S-03, S-04).
+ * Whether it is safe to assume that all API servers run the wanted minor version. This holds if a component that is upgraded after the API
+ * servers already runs that version. Such a component could start only after every API server was upgraded, and API servers are never
+ * downgraded (S-03, S-04). Also returns true if no such component was ever started.
  */
 function hasFollowed({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
   const { kubernetes } = observation;
@@ -159,8 +166,9 @@ const following: Component[] = ['kube-controller-manager', 'kube-scheduler', 'ku
 const isAlone = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 
 /**
- * The only API server is never withdrawn from the endpoints: its replacement is an outage of a few seconds (A-06). But the API servers of
- * control planes that leave must be withdrawn first.
+ * Whether the API server may be stopped now. If the declaration has only one API server, that server is never withdrawn from the
+ * endpoints, and replacing it causes an outage of a few seconds (A-06). But the API servers of control planes that are being removed must
+ * be withdrawn first.
  */
 function mayBeStopped(facts: Facts, next: Placement): boolean {
   return isAlone(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
@@ -177,8 +185,8 @@ export function someApiServerServes(facts: Facts): boolean {
 }
 
 /**
- * Why a component that is updated after the API servers must keep its old spec for now (S-02, S-03). While a control plane can't be
- * observed only a new image is held back: the API server on that control plane may be the oldest.
+ * Returns why a component that is updated after the API servers must keep its old spec for now (S-02, S-03). A control plane that can't be
+ * observed blocks only changes of the image, because its API server may still run the oldest version.
  */
 export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
   const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
