@@ -1,22 +1,24 @@
 import type { Declaration } from './declaration/declaration.ts';
 import type { ClusterRecords } from './observation.ts';
 
-/** What happens to etcd's data: moved into the trash of its node, or deleted at once. */
+/** What happens to etcd's data. `trash` moves the data to a trash directory on its node; `purge` deletes it immediately. */
 export type DataFate = 'trash' | 'purge';
 
-/** A person's order to destroy a whole cluster. It is kept in the management etcd; no operation begins while the order exists. */
+/** An operator's order to destroy a whole cluster. The order is stored in the management etcd. No operation starts while it exists. */
 export interface Destruction {
   by: string;
-  /** RFC 3339. */
+  /** When the order was given (RFC 3339). */
   at: string;
   data: DataFate;
   /** Revision of the declaration that is used to connect to the nodes. */
   revision: number;
-  /** Fencing epoch of the destruction. Earlier operations have a lower one, and no operation can take a higher one. */
+  /**
+   * Fencing epoch (fencing token) of the destruction. Earlier operations have a lower epoch, and no operation can acquire a higher epoch.
+   */
   epoch: number;
-  /** RFC 3339; absent while the destruction is running. */
+  /** When the destruction ended (RFC 3339); absent while it is running. */
   finishedAt?: string;
-  /** Nodes that could not be cleaned; set when the destruction ends. The next order cleans only these. */
+  /** Nodes that could not be cleaned. This field is set when the destruction ends. A repeated order cleans only these nodes. */
   left?: LeftNode[];
 }
 
@@ -25,7 +27,7 @@ export interface LeftNode {
   because: string;
 }
 
-/** Returns `given up` if the cluster is being destroyed by the order with this epoch. Pure. */
+/** Returns `given up` if the order has this epoch and the destruction is still running; otherwise returns `wanted`. Pure. */
 export const fateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 
@@ -45,10 +47,12 @@ export function condemned(
   left?: LeftNode[],
 ): Condemned {
   const memberships = records.etcd.state === 'never' ? {} : records.etcd.memberships;
-  const rules = new Map(nodes.map(({ name, control_plane }) => [name, control_plane]));
+  const isControlPlane = new Map(nodes.map(({ name, control_plane }) => [name, control_plane]));
   for (const [name, node] of Object.entries(records.nodes ?? {}))
-    if (!rules.has(name)) rules.set(name, node.control_plane);
-  const names = [...rules.keys()].filter((name) => left === undefined || left.some(({ node }) => node === name));
-  const hasEtcd = (name: string) => rules.get(name) === true || memberships[name] !== undefined;
+    if (!isControlPlane.has(name)) isControlPlane.set(name, node.control_plane);
+  const names = [...isControlPlane.keys()].filter(
+    (name) => left === undefined || left.some(({ node }) => node === name),
+  );
+  const hasEtcd = (name: string) => isControlPlane.get(name) === true || memberships[name] !== undefined;
   return { workers: names.filter((name) => !hasEtcd(name)), controlPlanes: names.filter(hasEtcd) };
 }

@@ -1,4 +1,4 @@
-/** All error codes. Temporal failures carry the code as their type, and docs/errors.md explains each with its cure. */
+/** All error codes. Temporal failures carry the code as their type, and docs/errors.md explains each code and its fix. */
 export type ErrorCode =
   | 'NodeUnreachable'
   | 'NodeAuthentication'
@@ -44,11 +44,11 @@ export type Remedy = 'retry' | 'never';
 
 export interface Complaint {
   code: ErrorCode;
-  /** One line: who and what, e.g. `cp-2 (10.0.0.12): Docker refused the connection`. */
+  /** One line that names the affected node or component and the failure, e.g. `cp-2 (10.0.0.12): Docker refused the connection`. */
   message: string;
   /** Name of the affected node. */
   node?: string;
-  /** What was found. Never a secret. */
+  /** The value or state that was found. It never contains a secret. */
   got?: string;
   want?: string;
   /** The command or action that fixes the error. */
@@ -57,8 +57,8 @@ export interface Complaint {
 }
 
 /**
- * The project's only error class. An error states what failed, where, why, and how to fix it, and never contains a secret. `message` is
- * the first line.
+ * The project's only error class. An error states what failed, where, why, and how to fix it. It never contains a secret. `message` holds
+ * only the first line of the printed error.
  */
 export class CkeError extends Error {
   readonly complaint: Complaint;
@@ -70,7 +70,7 @@ export class CkeError extends Error {
   }
 }
 
-/** The error as a terminal shows it: the message with its code (see docs/errors.md), then the got, want and fix lines. */
+/** Formats an error for a terminal: the message with its code (see docs/errors.md), followed by the lines `got`, `want` and `fix`. */
 export function describeComplaint({ code, message, got, want, fix }: Complaint): string {
   const [title = '', ...rest] = message.split('\n');
   const lines = [`${title} (${code})`, ...rest];
@@ -80,7 +80,7 @@ export function describeComplaint({ code, message, got, want, fix }: Complaint):
   return lines.join('\n');
 }
 
-/** `describeComplaint` on one line, for use inside a sentence. */
+/** Formats an error like `describeComplaint`, but on one line, for use inside a sentence. */
 export function describeOnOneLine(complaint: Complaint): string {
   return describeComplaint(complaint).replaceAll(/\s+/g, ' ');
 }

@@ -2,8 +2,8 @@ import type { Mapping, Report } from './mapping.ts';
 import { isMapping } from './mapping.ts';
 
 /**
- * Drops a bind of etcd's own data directory from its extra_binds. Under CKE such a bind was the only way to set an SELinux label; here the
- * directory is mounted and labelled anyway.
+ * Removes a bind mount of etcd's data directory from etcd's extra_binds. In CKE, such a bind was the only way to give the directory an
+ * SELinux label. This program always mounts and labels the directory.
  */
 export function dropLabelOfEtcdDirectory(options: Mapping, report: Report): void {
   const { etcd } = options;
@@ -12,7 +12,11 @@ export function dropLabelOfEtcdDirectory(options: Mapping, report: Report): void
   etcd['extra_binds'] = etcd['extra_binds'].filter((bind: unknown, index) => {
     if (!isMapping(bind) || bind['source'] !== directory || bind['destination'] !== '/var/lib/etcd') return true;
     if (!('selinux_label' in bind) || bind['read_only'] === true) return true;
-    report(['options', 'etcd', 'extra_binds', index], bind, 'nothing: the directory of etcd is labelled without it');
+    report(
+      ['options', 'etcd', 'extra_binds', index],
+      bind,
+      'nothing here: etcd’s data directory is labelled automatically',
+    );
     return false;
   });
 }

@@ -26,18 +26,18 @@ export type DeclarationParsing =
   | { outcome: 'refused'; problems: Problem[]; warnings: Problem[] };
 
 /**
- * Size limit of a declaration with its aliases expanded and its defaults filled in. A worker keeps two declarations per cluster in memory.
- * Rule D-14.
+ * Size limit of a declaration with its aliases expanded and its defaults filled in (D-14). The limit exists because a Temporal worker
+ * keeps two declarations per cluster in memory.
  */
 const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
 /** The cluster's current versions and defaults. They apply if a declaration's text does not specify its own. */
 export interface InForce extends VersionsInForce {
-  /** Generation of defaults. Clusters that were accepted before generations existed have none on record, and use the first. */
+  /** Generation (numbered set) of defaults. A cluster that is older than this field has no generation on record, and uses the first. */
   defaults?: number;
 }
 
-/** An accepted text, with the versions and defaults that apply if the text does not specify its own. */
+/** The text of a declaration that was accepted earlier, with the versions and defaults that apply if the text specifies none. */
 export interface AcceptedText extends Partial<InForce> {
   text: string;
 }
@@ -46,14 +46,15 @@ export type DeclarationOpening =
   { outcome: 'opened'; declaration: Declaration } | { outcome: 'refused'; problems: Problem[] };
 
 /**
- * Makes zod skip all checks. zod's types mark this option @internal: test/unit/accepted-declarations.test.ts fails if an update of zod
- * removes it.
+ * Makes zod skip all checks. zod's types mark this option as @internal, so an update of zod may remove it. In that case
+ * test/unit/accepted-declarations.test.ts fails.
  */
 export const withoutRules: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
 
 /**
- * Opens an accepted text, maybe of an older release. No rule is applied, since a rule of a later release must not stop a cluster. Code that
- * works on declarations may rely on their types and defaults, but not on new rules.
+ * Parses a declaration that was accepted earlier, possibly by an older release. Validation rules are skipped, because a rule that a later
+ * release adds must not block an existing cluster. So code may rely on the types and defaults of a declaration, but must not assume that
+ * the declaration satisfies newer rules.
  */
 export function openDeclaration({ text, defaults, ...versions }: AcceptedText): DeclarationOpening {
   const reading = readYaml(text);
@@ -66,9 +67,9 @@ export function openDeclaration({ text, defaults, ...versions }: AcceptedText): 
 }
 
 /**
- * Parses and judges a cluster.yaml that somebody wants to apply. Never throws on bad input: reports all problems at once, in the order of
- * the file. Accepted texts are opened by `openDeclaration` instead. Versions and defaults that the text does not name are taken from the
- * existing cluster.
+ * Parses and validates a cluster.yaml that a user wants to apply. Never throws on bad input: all problems are reported at once, in the
+ * order of the file. If the text specifies no versions or defaults, those of the existing cluster apply. For a text that was accepted
+ * earlier, use `openDeclaration` instead.
  */
 export function parseDeclaration(
   source: string | Uint8Array,
@@ -119,15 +120,18 @@ export function headOf(source: string | Uint8Array): { cluster?: string; version
   };
 }
 
-function accepted(declaration: Declaration, placed: (warnings: Problem[]) => Problem[]): DeclarationParsing {
+function accepted(
+  declaration: Declaration,
+  withEarlierWarnings: (warnings: Problem[]) => Problem[],
+): DeclarationParsing {
   const size = new TextEncoder().encode(JSON.stringify(declaration)).length;
   if (size <= MAX_NORMALISED_BYTES)
-    return { outcome: 'accepted', declaration, warnings: placed(warningsFor(declaration)) };
+    return { outcome: 'accepted', declaration, warnings: withEarlierWarnings(warningsFor(declaration)) };
   const finding = {
     code: 'too-large',
     got: `${size} bytes with aliases expanded`,
     want: `at most ${MAX_NORMALISED_BYTES} bytes`,
-    hint: 'aliases repeat too much: shorten the labels and annotations that many nodes share',
+    hint: 'aliases repeat too much data: shorten the labels and annotations that many nodes share',
   };
   return { outcome: 'refused', problems: [problemAt([], undefined, finding)], warnings: [] };
 }

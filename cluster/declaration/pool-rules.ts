@@ -9,13 +9,13 @@ export function poolProblems({ nodes, poolNames }: Pick<Parts, 'nodes' | 'poolNa
   return nodes.flatMap(({ index, pool }) => {
     if (pool === undefined || poolNames.includes(pool)) return [];
     const near = nearest(pool, poolNames);
-    const hint = near === undefined ? 'declare it in pools, or leave it out here' : `did you mean ${near}?`;
+    const hint = near === undefined ? 'declare it in pools, or remove this field' : `did you mean ${near}?`;
     const want = poolNames.length === 0 ? 'a pool that is declared' : `one of ${poolNames.slice(0, 12).join(', ')}`;
     return [problemAt(['nodes', index, 'pool'], pool, { code: 'unknown-pool', want, hint })];
   });
 }
 
-/** Warns of pools without nodes. They are accepted, because the last node may be removed before its pool. */
+/** Warns about pools without nodes. Such a pool is not an error, because a user may remove its last node first and the pool later. */
 export function idlePools({ nodes, pools }: Pick<Declaration, 'nodes' | 'pools'>): Problem[] {
   const used = new Set(nodes.map(({ pool }) => pool));
   return pools.flatMap(({ name }, index) => {
@@ -23,7 +23,7 @@ export function idlePools({ nodes, pools }: Pick<Declaration, 'nodes' | 'pools'>
     const finding = {
       code: 'idle-pool',
       want: `a node with pool: ${name}`,
-      hint: 'no node is in it: it has no effect',
+      hint: 'this pool has no nodes, so it has no effect',
     };
     return [problemAt(['pools', index, 'name'], name, finding)];
   });

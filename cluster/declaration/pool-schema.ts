@@ -6,17 +6,23 @@ import { labelsSchema, taintsSchema } from './node-schema.ts';
 import type { Finding } from './problem.ts';
 
 const poolSchema = strict({
-  name: checked(z.string(), nameFinding).describe('Name of the pool, as in `nodes[].pool`.'),
-  labels: labelsSchema.describe('Labels of the Node objects; a node’s own label with the same key wins.'),
-  taints: taintsSchema.describe('Taints of the Node objects; a node’s own taint with the same key and effect wins.'),
-  kubelet: poolKubeletSchema.prefault({}).describe('Merged over `options.kubelet` on these nodes.'),
-  'kube-proxy': poolKubeProxySchema.prefault({}).describe('Merged over `options.kube-proxy` on these nodes.'),
+  name: checked(z.string(), nameFinding).describe('Name of the pool. Nodes refer to this name in `nodes[].pool`.'),
+  labels: labelsSchema.describe('Labels for the pool’s nodes. A node’s own label with the same key takes precedence.'),
+  taints: taintsSchema.describe(
+    'Taints for the pool’s nodes. A node’s own taint with the same key and effect takes precedence.',
+  ),
+  kubelet: poolKubeletSchema
+    .prefault({})
+    .describe('Settings that are merged over `options.kubelet` on the pool’s nodes.'),
+  'kube-proxy': poolKubeProxySchema
+    .prefault({})
+    .describe('Settings that are merged over `options.kube-proxy` on the pool’s nodes.'),
 });
 
-/** `pools`: nodes with settings of their own, by name. */
-export const poolsSchema = placed(z.array(poolSchema).max(100), (pools) => repeated(pools, 'name', twice));
+/** Schema of `pools`. A pool is a named group of nodes that have their own settings. */
+export const poolsSchema = placed(z.array(poolSchema).max(100), (pools) => repeated(pools, 'name', duplicateName));
 
-const twice: Finding = {
+const duplicateName: Finding = {
   code: 'duplicate',
   want: 'each name once',
   hint: 'nodes refer to their pool by this name',

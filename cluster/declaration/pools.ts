@@ -3,7 +3,7 @@ import type { Declaration, NodeDeclaration } from './declaration.ts';
 import { flagOf } from './extra-args.ts';
 import type { ConfigDocument, Options, ServiceParams, Taint } from './service-options.ts';
 
-/** Nodes with some settings of their own, merged over those of the cluster. */
+/** A named group of nodes. The pool's settings are merged over the cluster's settings. */
 export type Pool = Declaration['pools'][number];
 
 /** The components whose options a pool can change. */
@@ -17,9 +17,9 @@ export function poolOf({ pools }: Pick<WithPools, 'pools'>, { pool }: Pick<NodeD
 }
 
 /**
- * The options of kubelet and kube-proxy on a node: the options of its pool, merged over those of the cluster. Flags and variables are
- * merged by name, and binds by destination. Configuration documents are merged in the same way as over our defaults. Other fields are
- * replaced.
+ * The options of kubelet and kube-proxy on a node: the pool's options, merged over the cluster's options. Flags and environment variables
+ * are merged by name, and bind mounts by destination. Configuration documents are merged with `overlay`, which also merges them over the
+ * built-in defaults. For any other field, the pool's value replaces the cluster's value.
  */
 export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'pool'>): NodeOptions {
   const { options } = declaration;
@@ -60,7 +60,7 @@ function layeredConfig(below?: ConfigDocument, above?: ConfigDocument): { config
 
 const flagName = (entry: string): string => flagOf(entry)?.name ?? entry;
 
-/** Labels and taints of a node merged with those of its pool; the node's own win. */
+/** Merges the labels and taints of a node with those of its pool. On a conflict, the node's own label or taint takes precedence. */
 export function attributesWithPool(
   { labels, taints }: Pick<NodeDeclaration, 'labels' | 'taints'>,
   pool: Pick<Pool, 'labels' | 'taints'> | undefined,

@@ -1,10 +1,10 @@
 import type { Declaration } from './declaration.ts';
 import { parseImageReference } from './image-reference.ts';
 
-/** A registry that needs a login, which is kept in Vault. */
+/** A registry that requires a login. The credentials are stored in Vault. */
 export type PrivateRegistry = Declaration['private_registries'][number];
 
-/** Docker Hub's name, which short names of images leave out. */
+/** The registry of an image whose name contains no registry host. */
 const dockerHub = 'docker.io';
 
 /** Host of the registry that an image comes from. */

@@ -1,17 +1,17 @@
 import { problemAt } from './problem.ts';
 import type { PathStep, Problem } from './problem.ts';
 
-const MOST_PROBLEMS = 100;
-/** Line numbers are looked up for at most this many problems: a hostile document has tens of thousands. */
-const MOST_PLACED = 1000;
+const MAX_PROBLEMS = 100;
+/** Line numbers are looked up for at most this many problems, because a malicious document can have tens of thousands of problems. */
+const MAX_LINE_LOOKUPS = 1000;
 
-/** Problems with their lines, in the order of the file. */
+/** Adds line numbers to problems, and sorts the problems by line. */
 export function inFileOrder(problems: Problem[], lineOf: (steps: PathStep[]) => number | undefined): Problem[] {
-  const placed = problems.slice(0, MOST_PLACED).map((problem) => {
+  const placed = problems.slice(0, MAX_LINE_LOOKUPS).map((problem) => {
     const line = problem.line ?? lineOf(stepsOf(problem.path));
     return line === undefined ? problem : { ...problem, line };
   });
-  return [...sorted(placed), ...problems.slice(MOST_PLACED)];
+  return [...sorted(placed), ...problems.slice(MAX_LINE_LOOKUPS)];
 }
 
 /** Sorts problems by line number; problems without a line come first. */
@@ -21,14 +21,17 @@ export function sorted(problems: Problem[]): Problem[] {
 
 /** Keeps the first 100 problems. If there are more, a last entry reports how many were left out. */
 export function limited(problems: Problem[]): Problem[] {
-  if (problems.length <= MOST_PROBLEMS) return problems;
-  const rest = problems.length - MOST_PROBLEMS;
+  if (problems.length <= MAX_PROBLEMS) return problems;
+  const rest = problems.length - MAX_PROBLEMS;
   const got = `${rest} more ${rest === 1 ? 'problem' : 'problems'}`;
-  const finding = { code: 'more-problems', got, want: 'none', hint: 'correct those above first' };
-  return [...problems.slice(0, MOST_PROBLEMS), problemAt([], undefined, finding)];
+  const finding = { code: 'more-problems', got, want: 'none', hint: 'fix the problems above first' };
+  return [...problems.slice(0, MAX_PROBLEMS), problemAt([], undefined, finding)];
 }
 
-/** Drops problems that repeat an earlier one at the same path, and `secret-literal` problems at a path that `secrets` already reports. */
+/**
+ * Drops each problem that repeats an earlier problem at the same path. Also drops a `secret-literal` problem if `secrets` already has a
+ * problem at its path.
+ */
 export function withoutRepetition(problems: Problem[], secrets: Problem[]): Problem[] {
   const secretPaths = new Set(secrets.map(({ path }) => path));
   const seen = new Set<string>();

@@ -1,6 +1,6 @@
 import type { Problem } from './problem.ts';
 
-/** A problem as a terminal shows it: file and line, field, got, want, fix. */
+/** Formats a problem for a terminal: a heading with the file, line and field, followed by the lines `got`, `want` and `fix`. */
 export function problemText({ code, path, got, want, hint, line }: Problem, file: string): string {
   const place = line === undefined ? file : `${file}:${line}`;
   return [

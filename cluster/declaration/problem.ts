@@ -2,7 +2,7 @@ import { looksSecret, secretIn } from './secrets.ts';
 
 /** A mistake in a declaration, or a warning. Its texts never contain secrets. */
 export interface Problem {
-  /** Stable, for programs: `unknown-field`, `duplicate-address`, … */
+  /** A stable identifier that programs can match on, such as `unknown-field` or `duplicate-address`. */
   code: string;
   /** JSON pointer into the document; empty for the document itself. */
   path: string;
@@ -10,13 +10,13 @@ export interface Problem {
   got: string;
   want: string;
   hint: string;
-  /** Line in the file, from 1; absent when it is not known. */
+  /** Line number in the file, starting at 1; absent if unknown. */
   line?: number;
 }
 
 /**
- * What a rule reports about a value, without the value's path, which the caller knows. If `got` is set, it is printed instead of the
- * value.
+ * The result of a failed validation rule. It has no path; the caller adds the path with `problemAt`. If `got` is set, it is printed
+ * instead of the invalid value.
  */
 export interface Finding {
   code: string;
@@ -27,7 +27,7 @@ export interface Finding {
 
 export type PathStep = string | number;
 
-/** A JSON pointer (RFC 6901) for the steps from the document's root; a key that looks like a secret is redacted. */
+/** Builds a JSON pointer (RFC 6901) from the keys and indexes of a path. A key that looks like a secret is redacted. */
 export function pointer(steps: readonly PathStep[]): string {
   const names = steps.map((step) => (secretIn(String(step)) === undefined ? String(step) : '(redacted)'));
   return names.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
@@ -41,7 +41,7 @@ export function problemAt(steps: readonly PathStep[], value: unknown, { got, ...
 
 const LONGEST = 80;
 
-/** A value as an operator may read it: secrets left out, control characters escaped, at most 80 characters. */
+/** Formats a value for an operator: redacts secrets, escapes control characters, and truncates the result to 80 characters. */
 export function shown(value: unknown, steps: readonly PathStep[] = []): string {
   if (value === undefined) return 'nothing';
   if (looksSecret(value, steps)) return '(redacted)';
@@ -51,7 +51,7 @@ export function shown(value: unknown, steps: readonly PathStep[] = []): string {
   return printable(JSON.stringify(value), LONGEST);
 }
 
-/** Text with everything but printable ASCII escaped, cut to `longest` characters. */
+/** Escapes every character that is not printable ASCII, and truncates the text to `longest` characters. */
 export function printable(text: string, longest: number): string {
   const escaped = text.replace(/[^\x20-\x7e]/gu, (character) => {
     const code = character.codePointAt(0) ?? 0;

@@ -7,7 +7,7 @@ import type { Problem } from './problem.ts';
 import { resolveImages } from './resolved-images.ts';
 import { minorsUpTo } from './versions.ts';
 
-/** Flags that the declared etcd has removed: its members would crash one after the other (D-11). */
+/** Reports flags that the declared etcd version no longer has. With such a flag, the members would crash one after another (D-11). */
 export function removedEtcdFlags({ fields: { kubernetes_version, images, options } }: Parts): Problem[] {
   if (kubernetes_version === undefined || images === undefined || options === undefined) return [];
   const past = minorsUpTo(etcdMinors, versionOfImage(resolveImages(kubernetes_version, images).etcd));
@@ -16,7 +16,7 @@ export function removedEtcdFlags({ fields: { kubernetes_version, images, options
     return past.flatMap(([minor, { removedFlags }]) => {
       const want = removedFlags.get(flag);
       if (want === undefined) return [];
-      const hint = `etcd ${minor} has removed --${flag}: its members would not start`;
+      const hint = `etcd ${minor} has removed --${flag}: etcd would not start with this flag`;
       return [problemAt(['options', 'etcd', 'extra_args', index], entry, { code: 'removed-flag', want, hint })];
     });
   });

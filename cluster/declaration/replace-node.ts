@@ -6,15 +6,15 @@ export interface NodeReplacement {
   text: string;
   /** Name of the node to replace: its hostname, or its address. */
   old: string;
-  /** The new machine. */
+  /** Address of the new machine. */
   address: string;
   hostname?: string;
   user?: string;
 }
 
 /**
- * Replaces the machine of one node in the text of a declaration. Its role, labels, annotations, taints and comments stay; a host key that
- * was declared for the old machine is removed.
+ * Replaces the machine of one node in the text of a declaration. The node keeps its role, labels, annotations, taints and comments. If a
+ * host key was declared for the old machine, the key is removed.
  * @throws CkeError InvalidRequest when the old node is not declared, or the new node is already declared
  */
 export function replaceNodeText({ text, old, address, hostname, user }: NodeReplacement): string {
@@ -23,20 +23,20 @@ export function replaceNodeText({ text, old, address, hostname, user }: NodeRepl
   const items = isSeq(nodes) ? nodes.items.filter((item) => isMap(item)) : [];
   const isNamed = (item: (typeof items)[number], name: string) =>
     [item.get('hostname'), item.get('address')].includes(name);
-  const going = items.find((item) => isNamed(item, old));
-  if (going === undefined)
-    throw invalid(`${old} is not in the declaration`, 'cke-client nodes lists the declared ones');
+  const replaced = items.find((item) => isNamed(item, old));
+  if (replaced === undefined)
+    throw invalid(`${old} is not in the declaration`, 'cke-client nodes lists the declared nodes');
   const taken = items.find((item) => isNamed(item, address) || (hostname !== undefined && isNamed(item, hostname)));
   if (taken !== undefined)
     throw invalid(
       `${hostname ?? address} is in the declaration already`,
       'name a machine that is not part of the cluster',
     );
-  going.set('address', address);
-  if (hostname === undefined) going.delete('hostname');
-  else going.set('hostname', hostname);
-  if (user !== undefined) going.set('user', user);
-  if (going.hasIn(['ssh', 'host_key'])) going.deleteIn(['ssh', 'host_key']);
+  replaced.set('address', address);
+  if (hostname === undefined) replaced.delete('hostname');
+  else replaced.set('hostname', hostname);
+  if (user !== undefined) replaced.set('user', user);
+  if (replaced.hasIn(['ssh', 'host_key'])) replaced.deleteIn(['ssh', 'host_key']);
   return document.toString({ lineWidth: 0 });
 }
 

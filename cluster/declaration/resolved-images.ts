@@ -6,7 +6,10 @@ import { minorOf, parseVersion } from './versions.ts';
 
 export type ImageSettings = { registry_mirror?: string; require_digests: boolean } & Partial<Record<ImageName, string>>;
 
-/** Every image of a cluster: the declared override, or else the default with the registry replaced by the mirror. */
+/**
+ * Resolves every image of a cluster. A declared image takes precedence. Otherwise the default image is used, with its registry replaced
+ * by the mirror if a mirror is declared.
+ */
 export function resolveImages(kubernetesVersion: string, settings: ImageSettings): Images {
   const { registry_mirror } = settings;
   const images = defaultImages(kubernetesVersion);
@@ -20,7 +23,10 @@ export function resolveImages(kubernetesVersion: string, settings: ImageSettings
   return pinned;
 }
 
-/** Problems of a resolved image: no digest although one is required, or a Kubernetes minor other than the declared one. */
+/**
+ * Checks a resolved image. Reports a missing digest if digests are required, and a Kubernetes image whose minor version differs from the
+ * declared version.
+ */
 export function resolvedImageFinding(
   name: ImageName,
   image: string,
@@ -40,7 +46,7 @@ export function resolvedImageFinding(
   if (tagged === undefined || declared === undefined || minorOf(tagged) === minorOf(declared)) return undefined;
   return {
     code: 'image-version',
-    want: `an image of Kubernetes ${minorOf(declared)}, as kubernetes_version says`,
-    hint: 'components of different minors must not be mixed by hand: change kubernetes_version instead',
+    want: `an image of Kubernetes ${minorOf(declared)}, to match kubernetes_version`,
+    hint: 'all Kubernetes images must have the same minor version: change kubernetes_version instead',
   };
 }

@@ -4,14 +4,20 @@ import type { Problem } from './problem.ts';
 import { valueAt } from './schema-problems.ts';
 
 /** Fields of RKE's cluster.yml, and their equivalents here. */
-const fields: [rke: string, today: string][] = [
+const fields: [rke: string, equivalent: string][] = [
   ['cluster_name', 'name'],
-  ['kubernetes_version', 'kubernetes_version, without the v in front and without -rancher…'],
+  ['kubernetes_version', 'kubernetes_version, without the leading v and the -rancher… suffix'],
   ['ssh_key_path', 'cke-client init NAME --ssh-key FILE: keys are kept in Vault'],
   ['nodes.hostname_override', 'nodes[].hostname'],
-  ['nodes.internal_address', 'nodes[].address, if the manager reaches it, too: a node has one address'],
+  [
+    'nodes.internal_address',
+    'nodes[].address, if the manager can reach that address (a node has only one address here)',
+  ],
   ['nodes.port', 'nodes[].ssh.port'],
-  ['nodes.role', 'nodes[].control_plane: true for controlplane and etcd, which are one role here; nothing for worker'],
+  [
+    'nodes.role',
+    'nodes[].control_plane: true for the roles controlplane and etcd (a single role here); omit it for workers',
+  ],
   ['services.kube-api.service_cluster_ip_range', 'service_subnet'],
   ['services.kube-controller.cluster_cidr', 'pod_subnet'],
   ['services.kubelet.cluster_domain', 'options.kubelet.config.clusterDomain'],
@@ -23,7 +29,7 @@ const fields: [rke: string, today: string][] = [
   ['private_registries', 'private_registries, with the login in Vault'],
 ];
 
-/** Reports a cluster.yml of RKE as one problem, instead of one problem per field; undefined for any other document. */
+/** Reports an RKE cluster.yml as a single problem, instead of one problem per field. Returns undefined for any other document. */
 export function rkeProblem(root: Mapping): Problem | undefined {
   const nodes = Array.isArray(root['nodes']) ? root['nodes'].filter(isMapping) : [];
   if ('service_subnet' in root || !nodes.some(({ role }) => isRole(role))) return undefined;
@@ -33,10 +39,10 @@ export function rkeProblem(root: Mapping): Problem | undefined {
     code: 'rke-cluster',
     path: '',
     got: 'a cluster.yml of RKE',
-    want: 'a declaration of this program, such as examples/production.yaml',
+    want: 'a declaration in this program’s format, such as examples/production.yaml',
     hint: [
-      'write a new file; a cluster that RKE runs is not taken over. What its fields are called here:',
-      ...present.map(([rke, today]) => `${rke} → ${today}`),
+      'write a new file; this program can’t take over a running RKE cluster. RKE’s fields have these equivalents:',
+      ...present.map(([rke, equivalent]) => `${rke} → ${equivalent}`),
     ].join('\n'),
   };
 }

@@ -1,11 +1,11 @@
 import type { Finding } from './problem.ts';
 
-/** One of the five fields of a schedule, as Temporal reads it. */
+/** One of the five fields of a cron schedule, as Temporal parses it. */
 interface ScheduleField {
   what: string;
   least: number;
   most: number;
-  /** Names of the values; the first name means the value `least`. A name may be shortened to `letters` characters. */
+  /** Names that may be used instead of numbers. The first name equals `least`. A name may be shortened to `letters` characters. */
   names?: { words: readonly string[]; letters: number };
 }
 
@@ -31,13 +31,13 @@ export function scheduleFinding(text: string): Finding | undefined {
 const invalidSchedule = (want: string): Finding => ({
   code: 'invalid-schedule',
   want,
-  hint: 'minute, hour, day of month, month, day of week; UTC',
+  hint: 'the fields are minute, hour, day of month, month and day of week, in UTC',
 });
 
 const isFieldText = (text: string, field: ScheduleField): boolean =>
   text.split(',').every((part) => isRange(part, field));
 
-/** `*`, `5` or `1-5`, each also with a step: `1-5/2`. */
+/** Accepts `*`, `5` or `1-5`, each with an optional step, as in `1-5/2`. */
 function isRange(text: string, field: ScheduleField): boolean {
   const [range = '', step = '1', ...moreSteps] = text.split('/');
   if (moreSteps.length > 0 || !(numberIn(step) >= 1)) return false;

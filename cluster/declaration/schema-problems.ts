@@ -6,24 +6,24 @@ import { nearest } from './suggestion.ts';
 import { defaultKubernetesVersion } from './minors.ts';
 
 /** At most this many unknown fields are reported per mapping, each with a suggestion. */
-const MOST_UNKNOWN = 200;
+const MAX_UNKNOWN_FIELDS = 200;
 
 type Issue = z.core.$ZodIssue;
 
-/** Turns errors of the schema into problems with path, got, want and hint. `root` is the parsed value. */
+/** Converts zod's issues into problems. `root` is the document that was validated. */
 export function schemaProblems(issues: readonly Issue[], root: unknown): Problem[] {
   return issues.flatMap((issue) => {
     const steps = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
     if (issue.code === 'unrecognized_keys')
       return issue.keys
-        .slice(0, MOST_UNKNOWN)
+        .slice(0, MAX_UNKNOWN_FIELDS)
         .map((key) => unknownField([...steps, key], issue.message.split(' '), root));
     if (issue.code === 'invalid_key') return keyProblems(issue.issues, steps);
     return [problemAt(steps, valueAt(root, steps), findingOf(issue, steps, valueAt(root, steps)))];
   });
 }
 
-/** The value at these steps, or undefined. */
+/** The value at a path of keys and indexes; undefined if the path does not exist. */
 export function valueAt(root: unknown, steps: readonly PathStep[]): unknown {
   return steps.reduce<unknown>(
     (value, step) =>
@@ -88,28 +88,28 @@ function typeFinding({
 const versionIsNumber: Finding = {
   code: 'invalid-version',
   want: `an exact version such as ${defaultKubernetesVersion}`,
-  hint: 'three numbers with dots between them',
+  hint: 'write three numbers with dots between them',
 };
 
 function typeHint(expected: string, value: unknown): string {
   if (expected === 'boolean') return booleanHint(value);
-  if (expected === 'string') return 'put it in quotes: YAML reads it as something other than a text';
+  if (expected === 'string') return 'put the value in quotes: otherwise YAML does not read it as a string';
   if (expected === 'number' || expected === 'int') return numberHint(value);
   if (expected === 'array') return 'begin each entry with a hyphen';
-  return 'write key: value lines below it';
+  return 'write indented "key: value" lines below this field';
 }
 
 function booleanHint(value: unknown): string {
   if (typeof value !== 'string') return 'boolean expected: write true or false';
   if (/^(yes|no|on|off|y|n)$/i.test(value))
-    return `boolean expected: YAML 1.2 has only true and false, ${value} is a text`;
+    return `boolean expected: YAML 1.2 has only true and false, so ${value} is a string`;
   return 'boolean expected: write true or false without quotes';
 }
 
 function numberHint(value: unknown): string {
   if (typeof value === 'string' && /^\s*-?\d+\s*$/.test(value)) return 'write the number without quotes';
-  if (typeof value === 'string') return 'write a plain number, in the unit that the field’s name says';
-  return 'a whole number: not infinite, no fraction';
+  if (typeof value === 'string') return 'write a plain number, in the unit given in the field’s name';
+  return 'write a whole number that is not infinite';
 }
 
 function choiceFinding(choices: string[], steps: readonly PathStep[], value: unknown): Finding {
@@ -119,13 +119,13 @@ function choiceFinding(choices: string[], steps: readonly PathStep[], value: unk
     return {
       code: 'unsupported-schema',
       want,
-      hint: 'unsupported schema version: use a newer release of this program, or this form',
+      hint: 'unsupported schema version: use a supported apiVersion, or a newer release of this program',
     };
   const near = typeof value === 'string' ? nearest(value, choices) : undefined;
   return {
     code: 'invalid-choice',
     want,
-    hint: near === undefined ? 'no other value is known' : `did you mean ${near}?`,
+    hint: near === undefined ? 'no other value is allowed' : `did you mean ${near}?`,
   };
 }
 
@@ -137,7 +137,7 @@ function sizeFinding(issue: Extract<Issue, { code: 'too_small' | 'too_big' }>): 
     return {
       code: tooSmall ? 'too-few' : 'too-many',
       want: `${bound} ${Number(limit) === 1 ? 'entry' : 'entries'}`,
-      hint: tooSmall ? 'the list is too short' : 'count limit',
+      hint: tooSmall ? 'the list is too short' : 'the list exceeds its count limit',
     };
   if (issue.origin === 'string')
     return {
@@ -145,20 +145,22 @@ function sizeFinding(issue: Extract<Issue, { code: 'too_small' | 'too_big' }>): 
       want: `${bound} ${Number(limit) === 1 ? 'character' : 'characters'}`,
       hint: 'the text has the wrong length',
     };
-  const hint = tooSmall ? 'lower bound of this field' : 'upper bound of this field';
+  const hint = tooSmall
+    ? 'the value is below the lower bound of this field'
+    : 'the value is above the upper bound of this field';
   return { code: 'out-of-range', want: bound, hint };
 }
 
-/** Hints for fields that people expect here, but which are somewhere else or don't exist. */
-const elsewhere = new Map([
-  ['retired', 'contradictory roles are not possible here: a node that is gone is simply taken out of nodes'],
-  ['retired_nodes', 'contradictory roles are not possible here: a node that is gone is simply taken out of nodes'],
-  ['pause', 'pausing is no part of the declaration: cke-client pause --reason TEXT'],
-  ['paused', 'pausing is no part of the declaration: cke-client pause --reason TEXT'],
+/** Hints for fields that users expect in a declaration, but that the schema does not have. */
+const absentFieldHints = new Map([
+  ['retired', 'there is no list of retired nodes: to retire a node, remove it from nodes'],
+  ['retired_nodes', 'there is no list of retired nodes: to retire a node, remove it from nodes'],
+  ['pause', 'pausing is not part of the declaration: run cke-client pause --reason TEXT'],
+  ['paused', 'pausing is not part of the declaration: run cke-client pause --reason TEXT'],
   ['roles', 'a control plane is a node with control_plane: true'],
 ]);
 
-/** Fields in CKE's own example files that never had a meaning. */
+/** Misnamed fields that appear in CKE's own example files but never had an effect, mapped to the correct names. */
 const misnamed: Readonly<Record<string, string>> = {
   success_timeout_seconds: 'success_command_timeout',
   success_command_timeout_seconds: 'success_command_timeout',
@@ -172,7 +174,8 @@ function unknownField(steps: PathStep[], known: string[], root: unknown): Proble
     code: 'unknown-field',
     want: near ?? listed(known),
     hint:
-      elsewhere.get(name) ?? (near === undefined ? 'unknown field: remove it' : `unknown field: did you mean ${near}?`),
+      absentFieldHints.get(name) ??
+      (near === undefined ? 'unknown field: remove it' : `unknown field: did you mean ${near}?`),
   });
 }
 
@@ -184,5 +187,5 @@ const secretLiteral: Finding = {
   code: 'secret-literal',
   got: '(redacted)',
   want: 'no secret in the declaration',
-  hint: 'secrets must be references: they are kept in Vault (cke-client init makes the keys of a cluster there)',
+  hint: 'a declaration holds only references to secrets: store secrets in Vault (cke-client init creates a cluster’s keys there)',
 };

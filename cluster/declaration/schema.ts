@@ -29,31 +29,38 @@ export const schemaVersions = ['cke/v1'] as const;
 
 const taintKey = checked(z.string(), qualifiedNameFinding);
 
-/** cluster.yaml, field by field. Rules that look at several fields are in cross-rules.ts. */
+/** The schema of cluster.yaml. Rules that involve several fields are in cross-rules.ts. */
 export const declarationSchema = strict({
-  apiVersion: z.enum(schemaVersions).exactOptional().describe('Version of this form of the file.'),
+  apiVersion: z.enum(schemaVersions).exactOptional().describe('Version of the file format.'),
   name: checked(z.string(), nameFinding).describe('Name of the cluster.'),
-  /** Without a leading v: `1.34.4`. */
+  /** The version has no leading v, e.g. `1.34.4`. */
   kubernetes_version: checked(z.string(), versionFinding)
     .default(defaultKubernetesVersion)
     .describe(
-      `Exact version, of ${supportedMinors.join(', ')}. Without it a new cluster gets the default, and one that exists keeps its version. ` +
-        'An upgrade goes one minor up at a time.',
+      `Exact Kubernetes version. The supported minor versions are ${supportedMinors.join(', ')}. ` +
+        'If omitted, a new cluster gets the default, and an existing cluster keeps its version. ' +
+        'An upgrade cannot skip a minor version.',
     ),
   untested_version: z
     .boolean()
     .default(false)
     .describe(
-      `Whether \`kubernetes_version\` may be of a minor that came out after this release. It is built by the rules of ${newestMinor}.`,
+      'Whether `kubernetes_version` may have a minor version that is newer than this release supports. ' +
+        `Such a version is treated like ${newestMinor}.`,
     ),
   /** See `defaultsOf`. */
   defaults: whole({ least: 1, most: newestDefaults })
     .default(newestDefaults)
     .describe(
-      'Generation of defaults. Without it a new cluster gets the default, and one that exists keeps its generation. ' +
-        'When it changes, containers are recreated, on one node first.',
+      'Generation (numbered set) of default settings. ' +
+        'If omitted, a new cluster gets the newest generation, and an existing cluster keeps its generation. ' +
+        'Changing the generation recreates containers, starting with a single node.',
     ),
-  nodes: z.array(nodeSchema).min(1).max(MAX_NODES).describe('The machines; 1, 3, 5 or 7 of them are control planes.'),
+  nodes: z
+    .array(nodeSchema)
+    .min(1)
+    .max(MAX_NODES)
+    .describe('The cluster’s machines. 1, 3, 5 or 7 of them must be control planes.'),
   taint_control_plane: z
     .boolean()
     .default(false)
@@ -61,19 +68,19 @@ export const declarationSchema = strict({
   control_plane_tolerations: z
     .array(taintKey)
     .default([])
-    .describe('Taint keys that do not prevent a machine of an inventory from becoming a control plane.'),
-  /** CIDR. The API's address is base + 1: see `apiServiceAddress`. */
+    .describe('Taint keys that are tolerated when control planes are chosen from an inventory of machines.'),
+  /** A CIDR. The `kubernetes` Service gets the base address + 1; see `apiServiceAddress`. */
   service_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
-    'Subnet of cluster IPs; its first address is the API’s. Cannot be changed later.',
+    'Subnet for the cluster IPs of Services. The `kubernetes` Service gets the first address. The subnet cannot be changed later.',
   ),
   pod_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [8, 28], 6: [32, 124] }))
     .exactOptional()
     .describe(
-      'Subnet that node CIDRs are cut from by the controller-manager; absent when the network plug-in does that.',
+      'Subnet from which the controller-manager allocates each node’s pod CIDR. Omit it if the network plug-in allocates pod CIDRs.',
     ),
   node_cidr_mask_size: whole({ least: 9, most: 126 })
     .exactOptional()
-    .describe('Prefix length of one node’s share of pod_subnet; 24, or 64 for IPv6.'),
+    .describe('Prefix length of each node’s pod CIDR within pod_subnet. The default is 24 for IPv4 and 64 for IPv6.'),
   dns_servers: z
     .array(checked(z.string(), resolverAddressFinding))
     .max(10)
@@ -81,26 +88,26 @@ export const declarationSchema = strict({
     .describe('Upstream resolvers of cluster DNS.'),
   dns_service: checked(z.string(), dnsServiceFinding)
     .exactOptional()
-    .describe('`namespace/name` of a ClusterIP Service that takes the place of dns_servers.'),
+    .describe('`namespace/name` of a ClusterIP Service that is used instead of dns_servers.'),
   dns_exporter: z
     .boolean()
     .default(false)
-    .describe('Whether the DNS cache of every node has an exporter for Prometheus, on port 9167 of the node.'),
+    .describe('Whether each node’s DNS cache runs a Prometheus exporter on port 9167 of the node.'),
   cluster_dns_address: checked(z.string(), resolverAddressFinding)
     .exactOptional()
-    .describe('Cluster IP of cluster DNS; the tenth address of service_subnet.'),
+    .describe('Cluster IP of the cluster DNS Service. The default is the tenth address of service_subnet.'),
   options: optionsSchema.prefault({}).describe('Settings of the components.'),
   pools: poolsSchema.default([]).describe('Groups of nodes with their own kubelet and kube-proxy settings.'),
   images: imagesSchema.prefault({}).describe('Which images are used.'),
-  private_registries: privateRegistriesSchema.default([]).describe('Registries that ask for a login.'),
+  private_registries: privateRegistriesSchema.default([]).describe('Registries that require a login.'),
   ssh: sshSchema.prefault({}).describe('How nodes are reached.'),
-  reconcile: reconcileSchema.prefault({}).describe('When the cluster is looked at.'),
+  reconcile: reconcileSchema.prefault({}).describe('When the cluster is observed and reconciled.'),
   certificates: certificatesSchema
     .prefault({})
-    .describe('Lifetimes of certificates, and further names of the API servers.'),
+    .describe('Lifetimes of certificates, and additional names (SANs) of the API servers.'),
   ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the key that signs tokens are rotated.'),
   /** If absent, an existing cluster keeps its provider, and a new cluster gets secretbox. */
-  secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are kept in etcd.'),
+  secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are encrypted in etcd.'),
   constraints: constraintsSchema.prefault({}).describe('Limits on control planes, workers, reboots and repairs.'),
   approvals: approvalsSchema.prefault({}).describe('Which steps need a person’s approval.'),
   notifications: notificationsSchema.prefault({}).describe('Where notifications are sent.'),
@@ -113,7 +120,7 @@ export const declarationSchema = strict({
   repair: repairSchema.exactOptional().describe('Commands that repair machines.'),
   etcd_backup: etcdBackupSchema.exactOptional().describe('Snapshots of etcd.'),
   sabakan: strict({
-    spare_node_taint_key: taintKey.describe('Machines with this taint become control planes before others.'),
+    spare_node_taint_key: taintKey.describe('Machines with this taint are preferred when control planes are chosen.'),
   })
     .exactOptional()
     .describe('How control planes are chosen from an inventory.'),
@@ -126,7 +133,7 @@ function nameFinding(text: string): Finding | undefined {
   const hint =
     text.length > 63
       ? `${text.length} characters, at most 63 are allowed`
-      : 'it becomes part of paths, certificates and ids';
+      : 'the name becomes part of paths, certificates and ids';
   return { code: 'invalid-name', want: 'a-z, 0-9 and hyphens, beginning and ending with a letter or digit', hint };
 }
 
@@ -134,7 +141,9 @@ function versionFinding(text: string): Finding | undefined {
   const version = /^(0|[1-9]\d*)(\.(0|[1-9]\d*)){2}$/.test(text) ? parseVersion(text) : undefined;
   const want = `an exact version of ${supportedMinors.join(', ')}, such as ${defaultKubernetesVersion}`;
   if (version !== undefined) return undefined;
-  const hint = /^v\d/.test(text) ? 'three numbers, without the leading v' : 'three numbers with dots between them';
+  const hint = /^v\d/.test(text)
+    ? 'write three numbers, without the leading v'
+    : 'write three numbers with dots between them';
   return { code: 'invalid-version', want, hint };
 }
 

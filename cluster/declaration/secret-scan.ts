@@ -16,8 +16,8 @@ export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem
 }
 
 /**
- * Reports each secret in a YAML comment. `found` lists the lines that have a secret in a value; comments on these lines, or one line
- * below, are skipped.
+ * Reports each secret in a YAML comment. `found` lists the lines on which a secret was already found in a value. A comment is skipped if
+ * it is on such a line, or on the next line.
  */
 export function secretsInComments(text: string, found: readonly (number | undefined)[]): Problem[] {
   return text.split('\n').flatMap((content, index) => {

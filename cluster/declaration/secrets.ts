@@ -30,10 +30,10 @@ const publicNames = new Set([
   'audit_log_policy',
 ]);
 
-/** Public texts that look random. */
+/** Certificates look random, but are public. */
 const certificates = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
 
-/** The beginning of a file path. A whole path can look like a random text, so its folders are judged one by one. */
+/** Matches the beginning of a file path. A whole path can look random, so its segments are checked one by one. */
 const path = /^\/[a-z][a-z_-]+\//;
 
 /** Whether a field's name suggests that it holds a secret. */
@@ -41,7 +41,9 @@ export function isSecretName(name: string): boolean {
   return secretName.test(name) && !publicNames.has(name);
 }
 
-/** The kind of secret that a text contains, by its pattern or its randomness; undefined for none. */
+/**
+ * The kind of secret that a text contains; undefined if it contains none. A secret is recognised by a known pattern or by its randomness.
+ */
 export function secretIn(text: string, steps: readonly PathStep[] = []): string | undefined {
   const form = forms.find(({ pattern }) => pattern.test(text));
   if (form !== undefined) return form.name;

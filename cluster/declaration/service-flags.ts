@@ -123,7 +123,7 @@ const managed = {
   ],
 };
 
-/** Flags that endanger data or safety, with their dangerous values; an empty list means any value (D-11). */
+/** Flags that endanger data or safety, each with its dangerous values. An empty list means that every value is dangerous (D-11). */
 const forbidden: Record<ServiceName, Record<string, string[]>> = {
   etcd: {
     'force-new-cluster': [],
@@ -155,7 +155,7 @@ const repeatable = new Set([
   'disable-admission-plugins',
 ]);
 
-/** The only flags of CKE's rivers; they become settings of HAProxy. */
+/** The flags that CKE's rivers accepts. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
 export const riversFlags = ['check-interval', 'dial-timeout', 'dial-keep-alive', 'shutdown-timeout'];
 
 export type FlagStanding = 'free' | 'managed' | 'forbidden';
@@ -167,7 +167,7 @@ export function flagStanding(component: ServiceName, name: string, value: string
   return managed[component].includes(name) ? 'managed' : 'free';
 }
 
-/** Go's flags take several spellings of each boolean. */
+/** Normalises a boolean to `true` or `false`, because Go's flag parser accepts several spellings of each. */
 function asGoReadsIt(value: string): string {
   if (/^(1|t|true)$/iu.test(value)) return 'true';
   return /^(0|f|false)$/iu.test(value) ? 'false' : value;

@@ -5,16 +5,16 @@ import type { taintSchema } from './node-schema.ts';
 import type { optionsSchema } from './options-schema.ts';
 import type { mountSchema, serviceParams } from './service-schema.ts';
 
-/** Values of JSON, as component configuration documents hold them. */
+/** Any JSON value in a component's configuration document. */
 export type Json = z.output<z.ZodJSONSchema>;
 
 /** A partial configuration document of a component (KubeletConfiguration and the like), merged over our defaults. */
 export type ConfigDocument = z.output<ReturnType<typeof configDocument>>;
 
-/** A bind mount that a user adds to a component. Both paths are absolute and clean. */
+/** A bind mount that a user adds to a component. Both paths are absolute and normalised. */
 export type Mount = z.output<ReturnType<typeof mountSchema>>;
 
-/** What a user may add to any component. `extra_args` holds one `--name=value` per entry, in the order given. */
+/** The settings that a user may add to any component. `extra_args` holds one `--name=value` per entry, in the order given. */
 export type ServiceParams = z.output<z.ZodObject<ReturnType<typeof serviceParams>>>;
 
 export type Taint = z.output<typeof taintSchema>;

@@ -7,7 +7,7 @@ import { mountDestinationFinding, mountSourceFinding } from './mounts.ts';
 import type { ServiceName } from './service-flags.ts';
 import type { Mount } from './service-options.ts';
 
-/** The three fields that every component has, with the rules of that component. */
+/** Schemas of the three fields that every component has. They are validated with the rules of the given component. */
 export function serviceParams(component: ServiceName) {
   return {
     extra_args: placed(z.array(checked(z.string(), (text) => extraArgFinding(component, text))).max(200), (entries) =>
@@ -24,7 +24,7 @@ export function serviceParams(component: ServiceName) {
         checked(z.string(), environmentValueFinding),
       )
       .default({})
-      .describe('Extra environment variables; never secrets.'),
+      .describe('Extra environment variables. They must not contain secrets.'),
   };
 }
 
@@ -39,7 +39,10 @@ export function mountSchema(component: ServiceName) {
       .enum(['shared', 'slave', 'private', 'rshared', 'rslave', 'rprivate'])
       .exactOptional()
       .describe('Mount propagation.'),
-    selinux_label: z.enum(['z', 'Z']).exactOptional().describe('Relabelling on hosts with SELinux.'),
+    selinux_label: z
+      .enum(['z', 'Z'])
+      .exactOptional()
+      .describe('SELinux relabelling of the mount: `z` for a shared label, `Z` for a private label.'),
   });
 }
 
@@ -49,7 +52,7 @@ function extraArgsFindings(component: ServiceName, entries: string[]): PlacedFin
     finding: {
       code: 'repeated-flag',
       want: 'each flag once',
-      hint: `extra arg given twice: entry ${first} has set it already; join lists with commas`,
+      hint: `entry ${first} already sets this flag: to pass several values, join them with commas`,
     },
   }));
   const timing = component === 'etcd' ? electionFinding(entries) : undefined;

@@ -1,11 +1,11 @@
-/** An address range: version, numeric base and prefix length. */
+/** An address range: IP version, base address as a number, and prefix length. */
 export interface Subnet {
   family: 4 | 6;
   base: bigint;
   prefix: number;
 }
 
-/** Reads a canonical address (no zone). Returns undefined for anything else. */
+/** Converts an IP address in canonical form (without an IPv6 zone) to a number. Returns undefined for any other text. */
 export function addressNumber(address: string): { family: 4 | 6; value: bigint } | undefined {
   if (address.includes(':')) return ipv6Number(address);
   const octets = address.split('.');
@@ -25,7 +25,7 @@ function ipv6Number(address: string): { family: 6; value: bigint } | undefined {
   return { family: 6, value: groups.reduce((value, group) => (value << 16n) | BigInt(`0x${group}`), 0n) };
 }
 
-/** Writes a number as an address; IPv6 in the RFC 5952 form. */
+/** Formats a number as an IP address. IPv6 addresses are formatted according to RFC 5952. */
 export function addressText(family: 4 | 6, value: bigint): string {
   if (family === 4) return [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.');
   const groups = Array.from({ length: 8 }, (_, index) => ((value >> BigInt(112 - index * 16)) & 0xffffn).toString(16));
@@ -44,7 +44,7 @@ function longestZeros(groups: string[]): { start: number; length: number } {
   return best;
 }
 
-/** Reads a CIDR. Returns undefined when the text is not a CIDR; host bits are cleared. */
+/** Parses a CIDR and clears its host bits. Returns undefined if the text is not a CIDR. */
 export function parseSubnet(cidr: string): Subnet | undefined {
   const [address = '', length = '', ...rest] = cidr.split('/');
   const number = addressNumber(address);
@@ -61,7 +61,7 @@ export function subnetSize({ family, prefix }: Subnet): bigint {
   return 1n << BigInt((family === 4 ? 32 : 128) - prefix);
 }
 
-/** Whether the address lies in the subnet; false for another family. */
+/** Whether the subnet contains the address; false if their IP versions differ. */
 export function subnetContains(subnet: Subnet, address: string): boolean {
   const number = addressNumber(address);
   if (number === undefined || number.family !== subnet.family) return false;
@@ -78,7 +78,7 @@ export function subnetText({ family, base, prefix }: Subnet): string {
   return `${addressText(family, base)}/${prefix}`;
 }
 
-/** The n-th address of a CIDR, counted from its base. Throws RangeError on a text that is no CIDR: validate first. */
+/** The n-th address of a CIDR, counted from its base. Throws RangeError if the text is not a CIDR, so validate the text first. */
 export function nthAddress(cidr: string, n: number): string {
   const subnet = parseSubnet(cidr);
   if (subnet === undefined) throw new RangeError(`not a subnet: ${cidr}`);

@@ -8,7 +8,7 @@ export function nearest(mistyped: string, known: readonly string[]): string | un
   return best !== undefined && best.distance <= Math.max(2, Math.floor(plain.length / 3)) ? best.name : undefined;
 }
 
-/** Spelling without case and separators, so that `serviceSubnet` and `service-subnet` are near `service_subnet`. */
+/** Lower-cases a name and removes its separators, so that `serviceSubnet` and `service-subnet` match `service_subnet`. */
 function folded(name: string): string {
   return name.slice(0, 100).toLowerCase().replaceAll(/[-_.]/g, '');
 }

@@ -5,7 +5,7 @@ import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { minorOf, parseVersion } from './versions.ts';
 
-/** A declared version must be of a supported minor, or of a newer one with `untested_version: true`. */
+/** Checks that the declared Kubernetes minor version is supported. A newer minor version is accepted with `untested_version: true`. */
 export function versionProblems({ kubernetes_version: named, untested_version: untested }: Mapping): Problem[] {
   const version = typeof named === 'string' ? parseVersion(named) : undefined;
   if (version === undefined || supportedMinors.includes(minorOf(version))) return [];
@@ -13,20 +13,20 @@ export function versionProblems({ kubernetes_version: named, untested_version: u
   const newer = isNotYetKnown(version);
   if (newer && untested === true) return [];
   const hint = newer
-    ? `this release was not tested with Kubernetes ${minor}; to have it built by the rules of ${newestMinor}, add untested_version: true`
-    : `this release does not build Kubernetes ${minor}; cke-client versions lists what it builds`;
+    ? `this release was not tested with Kubernetes ${minor}; to treat that version like ${newestMinor}, add untested_version: true`
+    : `this release does not support Kubernetes ${minor}; cke-client versions lists the supported versions`;
   const want = `an exact version of ${supportedMinors.join(', ')}, such as ${defaultKubernetesVersion}`;
   return [problemAt(['kubernetes_version'], named, { code: 'unsupported-version', want, hint })];
 }
 
-/** Warns if the declared Kubernetes minor is too new for this release. Such a cluster is built like one of the newest known minor. */
+/** Warns if the declared Kubernetes minor version is too new for this release. It is then treated like the newest known minor version. */
 export function untestedVersion({ kubernetes_version: declared }: Pick<Declaration, 'kubernetes_version'>): Problem[] {
   const version = parseVersion(declared);
   if (version === undefined || !isNotYetKnown(version)) return [];
   const finding = {
     code: 'untested-version',
-    want: `a version of ${supportedMinors.join(', ')} for a cluster that you can’t lose`,
-    hint: `this release was not tested with Kubernetes ${minorOf(version)}, and builds it by the rules of ${newestMinor}`,
+    want: `a version of ${supportedMinors.join(', ')} for any cluster that you can’t afford to lose`,
+    hint: `this release was not tested with Kubernetes ${minorOf(version)}, and treats that version like ${newestMinor}`,
   };
   return [problemAt(['kubernetes_version'], declared, finding)];
 }

@@ -3,21 +3,21 @@ import { defaultImages } from './images.ts';
 import { isMapping, type Mapping } from './mapping.ts';
 import { minorOf } from './versions.ts';
 
-/** The versions with which a cluster was accepted. */
+/** The versions that were stored when the cluster's declaration was accepted. */
 export interface VersionsInForce {
   /** Exact version of Kubernetes. */
   kubernetesVersion: string;
   /**
-   * Tag of the etcd image that belongs to this Kubernetes version, e.g. `v3.7.4`. Older releases stored no tag; then this release's
-   * default applies.
+   * Tag of the etcd image that belongs to this Kubernetes version, e.g. `v3.7.4`. Older releases stored no tag. Without a tag, this
+   * release's default applies.
    */
   etcd?: string;
 }
 
 /**
- * Adds the cluster's versions to a document that does not specify them. etcd stays at its minor until `kubernetes_version` changes, even
- * if this release pairs that Kubernetes version with another etcd minor. The reason is that an older etcd may be unable to read data that
- * a newer etcd has written.
+ * Adds the cluster's versions to a document that does not specify them. etcd keeps its minor version until `kubernetes_version` changes,
+ * even if this release pairs that Kubernetes version with another etcd minor version. The reason is that an older etcd may be unable to
+ * read data that a newer etcd has written.
  */
 export function withVersions(document: Mapping, { kubernetesVersion, etcd }: VersionsInForce): Mapping {
   const versioned =

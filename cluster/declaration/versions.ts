@@ -4,7 +4,7 @@ export interface Version {
   patch: number;
 }
 
-/** The first three numbers of a version such as `1.34.4`, `v3.6.16` or `3.6.11.1`; undefined when it has none. */
+/** Parses the first three numbers of a version such as `1.34.4`, `v3.6.16` or `3.6.11.1`. Returns undefined for any other text. */
 export function parseVersion(text: string): Version | undefined {
   const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?![0-9])/.exec(text);
   if (match === null) return undefined;
@@ -16,7 +16,10 @@ export function minorOf({ major, minor }: Version): string {
   return `${major}.${minor}`;
 }
 
-/** The rows of a table that is keyed by minor (`1.34`), up to the minor of `version`, the newest first; empty for an unknown version. */
+/**
+ * Takes a table that is keyed by minor version (`1.34`), and returns its rows up to and including the minor of `version`, newest first.
+ * Returns no rows if `version` is undefined.
+ */
 export function minorsUpTo<Row>(
   table: Readonly<Record<string, Row>>,
   version: Version | undefined,

@@ -19,7 +19,7 @@ export function warningsFor(declaration: Declaration): Problem[] {
     ...allocationWarnings(declaration),
     ...masterAttributes(declaration),
     ...idlePools(declaration),
-    ...hastyCertificates(declaration),
+    ...shortLivedCertificates(declaration),
     ...retiredAddons(declaration),
     ...settingsOfInventories(declaration),
   ];
@@ -80,7 +80,10 @@ function inside(config: ConfigDocument | undefined, field: string[]): unknown {
   );
 }
 
-/** Warns if pod CIDRs are set up by flags, as in CKE's documentation. Also warns if their range contains a node's address. */
+/**
+ * Warns if the pod subnet is set with the flag --cluster-cidr, as CKE's documentation describes, instead of with `pod_subnet`. Also warns
+ * if that subnet contains a node's address.
+ */
 function allocationWarnings({ options, nodes }: Declaration): Problem[] {
   return options['kube-controller-manager'].extra_args.flatMap((entry, index) => {
     const flag = flagOf(entry);
@@ -88,14 +91,17 @@ function allocationWarnings({ options, nodes }: Declaration): Problem[] {
     const steps: PathStep[] = ['options', 'kube-controller-manager', 'extra_args', index];
     const subnet = parseSubnet(flag.value);
     const hit = nodes.find(({ address }) => subnet !== undefined && subnetContains(subnet, address));
-    const today = problemAt(steps, entry, {
+    const olderForm = problemAt(steps, entry, {
       code: 'older-form',
       want: `pod_subnet: ${flag.value}`,
-      hint: 'pod_subnet says the same, and is checked',
+      hint: 'use pod_subnet instead: it has the same effect, and its value is validated',
     });
-    if (hit === undefined) return [today];
-    const hint = `overlap: the address of ${hit.name} lies inside, pods could get addresses of nodes`;
-    return [today, problemAt(steps, entry, { code: 'address-in-subnet', want: 'a subnet without nodes in it', hint })];
+    if (hit === undefined) return [olderForm];
+    const hint = `this subnet contains the address of ${hit.name}, so a pod could get the same address as a node`;
+    return [
+      olderForm,
+      problemAt(steps, entry, { code: 'address-in-subnet', want: 'a subnet without nodes in it', hint }),
+    ];
   });
 }
 
@@ -109,7 +115,7 @@ function masterAttributes({ nodes, pools }: Declaration): Problem[] {
     ),
   ];
   return places.flatMap(({ steps, labels, taints }) => {
-    const hint = 'it follows from control_plane and taint_control_plane';
+    const hint = 'this program sets the label and the taint itself, based on control_plane and taint_control_plane';
     const finding = { code: 'managed-field', want: `no ${MASTER} here`, hint };
     return [
       ...(MASTER in labels ? [problemAt([...steps, 'labels', MASTER], labels[MASTER], finding)] : []),
@@ -124,13 +130,13 @@ function namesMaster(pool: Pool | undefined): boolean {
   return pool !== undefined && (MASTER in pool.labels || pool.taints.some(({ key }) => key === MASTER));
 }
 
-/** With fewer hours than these, certificates expire when the manager is down for a night or a weekend. */
+/** If these settings are any lower, certificates can expire while the manager is down for a night or a weekend. */
 const shortHours = { lifetime_hours: 24, renew_before_hours: 8 };
 
-function hastyCertificates({ certificates }: Declaration): Problem[] {
+function shortLivedCertificates({ certificates }: Declaration): Problem[] {
   return (['lifetime_hours', 'renew_before_hours'] as const).flatMap((field) => {
     if (certificates[field] >= shortHours[field]) return [];
-    const hint = `an outage of the manager may last longer than this: certificates would expire before they are renewed`;
+    const hint = `if the manager is down for longer than this many hours, certificates expire before they are renewed`;
     const finding = { code: 'short-lifetime', want: `at least ${shortHours[field]}, except in tests`, hint };
     return [problemAt(['certificates', field], certificates[field], finding)];
   });
@@ -140,17 +146,20 @@ function retiredAddons({ addons }: Declaration): Problem[] {
   const finding = {
     code: 'retired-addon',
     want: 'an ingress controller that is maintained, such as contour',
-    hint: 'its project has ended and no longer fixes vulnerabilities: move your Ingress objects to another one',
+    hint: 'this add-on is no longer maintained and gets no security fixes: move your Ingress objects to another controller',
   };
   return addons.flatMap((addon, index) =>
     isRetiredAddon(addon) ? [problemAt(['addons', index, 'name'], addon.name, finding)] : [],
   );
 }
 
-/** Code of the warning about settings that need an inventory. Inventory templates don't get this warning. */
+/**
+ * Code of the warning about settings that need an inventory of machines. The warning is suppressed for an inventory's template, the
+ * declaration whose nodes are chosen from the inventory.
+ */
 export const needsInventory = 'needs-inventory';
 
-const unset = constraintsSchema.parse({});
+const defaultConstraints = constraintsSchema.parse({});
 
 /** Warns about settings that only have an effect if an inventory chooses the machines. */
 function settingsOfInventories({ control_plane_tolerations, sabakan, constraints }: Declaration): Problem[] {
@@ -164,11 +173,11 @@ function settingsOfInventories({ control_plane_tolerations, sabakan, constraints
     ...(['minimum_workers_rate', 'maximum_repair_queue_entries'] as const).map((field) => ({
       at: ['constraints', field],
       value: constraints[field],
-      isSet: constraints[field] !== unset[field],
+      isSet: constraints[field] !== defaultConstraints[field],
     })),
   ];
   const want = 'an inventory that chooses the machines (docs/inventory.md)';
-  const hint = 'without one, this field has no effect';
+  const hint = 'without an inventory, this field has no effect';
   return settings.flatMap(({ at, value, isSet }) =>
     isSet ? [problemAt(at, value, { code: needsInventory, want, hint })] : [],
   );

@@ -1,11 +1,14 @@
 import ipaddr from 'ipaddr.js';
 import type { Finding } from './problem.ts';
 
-/** What is wrong with an address that the worker calls: scheme, credentials, or a target on the worker's own machine. */
+/**
+ * Validates a URL that the Temporal worker calls. The URL must use http or https, must not contain credentials, and must not point to the
+ * worker's own machine.
+ */
 export function webhookFinding(text: string): Finding | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol))
-    return { code: 'invalid-url', want: 'an https:// address', hint: 'http:// is understood, too' };
+    return { code: 'invalid-url', want: 'an https:// address', hint: 'http:// is also accepted' };
   if (url.username !== '' || url.password !== '')
     return {
       code: 'secret-literal',
@@ -19,12 +22,12 @@ export function webhookFinding(text: string): Finding | undefined {
     ? {
         code: 'denied-target',
         want: 'a host other than the worker itself',
-        hint: 'denied target: loopback and link-local addresses',
+        hint: 'loopback and link-local addresses are not allowed',
       }
     : undefined;
 }
 
-/** What is wrong with an address that also has to be https, such as that of a notification webhook or of Vault. */
+/** Validates a URL like `webhookFinding`, and also requires https. Used for notification webhooks and for Vault. */
 export function encryptedFinding(text: string): Finding | undefined {
   return (
     webhookFinding(text) ??
@@ -33,7 +36,7 @@ export function encryptedFinding(text: string): Finding | undefined {
       : {
           code: 'invalid-url',
           want: 'an https:// address',
-          hint: 'http:// is allowed only for a webhook on the worker’s own machine, given by url_secret',
+          hint: 'http:// is allowed only for a webhook on the worker’s own machine whose address is set with url_secret',
         })
   );
 }

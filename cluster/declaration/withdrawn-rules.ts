@@ -8,14 +8,14 @@ import type { ConfigDocument } from './service-options.ts';
 import { nearest } from './suggestion.ts';
 import { minorsUpTo, parseVersion } from './versions.ts';
 
-/** The components that know Kubernetes' feature gates. */
+/** The components that accept Kubernetes feature gates. */
 const withFeatureGates = ['kube-api', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'kubelet'] as const;
 
 type KubernetesComponent = (typeof withFeatureGates)[number];
 
 type Settings = Partial<Record<KubernetesComponent, { extra_args: string[]; config?: ConfigDocument }>>;
 
-/** Flags, feature gates and admission plug-ins with which the declared Kubernetes version does not start (D-11). */
+/** Reports flags, feature gates and admission plug-ins that would prevent the declared Kubernetes version from starting (D-11). */
 export function withdrawnProblems({ fields: { kubernetes_version, options, pools = [] } }: Parts): Problem[] {
   const past = minorsUpTo<Minor>(minors, parseVersion(kubernetes_version ?? ''));
   const places: { steps: PathStep[]; settings: Settings }[] = [
@@ -41,12 +41,12 @@ export function withdrawnProblems({ fields: { kubernetes_version, options, pools
 }
 
 /**
- * The minors up to the declared one, the newest first. With this order, a feature gate that was locked and later removed is reported as
- * removed.
+ * The minor versions up to and including the declared version, newest first. With this order, a feature gate that was locked and later
+ * removed is reported as removed.
  */
-type Past = [name: string, minor: Minor][];
+type MinorsUpToDeclared = [name: string, minor: Minor][];
 
-function entryFindings(past: Past, component: KubernetesComponent, entry: string): Finding[] {
+function entryFindings(past: MinorsUpToDeclared, component: KubernetesComponent, entry: string): Finding[] {
   const flag = flagOf(entry);
   if (flag === undefined) return [];
   if (flag.name === 'feature-gates')
@@ -60,9 +60,10 @@ function entryFindings(past: Past, component: KubernetesComponent, entry: string
 }
 
 /**
- * Checks the admission plug-ins that a flag lists. The list is read as the API server reads it: comma-separated, maybe in double quotes.
+ * Checks the admission plug-ins that a flag lists. The list is parsed as the API server parses it: names are separated by commas, and may
+ * be in double quotes.
  */
-function pluginFindings([newest]: Past, flag: { name: string; value: string }): Finding[] {
+function pluginFindings([newest]: MinorsUpToDeclared, flag: { name: string; value: string }): Finding[] {
   if (newest === undefined) return [];
   const [minor, { admissionPlugins }] = newest;
   return (flag.value.match(/[^",]+/g) ?? []).flatMap((name): Finding[] => {
@@ -79,20 +80,20 @@ function pluginFindings([newest]: Past, flag: { name: string; value: string }): 
         {
           code: 'required-admission-plugin',
           want: `no ${name} here`,
-          hint: `every API server has ${name} on, and can’t start with a flag that turns it off`,
+          hint: `this program always enables ${name}: API servers would not start with a flag that also disables it`,
         },
       ];
     return [];
   });
 }
 
-/** `NodeSwap=false`, or `kube:NodeSwap=false`. */
+/** Parses one entry of --feature-gates, such as `NodeSwap=false` or `kube:NodeSwap=false`. */
 function gateOf(pair: string): { gate: string; on: boolean } {
   const [name = '', value = ''] = pair.split('=');
   return { gate: name.trim().replace(/^.*:/, ''), on: /^(true|t|1)$/i.test(value.trim()) };
 }
 
-function gateFinding(past: Past, { gate, on }: { gate: string; on: boolean }): Finding | undefined {
+function gateFinding(past: MinorsUpToDeclared, { gate, on }: { gate: string; on: boolean }): Finding | undefined {
   for (const [name, { withdrawn: { gates = [], lockedOn = [], lockedOff = [] } = {} }] of past) {
     if (gates.includes(gate))
       return refusal({ code: 'removed-feature-gate', setting: gate, why: `Kubernetes ${name} has removed ${gate}` });

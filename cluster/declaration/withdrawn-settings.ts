@@ -1,8 +1,8 @@
-/** Settings with which a component does not start any more, from some minor on. */
+/** The settings that a Kubernetes minor version removes or locks. From that version on, a component does not start with them. */
 export interface Withdrawn {
   /** Removed flags of kubelet, without dashes. */
   kubeletFlags: readonly string[];
-  /** Removed feature gates, whatever their value. */
+  /** Removed feature gates. Setting them to any value is an error. */
   gates: readonly string[];
   /** Feature gates that can’t be set to false any more. */
   lockedOn: readonly string[];

@@ -7,7 +7,10 @@ import { lineOf, yamlPathOf } from './yaml-structure.ts';
 const yes = /^(y|yes|on)$/i;
 const no = /^(n|no|off)$/i;
 
-/** CKE reads YAML 1.1, in which unquoted `yes` and `off` are booleans, and writes them into labels as "true" and "false". */
+/**
+ * Warns about unquoted words such as `yes` and `off`, which this program reads as strings. CKE uses YAML 1.1, so it reads these words as
+ * booleans and writes them into labels as "true" and "false".
+ */
 export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter): Problem[] {
   const found = new Map<string, Problem>();
   visit(document, {
@@ -16,15 +19,15 @@ export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter):
       if (read === undefined) return;
       const path = yamlPathOf([...ancestors, node]);
       const word = String(node.value);
-      // Reported once: a fleet may have the same label on hundreds of nodes.
-      const place = `${String(path.at(-1))} ${word}`;
-      if (found.has(place)) return;
-      found.set(place, {
+      // Report each pair of key and word only once, because hundreds of nodes may have the same label.
+      const keyAndWord = `${String(path.at(-1))} ${word}`;
+      if (found.has(keyAndWord)) return;
+      found.set(keyAndWord, {
         code: 'yaml-1-1',
         path: pointer(path),
         got: `${word} without quotes`,
         want: `"${read}" or "${word}", in quotes`,
-        hint: `CKE reads it as "${read}", this program as "${word}": write "${read}" to keep what a cluster of CKE has`,
+        hint: `CKE reads this value as "${read}", but this program reads "${word}": write "${read}" to keep the value that CKE used`,
         line: lineOf(lines, node),
       });
     },

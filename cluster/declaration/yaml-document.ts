@@ -8,8 +8,8 @@ import { booleansOfYaml11 } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
 
 /**
- * Size limit of a document. Compressed, a document of this size fits into a request to etcd (1.5 MiB). Parsing it blocks a worker for
- * seconds. Rule D-14.
+ * Size limit of a document (D-14). When compressed, a document of this size still fits into one etcd request (1.5 MiB). Parsing such a
+ * document already blocks a Temporal worker for seconds.
  */
 export const MAX_DOCUMENT_BYTES = 2 * 1024 * 1024;
 
@@ -19,7 +19,7 @@ export type YamlReading =
       value: Record<string, unknown>;
       text: string;
       lineOf: (steps: readonly PathStep[]) => number | undefined;
-      /** Warnings about texts that other YAML readers understand differently. */
+      /** Warnings about values that other YAML parsers interpret differently. */
       warnings: () => Problem[];
     }
   | { outcome: 'refused'; problems: Problem[] };
@@ -33,7 +33,7 @@ export function readYaml(source: string | Uint8Array): YamlReading {
   if (typeof decoded !== 'string') return refused(decoded);
   if (decoded.trim() === '') return refused(empty);
   const lines = new LineCounter();
-  const documents = composed(decoded, lines);
+  const documents = parseDocuments(decoded, lines);
   if (documents === 'too deep') return refused(tooDeep);
   const [document, second] = documents;
   if (document === undefined) return refused(empty);
@@ -42,14 +42,14 @@ export function readYaml(source: string | Uint8Array): YamlReading {
   const syntax = syntaxProblems(document, lines, decoded);
   // An invisible character causes errors in the lines below it, too. So syntax errors are only reported for the lines above the first
   // invisible character.
-  const unseen = syntax.length === 0 ? [] : invisibleCharacters(decoded);
-  const told = syntax.filter(({ line = 0 }) => line < (unseen[0]?.line ?? Infinity));
-  const problems = [...unseen, ...told, ...structureProblems(document, lines)];
+  const invisible = syntax.length === 0 ? [] : invisibleCharacters(decoded);
+  const reportedSyntax = syntax.filter(({ line = 0 }) => line < (invisible[0]?.line ?? Infinity));
+  const problems = [...invisible, ...reportedSyntax, ...structureProblems(document, lines)];
   return problems.length > 0 ? { outcome: 'refused', problems } : plainValue(document, { text: decoded, lines });
 }
 
 /** Parses the YAML documents of a text. The parser is recursive, so extremely deep nesting makes it throw a RangeError. */
-function composed(text: string, lineCounter: LineCounter): Document.Parsed[] | 'too deep' {
+function parseDocuments(text: string, lineCounter: LineCounter): Document.Parsed[] | 'too deep' {
   const options = { uniqueKeys: false, merge: true, prettyErrors: false, logLevel: 'silent', lineCounter } as const;
   try {
     return [...parseAllDocuments(text, options)];
@@ -73,7 +73,7 @@ function plainValue(document: Document.Parsed, { text, lines }: { text: string; 
   return { outcome: 'read', value: { ...value }, text, lineOf, warnings: () => booleansOfYaml11(document, lines) };
 }
 
-/** The line of the key or list entry at these steps, or of the nearest enclosing one that is in the file. */
+/** The line of the key or list entry at a path. If the file does not contain that path, the line of its nearest ancestor is returned. */
 function lineAt(document: Document.Parsed, lines: LineCounter, steps: readonly PathStep[]): number | undefined {
   for (let length = steps.length; length > 0; length--) {
     const around: unknown = length === 1 ? document.contents : document.getIn(steps.slice(0, length - 1), true);
@@ -132,11 +132,12 @@ function syntaxProblems(document: Document.Parsed, lines: LineCounter, text: str
 
 /** `around` holds the line of the error and its neighbours. */
 function syntaxHint(code: string, around: readonly string[]): string {
-  if (around.some((line) => line.startsWith('```'))) return 'remove the lines that begin with ```: they are Markdown’s';
+  if (around.some((line) => line.startsWith('```')))
+    return 'remove the lines that begin with ```: they are Markdown, not YAML';
   if (code === 'TAB_AS_INDENT' || around.some((line) => /^ *\t/.test(line))) return 'indent with spaces, not with tabs';
   if (code === 'BAD_INDENT') return 'indent the entries of one mapping or list by the same number of spaces';
   if (code === 'MISSING_CHAR') return 'close the quote or the bracket, or put a space after the colon';
-  return 'look at this line and the one before it: indentation, colons, quotes';
+  return 'check the indentation, colons and quotes in this line and the previous line';
 }
 
 const refused = (problem: Problem): YamlReading => ({ outcome: 'refused', problems: [problem] });
@@ -146,7 +147,7 @@ const empty: Problem = {
   path: '',
   got: 'an empty document',
   want: 'a mapping with name, nodes and service_subnet',
-  hint: 'the declaration is empty: cke-client new writes a first one',
+  hint: 'the declaration is empty: create a declaration with cke-client new',
 };
 
 const severalDocuments = (line: number): Problem => ({
@@ -154,7 +155,7 @@ const severalDocuments = (line: number): Problem => ({
   path: '',
   got: `a second document at line ${line}`,
   want: 'exactly one document',
-  hint: 'one file declares one cluster: keep the other documents in files of their own',
+  hint: 'one file declares one cluster: move the other documents to separate files',
   line,
 });
 
@@ -179,5 +180,5 @@ const notUtf8 = (offset: number): Problem => ({
   path: '',
   got: `a byte that is not UTF-8 at byte ${offset}`,
   want: 'UTF-8 text',
-  hint: 'save the file as UTF-8 without other encodings in it',
+  hint: 'save the whole file as UTF-8',
 });

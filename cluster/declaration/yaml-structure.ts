@@ -9,7 +9,7 @@ const MAX_EXPANSION = 10;
 const HARMLESS_NODES = 1000;
 const forbiddenKeys = new Set(['__proto__', 'constructor', 'prototype']);
 
-/** Reports ambiguous or hostile constructs in a document's YAML tree. */
+/** Reports ambiguous or malicious constructs in a document's YAML tree. */
 export function structureProblems(document: Document.Parsed, lines: LineCounter): Problem[] {
   const problems: Problem[] = [];
   let deep = false;
@@ -41,7 +41,7 @@ interface Position {
   line: number;
 }
 
-/** YAML 1.1 reads 0600 as octal, YAML 1.2 as 600. Nobody can tell which is meant. */
+/** Whether a number has a leading zero. YAML 1.1 reads 0600 as octal and YAML 1.2 reads it as 600, so the author's intent is unknown. */
 function ambiguousNumber(source: string | undefined, type: string | undefined): boolean {
   return type === 'PLAIN' && source !== undefined && /^[-+]?0[0-9]+$/.test(source);
 }
@@ -84,7 +84,7 @@ function expansionProblems(document: Document.Parsed): Problem[] {
   return expanded > HARMLESS_NODES && expanded > MAX_EXPANSION * literal ? [aliasBomb(literal, expanded)] : [];
 }
 
-/** Steps from the root to the last of these nodes, each of which contains the next. */
+/** The path (keys and indexes) of the last node in `nodes`. The list starts at the root, and each node contains the next. */
 export function yamlPathOf(nodes: readonly unknown[]): PathStep[] {
   const steps: PathStep[] = [];
   nodes.forEach((node, index) => {
@@ -114,7 +114,7 @@ export const tooDeep: Problem = {
   path: '',
   got: `more than ${MAX_DEPTH} levels`,
   want: `at most ${MAX_DEPTH} levels of nesting`,
-  hint: 'nesting limit: nothing in a declaration is nested that deeply, look for unclosed brackets',
+  hint: 'no valid declaration reaches the nesting limit: look for unclosed brackets',
 };
 
 const tagged = ({ path, line }: Position): Problem => ({
@@ -140,15 +140,15 @@ const leadingZero = ({ path, line }: Position, source: string): Problem => ({
   path: pointer(path),
   got: printable(source, 80),
   want: 'a number without a leading zero, or a quoted text',
-  hint: 'a leading zero means octal to some readers of YAML and decimal to others',
+  hint: 'a leading zero means octal to some YAML parsers and decimal to others',
   line,
 });
 
 const complexKey = ({ path, line }: Position): Problem => ({
   code: 'key-not-text',
   path: pointer(path),
-  got: `a key that is no text at line ${line}`,
-  want: 'text as key',
+  got: `a key that is not a string at line ${line}`,
+  want: 'a string as the key',
   hint: 'a mapping, a list or an alias cannot be a field name',
   line,
 });
@@ -158,7 +158,7 @@ const forbiddenKey = ({ path, line }: Position): Problem => ({
   path: pointer(path),
   got: String(path.at(-1)),
   want: 'the name of a field',
-  hint: 'forbidden key: this name has a meaning of its own in programs',
+  hint: 'this name is reserved in JavaScript and cannot be used as a key',
   line,
 });
 
@@ -174,7 +174,7 @@ const duplicateKey = ({ path, line }: Position, first: number): Problem => ({
 const aliasBomb = (literal: number, expanded: number): Problem => ({
   code: 'alias-expansion',
   path: '',
-  got: Number.isFinite(expanded) ? `${literal} nodes that expand to ${expanded}` : 'an alias that contains itself',
-  want: `aliases that expand the document at most ${MAX_EXPANSION} times`,
-  hint: 'alias expansion limit: write the repeated parts out',
+  got: Number.isFinite(expanded) ? `${literal} YAML nodes that expand to ${expanded}` : 'an alias that contains itself',
+  want: `aliases that expand the document to at most ${MAX_EXPANSION} times its size`,
+  hint: 'alias expansion limit exceeded: write out the repeated parts instead of using aliases',
 });

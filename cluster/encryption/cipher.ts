@@ -1,6 +1,6 @@
 import { hasText, kmsVersionsOf } from './kms-value.ts';
 
-/** How a cluster's Secrets can be kept in etcd; `none` leaves them unencrypted. */
+/** The providers that can encrypt a cluster's Secrets in etcd; `none` leaves them unencrypted. */
 export const encryptionProviders = ['secretbox', 'aescbc', 'kms', 'none'] as const;
 
 export type EncryptionProvider = (typeof encryptionProviders)[number];
@@ -11,9 +11,10 @@ export type KeyedProvider = Exclude<EncryptionProvider, 'none'>;
 export type LocalProvider = Exclude<KeyedProvider, 'kms'>;
 
 /**
- * How API servers encrypt or decrypt Secrets: a provider with the name of a key in Vault, or no encryption. A cipher never contains the
- * key itself, because ciphers are written into labels, records and payloads. With `kms`, records name a version of the transit key
- * (`kms v3`); API servers are only given the plugin (`kms vault`), which reports the version to them.
+ * How API servers encrypt or decrypt Secrets: either a provider with the name of a key in Vault, or `identity` for no encryption. A
+ * cipher never contains the key itself, because ciphers are written into container labels, stored records and Temporal payloads.
+ * A `kms` cipher has two forms. Stored records name a version of Vault's transit key (`kms v3`). An API server's configuration names only
+ * the plugin (`kms vault`), and the plugin reports the key version to the API server.
  */
 export type Cipher = 'identity' | `${KeyedProvider} ${string}`;
 
@@ -25,7 +26,7 @@ export function splitCipher(cipher: Cipher): SplitCipher {
   return { provider: cipher.slice(0, space) as KeyedProvider, key: cipher.slice(space + 1) };
 }
 
-/** The declared provider of a cipher. */
+/** The provider of a cipher, under the name that a declaration uses: `identity` becomes `none`. */
 export function providerOf(cipher: Cipher): EncryptionProvider {
   const { provider } = splitCipher(cipher);
   return provider === 'identity' ? 'none' : provider;
@@ -64,8 +65,9 @@ export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
 }
 
 /**
- * A value holds two key versions, and both must equal the cipher's version. If another version wrapped the data key, the value becomes
- * unreadable when that version is dropped. If the key id names another version, the value counts as outdated for ever.
+ * A KMS value refers to two key versions: the version in its key id, and the version that wrapped its data key. Both must equal the
+ * cipher's version. If another version wrapped the data key, the value becomes unreadable when that version is dropped. If the key id
+ * names another version, the value counts as outdated for ever.
  */
 function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);
@@ -74,8 +76,8 @@ function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
 }
 
 /**
- * Whether a value names this key version although an older version wrapped its data key, because the key was rotated in between. The API
- * server considers such a value current, and would not rewrite it.
+ * Whether a value's key id names the cipher's key version, although an older version wrapped the value's data key. This happens if the
+ * transit key is rotated just after the data key is wrapped. The API server considers such a value current, and would not rewrite it.
  */
 export function isTorn(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);

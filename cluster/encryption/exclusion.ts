@@ -11,39 +11,41 @@ interface ExclusionFacts {
 }
 
 /**
- * Approval requests to continue a key change without API servers that can't be observed, one request per node. From the stage `rewriting`
- * on, before the old key is dropped, the change waits for every declared control plane, even if its exclusion was approved.
+ * Builds one approval request for each node whose API server can't be observed. An approval excludes the node: the key change continues
+ * without waiting for it. Declared control planes can't be excluded in the stages `rewriting` and `dropping`, so the old key is never
+ * dropped without them, even if their exclusion was approved earlier.
  */
-export function exclusionQuestions(looked: ExclusionFacts): PendingApproval[] {
-  const { encryption } = looked.observation.records;
+export function exclusionQuestions(facts: ExclusionFacts): PendingApproval[] {
+  const { encryption } = facts.observation.records;
   const change = encryption?.change;
   if (encryption === undefined || change === undefined) return [];
-  return [...(waitsForAll(change) ? [] : hiddenControlPlanes(looked)), ...hiddenDepartures(looked)].map((node) =>
-    question(looked, { record: encryption, change, node }),
-  );
+  return [
+    ...(waitsForAll(change) ? [] : unobservedControlPlanes(facts)),
+    ...unobservedDepartingControlPlanes(facts),
+  ].map((node) => question(facts, { record: encryption, change, node }));
 }
 
-/** Nodes that the present stage does not wait for, because a person has approved their exclusion. */
-export function excludedNodes(looked: ExclusionFacts): string[] {
-  const allowed = exclusionQuestions(looked).filter(
-    ({ fingerprint }) => looked.approvals.stateOf(fingerprint).state === 'approved',
+/** Nodes that the current stage does not wait for, because a person has approved their exclusion. */
+export function excludedNodes(facts: ExclusionFacts): string[] {
+  const allowed = exclusionQuestions(facts).filter(
+    ({ fingerprint }) => facts.approvals.stateOf(fingerprint).state === 'approved',
   );
   return allowed.flatMap(({ nodes }) => nodes);
 }
 
 /**
- * Whether the stage must wait for every control plane. After these stages, an API server that only knows the old key can't read or write
- * Secrets any more.
+ * Whether the stage must wait for every control plane. After `rewriting` and `dropping`, an API server that has only the old key can no
+ * longer read or write Secrets.
  */
 const waitsForAll = ({ stage }: KeyChange): boolean => stage === 'rewriting' || stage === 'dropping';
 
-function hiddenControlPlanes({ declaration, observation }: ExclusionFacts): string[] {
+function unobservedControlPlanes({ declaration, observation }: ExclusionFacts): string[] {
   return controlPlanes(declaration)
     .map(({ name }) => name)
     .filter((name) => observation.nodes[name]?.state !== 'observed');
 }
 
-function hiddenDepartures({ observation: { departing = {} } }: ExclusionFacts): string[] {
+function unobservedDepartingControlPlanes({ observation: { departing = {} } }: ExclusionFacts): string[] {
   return Object.entries(departing).flatMap(([name, { node, seen }]) =>
     node.control_plane && seen.state !== 'observed' ? [name] : [],
   );
@@ -58,8 +60,11 @@ interface Exclusion {
 function question({ approvals }: ExclusionFacts, { record, change, node }: Exclusion): PendingApproval {
   const from = sayCipher(record.settled[0] ?? 'identity');
   const subject = { kind: exclusionKind, target: node, from, to: sayCipher(change.to) };
-  const asked = { ...subject, revision: approvals.revision };
-  const because = `${node} can't be observed: should its API server come back, it can't read what is written with ${sayCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }))} until it is replaced`;
-  const fingerprint = approvals.fingerprintOf(asked);
-  return { ...asked, fingerprint, risk: 'outage', because, nodes: [node], askedBy: change.by };
+  const request = { ...subject, revision: approvals.revision };
+  const newCipher = sayCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }));
+  const because =
+    `${node} can't be observed: if its API server comes back, ` +
+    `that server must be replaced before it can read Secrets written with ${newCipher}`;
+  const fingerprint = approvals.fingerprintOf(request);
+  return { ...request, fingerprint, risk: 'outage', because, nodes: [node], askedBy: change.by };
 }

@@ -1,9 +1,12 @@
 import { kmsServerCipher, kmsVersion, type Cipher } from './cipher.ts';
 
 /**
- * The stages of a change of the key, or provider, for Secrets (C-05). Each begins only when the previous stage is complete everywhere.
- * `adding`: all API servers can read with the new key. `leading`: they write with the new key. `rewriting`: every stored Secret is
- * rewritten. `dropping`: the API servers drop the old key.
+ * The stages of changing the key or provider that encrypts Secrets (C-05). A stage begins only when the previous stage is complete on all
+ * API servers.
+ * - `adding`: all API servers get the new key for reading.
+ * - `leading`: the API servers write with the new key.
+ * - `rewriting`: every stored Secret is rewritten.
+ * - `dropping`: the API servers drop the old key.
  */
 export const keyChangeStages = ['adding', 'leading', 'rewriting', 'dropping'] as const;
 
@@ -15,13 +18,13 @@ export interface KeyChange {
   /** Who requested the change, and when (RFC 3339). */
   by: string;
   since: string;
-  /** How many Secrets are written with the new key (`done`), out of all Secrets (`of`); absent until they are counted. */
+  /** `done` counts the Secrets that are encrypted with the new key, and `of` counts all Secrets. Absent until the first count. */
   progress?: { done: number; of: number };
 }
 
 /** How API servers encrypt Secrets: names of keys, and the stage of a change. The keys themselves are in Vault. */
 export interface EncryptionRecord {
-  /** Number in the name of the last key; names are never reused. */
+  /** The number in the name of the newest key, such as 2 for `key-2`. Key names are never reused. */
   generation: number;
   /** The ciphers in use while no change is under way. The first one encrypts. */
   settled: Cipher[];
@@ -29,12 +32,12 @@ export interface EncryptionRecord {
 }
 
 /**
- * The ciphers that every API server should have now; the first one encrypts. Servers in neighbouring stages can read each other's Secrets
- * (C-05). Unencrypted Secrets are always readable, so `identity` is appended if it is missing. With `kms` a new key version changes
- * nothing in an API server's configuration.
+ * The ciphers that every API server should have now. The first cipher encrypts. API servers in consecutive stages can read each other's
+ * Secrets (C-05). `identity` is appended if it is missing, so that unencrypted Secrets are always readable. With `kms`, a new key version
+ * does not change an API server's configuration.
  */
 export function ciphersOf(record: EncryptionRecord): Cipher[] {
-  return readingClear(wanted(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)));
+  return withIdentity(wanted(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)));
 }
 
 const wanted = ({ settled, change }: EncryptionRecord): Cipher[] =>
@@ -52,10 +55,10 @@ function ciphersOfStage(settled: Cipher[], { stage, to }: KeyChange): Cipher[] {
   }
 }
 
-const readingClear = (ciphers: Cipher[]): Cipher[] =>
+const withIdentity = (ciphers: Cipher[]): Cipher[] =>
   ciphers.includes('identity') ? [...new Set(ciphers)] : [...new Set(ciphers), 'identity'];
 
-/** The cipher that encrypts Secrets once all API servers follow the record. */
+/** The cipher that encrypts Secrets once all API servers are configured according to the record. */
 export function writingCipher(record: EncryptionRecord): Cipher {
   return wanted(record)[0] ?? 'identity';
 }
@@ -102,10 +105,10 @@ export function describeChange({ settled }: EncryptionRecord, { to }: KeyChange)
 
 export const sayCipher = (cipher: Cipher): string => (cipher === 'identity' ? 'in clear' : cipher);
 
-/** What happens in a stage, in words. */
+/** Describes each stage for operators. */
 export const stageText: Record<KeyChangeStage, string> = {
-  adding: 'API servers learn to read with the new key',
+  adding: 'API servers get the new key for reading',
   leading: 'API servers write with the new key',
   rewriting: 'every Secret is rewritten',
-  dropping: 'API servers forget the old key',
+  dropping: 'API servers drop the old key',
 };

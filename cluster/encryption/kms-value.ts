@@ -2,15 +2,16 @@ import { readFields, type Field } from './protobuf.ts';
 
 /** The two versions of Vault's transit key that an encrypted value in etcd refers to. */
 export interface KmsVersions {
-  /** The version in the key id. It was the newest version right after the data key was wrapped. */
+  /** The version in the key id. This is the version that was newest just after the data key was wrapped. */
   named: number;
   /** The version that wrapped the data key, read from the wrapped key itself. */
   wrappedBy: number;
 }
 
 /**
- * The key versions of a value in etcd; undefined when vault-kms did not write it, or when it can't be parsed. A value of KMS v2 is a prefix
- * and an EncryptedObject: first the encrypted data, then the key id and the wrapped data key.
+ * Reads the key versions of a value in etcd. Returns undefined if the vault-kms plugin did not write the value, or if the value can't be
+ * parsed. A KMS v2 value consists of a prefix and a protobuf message, EncryptedObject. The message holds the encrypted data, the key id
+ * and the wrapped data key, in this order.
  */
 export function kmsVersionsOf(value: Uint8Array, plugin: string): KmsVersions | undefined {
   const prefix = `k8s:enc:kms:v2:${plugin}:`;
@@ -29,11 +30,11 @@ export function hasText(bytes: Uint8Array, text: string): boolean {
 
 interface EncryptedObject {
   keyId: string;
-  /** The data key (or its seed) as Vault has wrapped it. */
+  /** The data key (or its seed), wrapped by Vault. */
   wrappedKey: string;
 }
 
-/** Numbers of fields in k8s.io/kms, message EncryptedObject. */
+/** Field numbers of the protobuf message EncryptedObject in k8s.io/kms. */
 const [keyIdField, wrappedKeyField] = [2, 3];
 
 function readEncryptedObject(bytes: Uint8Array): EncryptedObject | undefined {

@@ -1,4 +1,4 @@
-/** A field of a protobuf message: a number for a varint, bytes for every other type. */
+/** A field of a protobuf message. Its value is a bigint for a varint, and bytes for every other wire type. */
 export interface Field {
   number: number;
   value: Uint8Array | bigint;

@@ -13,12 +13,12 @@ interface ServingInput {
   without: readonly string[];
 }
 
-/** Whether every API server that may write to etcd has exactly these ciphers. */
+/** `complete` if every API server that may write to etcd has exactly the wanted ciphers; otherwise `open`, with the reason. */
 export type Serving = { state: 'complete' } | { state: 'open'; because: string };
 
 /**
- * C-05, A-05: a stage is complete when every control plane was observed with the right ciphers, and no API server runs anywhere else. A
- * control plane that can't be observed keeps the stage open.
+ * Checks whether a stage of a key change is complete (C-05, A-05). Every control plane must have a healthy API server with the wanted
+ * ciphers, and no other node may have an API server. A control plane that can't be observed keeps the stage incomplete.
  */
 export function allServeWith({ declaration, observation, ciphers, without }: ServingInput): Serving {
   const declared = controlPlaneNames(declaration);
@@ -46,9 +46,9 @@ function whyNotServing({ nodes }: Observation, node: string, wanted: string): Re
   if (seen?.state !== 'observed') return { node, because: `${node} can't be observed` };
   const container = seen.containers['kube-apiserver'];
   if (container === undefined) return { node, because: `there is no API server on ${node} yet` };
-  if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} is replaced` };
+  if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };
   if (container.state === 'running' && container.health.state === 'healthy') return undefined;
-  return { node, because: `the API server on ${node} does not serve yet` };
+  return { node, because: `the API server on ${node} is not healthy yet` };
 }
 
 /**
@@ -73,7 +73,8 @@ function formerRole({ records: { etcd } }: Observation, node: string): 'control 
 }
 
 /**
- * The ciphers in a container's label, joined; undefined if the container was created by a release that did not put ciphers into the label.
+ * The ciphers in a container's label, joined by commas. Returns undefined if the container was created by an older release that did not
+ * put ciphers into the label.
  */
 export function givenCiphers({ spec }: Pick<ContainerObservation, 'spec'>): string | undefined {
   const file = parseSpec(spec ?? '')?.files.find(({ content }) => content === 'encryption-configuration');

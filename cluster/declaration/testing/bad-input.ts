@@ -4,12 +4,12 @@ import { refused } from './minimal.ts';
 export interface BadInput {
   /** The number of the case, for the name of its test. */
   number: string;
-  /** The operator's words. */
+  /** Describes the mistake as an operator would. The description becomes part of the test's name. */
   words: string;
   source: string | Uint8Array;
   code: string;
   path?: string;
-  /** Must match got, want and hint, joined in this order. */
+  /** A pattern that must match the problem's `got`, `want` and `hint`, joined by spaces in this order. */
   says?: RegExp;
 }
 
@@ -18,8 +18,8 @@ export function bad(number: string, words: string, rest: Omit<BadInput, 'number'
 }
 
 /**
- * One test per bad input: it is refused with this code at this path, with a text that matches `says`, and no part of any problem is too
- * long or empty.
+ * Defines one test per bad input. The test expects a problem with the given code and path, whose text matches `says`. It also checks that
+ * no problem has an overlong `got`, or an empty `want` or `hint`.
  */
 export function judge(cases: BadInput[]): void {
   test.each(cases)('$number: $words', ({ source, code, path, says }) => {

@@ -2,7 +2,9 @@ import type { Declaration } from '../declaration.ts';
 import { parseDeclaration } from '../parse.ts';
 import type { Problem } from '../problem.ts';
 
-/** A small valid document, in which these lines replace the fields of the same name. */
+/**
+ * Builds a small valid document. Each entry of `fields` is YAML text that replaces the default field of the same name, or adds a field.
+ */
 export function document(fields: Record<string, string> = {}): string {
   const base: Record<string, string> = {
     name: 'name: demo',
@@ -13,30 +15,30 @@ export function document(fields: Record<string, string> = {}): string {
   return `${Object.values({ ...base, ...fields }).join('\n')}\n`;
 }
 
-/** The nodes of a document in flow style, one text per node. */
+/** Builds the `nodes` field in YAML flow style. Each entry holds the fields of one node. */
 export function nodes(...entries: string[]): { nodes: string } {
   return { nodes: `nodes:\n${entries.map((entry) => `  - {${entry}}`).join('\n')}` };
 }
 
-/** One control plane, and a worker with exactly these fields. */
+/** Builds a `nodes` field with one control plane, and one worker that has exactly the given fields. */
 export function worker(fields: string): { nodes: string } {
   return nodes('address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true', fields);
 }
 
-/** Some control planes and some workers. */
+/** Builds a `nodes` field with the given numbers of control planes and workers. */
 export function fleet(controlPlanes: number, workers = 0): { nodes: string } {
   const line = (index: number) =>
     `address: 10.0.0.${index + 1}, user: cke${index < controlPlanes ? ', control_plane: true' : ''}`;
   return nodes(...Array.from({ length: controlPlanes + workers }, (_, index) => line(index)));
 }
 
-/** The provider `kms`: Vault wraps the data keys of Secrets. */
+/** Selects the encryption provider `kms`, with which Vault wraps the data keys of Secrets. */
 export const withKms = {
   secrets_encryption:
     'secrets_encryption: {provider: kms, vault: {address: "https://10.0.0.5:8200", ca: "-----BEGIN CERTIFICATE-----\\nMIIB\\n-----END CERTIFICATE-----"}}',
 };
 
-/** Options of one component. */
+/** Builds an `options` field with the settings of one component. */
 export function options(component: string, fields: string): { options: string } {
   return { options: `options:\n  ${component}: {${fields}}` };
 }
