@@ -1,18 +1,19 @@
 import { parseDocument } from 'yaml';
 import type { Finding } from './problem.ts';
 
-/** What is wrong with the text of an audit policy; an empty text means no policy, and is accepted. */
+/** Validates the text of an audit policy. An empty text means "no policy" and is accepted. */
 export function auditPolicyFinding(text: string): Finding | undefined {
   if (text === '') return undefined;
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
-  if (document.errors.length > 0) return invalid('it is not valid YAML');
+  if (document.errors.length > 0) return invalid('the policy is not valid YAML');
   const policy: unknown = document.toJS({ maxAliasCount: 100 });
-  if (typeof policy !== 'object' || policy === null || Array.isArray(policy)) return invalid('it is not a mapping');
+  if (typeof policy !== 'object' || policy === null || Array.isArray(policy))
+    return invalid('the policy is not a mapping');
   if (!('apiVersion' in policy) || policy.apiVersion !== 'audit.k8s.io/v1')
     return invalid('apiVersion is not audit.k8s.io/v1');
   if (!('kind' in policy) || policy.kind !== 'Policy') return invalid('kind is not Policy');
   if (!('rules' in policy) || !Array.isArray(policy.rules) || policy.rules.length === 0)
-    return invalid('it has no rules');
+    return invalid('the policy has no rules');
   return undefined;
 }
 

@@ -21,7 +21,9 @@ export function judgeChange(accepted: Declaration, wished: Declaration): Problem
   ];
 }
 
-/** A node with another address is another machine, and needs a new name (W-04, I-12). */
+/**
+ * Refuses to change only the name or only the address of a node. A new address means a new machine, which needs a new name (W-04, I-12).
+ */
 function identityProblems(accepted: Declaration, wished: Declaration): Problem[] {
   return wished.nodes.flatMap(({ name, address }, index) => {
     const before = [nodeNamed(accepted, name), nodeAt(accepted, address)].find(
@@ -33,26 +35,29 @@ function identityProblems(accepted: Declaration, wished: Declaration): Problem[]
     const finding = {
       code: 'node-identity',
       want: moved ? before.address : before.name,
-      hint: `${what}: certificates, etcd members and Node objects contain both name and address; take the node out first, and add it with a new ${moved ? 'name' : 'hostname'} when it is gone`,
+      hint: `${what}: certificates, etcd members and Node objects contain both name and address; remove the node from the declaration, wait until it has left the cluster, then add it with a new ${moved ? 'name' : 'hostname'}`,
     };
     return [problemAt(['nodes', index, moved ? 'address' : 'hostname'], moved ? address : name, finding)];
   });
 }
 
-/** Code of the downgrade problem. The problem is dropped if nothing has run the newer version yet. */
+/** Problem code for a downgrade. `cluster/decide/upgrade-rules.ts` drops the problem if the running cluster can still be downgraded. */
 export const downgradeCode = 'downgrade';
 
-/** Code of the skipped-minor problem. The problem is dropped if the running cluster is newer than the accepted declaration. */
+/**
+ * Problem code for an upgrade that skips a minor version. `cluster/decide/upgrade-rules.ts` drops the problem if the running cluster is
+ * newer than the accepted declaration, so that no minor version is really skipped.
+ */
 export const skippedCode = 'minor-skipped';
 
-interface Immutable {
+interface ImmutableField {
   steps: PathStep[];
   value: (declaration: Declaration) => string | number | undefined;
   why: string;
 }
 
-const immutable: Immutable[] = [
-  { steps: ['name'], value: ({ name }) => name, why: 'certificates, secrets and records are kept under it' },
+const immutable: ImmutableField[] = [
+  { steps: ['name'], value: ({ name }) => name, why: 'certificates, secrets and records are stored under this name' },
   {
     steps: ['service_subnet'],
     value: ({ service_subnet }) => service_subnet,
@@ -61,12 +66,12 @@ const immutable: Immutable[] = [
   {
     steps: ['cluster_dns_address'],
     value: ({ cluster_dns_address }) => cluster_dns_address,
-    why: 'running pods have it in their resolv.conf',
+    why: 'running pods have this address in their resolv.conf',
   },
   {
     steps: ['options', 'kubelet', 'config', 'clusterDomain'],
     value: clusterDomain,
-    why: 'service account tokens and running pods carry it',
+    why: 'service account tokens and running pods contain this domain',
   },
   {
     steps: ['options', 'etcd', 'volume_name'],
@@ -89,7 +94,7 @@ function immutableProblems(accepted: Declaration, wished: Declaration): Problem[
 }
 
 /** A pod subnet may be added to a cluster without one, but never changed. */
-function podSubnetRules({ pod_subnet }: Declaration): Immutable[] {
+function podSubnetRules({ pod_subnet }: Declaration): ImmutableField[] {
   if (pod_subnet === undefined) return [];
   const why = 'nodes and running pods keep their addresses';
   return [
@@ -102,11 +107,11 @@ interface VersionChange {
   steps: PathStep[];
   from: string;
   to: string;
-  /** Why a downgrade is not possible, or not yet. */
+  /** Explains why a downgrade is refused. */
   noWayBack: string;
 }
 
-/** Kubernetes and etcd go up one minor at a time, and never down (D-09, S-03, S-04, S-05). */
+/** Kubernetes and etcd are upgraded one minor version at a time, and are never downgraded (D-09, S-03, S-04, S-05). */
 function upgradeProblems(accepted: Declaration, wished: Declaration): Problem[] {
   return [
     {
@@ -119,22 +124,24 @@ function upgradeProblems(accepted: Declaration, wished: Declaration): Problem[] 
       steps: ['images', 'etcd'],
       from: tagOf(accepted.images.etcd),
       to: tagOf(wished.images.etcd),
-      noWayBack: etcdWayBack(accepted, wished),
+      noWayBack: etcdDowngradeHint(accepted, wished),
     },
   ].flatMap(versionProblem);
 }
 
 /**
- * The hint for an etcd downgrade. Each Kubernetes version comes with an etcd version. So an operator who reverts a Kubernetes upgrade that
- * never ran may downgrade etcd without noticing; the hint says how to keep the running etcd. In etcd 3.6 and later, members can convert
- * their data for the previous minor, if the downgrade is enabled before the first member is replaced (S-04).
+ * Returns the hint for a refused etcd downgrade. The default etcd version depends on the Kubernetes version. An operator who reverts a
+ * Kubernetes upgrade before it has started may therefore downgrade etcd by accident, so the hint explains how to keep the running etcd.
+ *
+ * For a downgrade by one minor version, the hint also gives the procedure. Since etcd 3.6, members can convert their data to the previous
+ * minor version, provided that the downgrade is enabled before the first member is replaced (S-04).
  */
-function etcdWayBack(accepted: Declaration, wished: Declaration): string {
+function etcdDowngradeHint(accepted: Declaration, wished: Declaration): string {
   const stay = `an older etcd may not read the data of a newer one. To keep the current version, declare images: {etcd: "${accepted.images.etcd}"}`;
   const [from, to] = [accepted, wished].map(({ images }) => versionOfImage(images.etcd));
   if (from === undefined || to === undefined || from.major !== to.major || from.minor !== to.minor + 1) return stay;
   const command = `etcdctl downgrade enable ${minorOf(to)}`;
-  return `${stay}. To go back: run ${command}, with the certificate of cke-client etcd root-cert, and apply again a minute later`;
+  return `${stay}. To downgrade, run ${command} (using the certificate from cke-client etcd root-cert), and apply again a minute later`;
 }
 
 function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[] {
@@ -155,29 +162,29 @@ function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[
 const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
 
 /**
- * A majority of the present control planes must stay (D-04), unless the declaration allows replacing them one after the other. In a
- * rolling replacement, only the rules for etcd membership protect the quorum.
+ * A majority of the current control planes must stay (D-04), unless the declaration sets `rolling_replace`. With that setting, the control
+ * planes are replaced one at a time, and only the rules for etcd membership protect the quorum.
  */
 export function majorityProblems(accepted: Declaration, wished: Declaration): Problem[] {
   if (wished.update_strategy.rolling_replace) return [];
   const before = controlPlanes(accepted);
   const after = new Set(controlPlanes(wished).map(({ address }) => address));
   const leaving = before.filter(({ address }) => !after.has(address)).map(({ name }) => name);
-  const otherwise = 'replace one control plane at a time and wait for converged in between';
+  const otherwise = 'replace one control plane at a time and let the cluster converge after each';
   return tooFewStayProblems({ present: before.length, what: 'control planes', leaving, otherwise });
 }
 
-interface Overlap {
-  /** Number of present control planes. */
+interface ControlPlaneChange {
+  /** Number of control planes before the change. */
   present: number;
   what: 'control planes' | 'members of etcd';
   leaving: string[];
-  /** What to do instead of allowing a rolling replacement. */
+  /** Advice for the operator, offered as the alternative to setting `rolling_replace`. */
   otherwise: string;
 }
 
-/** D-04: a majority of the present control planes has to stay. */
-export function tooFewStayProblems({ present, what, leaving, otherwise }: Overlap): Problem[] {
+/** Reports a problem if fewer than a majority of the current control planes would stay (D-04). */
+export function tooFewStayProblems({ present, what, leaving, otherwise }: ControlPlaneChange): Problem[] {
   const staying = present - leaving.length;
   const needed = quorum(present);
   if (staying >= needed) return [];
@@ -200,7 +207,7 @@ function nameProblems(accepted: Declaration, wished: Declaration): Problem[] {
   const finding = {
     code: 'name-in-use',
     want: 'a name that no other cluster has',
-    hint: `${accepted.name} runs on ${shown.join(', ')}${accepted.nodes.length > 3 ? ', …' : ''}, and not one of these machines is in this declaration: another cluster needs a name of its own; to move this one, replace its nodes a few at a time`,
+    hint: `${accepted.name} runs on ${shown.join(', ')}${accepted.nodes.length > 3 ? ', …' : ''}, but this declaration lists none of these machines. A new cluster needs a name of its own. To move the existing cluster, replace its nodes a few at a time`,
   };
   return [problemAt(['name'], wished.name, finding)];
 }

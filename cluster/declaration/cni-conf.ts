@@ -6,15 +6,17 @@ import type { CniConfFile } from './service-options.ts';
 export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
 
 /**
- * Why libcni would refuse the file: invalid JSON, an invalid name, or a missing plug-in type. A `.conflist` file holds a list of plug-ins,
- * any other file holds a single plug-in.
+ * Reports why libcni would refuse the file: invalid JSON, an invalid name, or a missing plug-in type. A `.conflist` file holds a list of
+ * plug-ins. Any other file holds a single plug-in.
  */
 export function cniConfFindings({ name, content }: CniConfFile): PlacedFinding[] {
   const parsed = parseJson(content);
-  if (parsed === undefined) return [found('it is not a JSON object')];
+  if (parsed === undefined) return [found('the content is not a JSON object')];
   const type = name.endsWith('.conflist') ? pluginListReason(parsed) : pluginReason(parsed);
   const reason =
-    typeof parsed['name'] === 'string' && /^[A-Za-z0-9][\w.-]*$/.test(parsed['name']) ? type : 'it has no usable name';
+    typeof parsed['name'] === 'string' && /^[A-Za-z0-9][\w.-]*$/.test(parsed['name'])
+      ? type
+      : 'the JSON has no valid name';
   return reason === undefined ? [] : [found(reason)];
 }
 
@@ -27,7 +29,7 @@ function pluginListReason({ plugins }: Record<string, unknown>): string | undefi
 
 function pluginReason({ type, plugins }: Record<string, unknown>): string | undefined {
   if (typeof type === 'string' && type !== '') return undefined;
-  return plugins === undefined ? 'it has no type' : 'a list of plugins belongs into a file named .conflist';
+  return plugins === undefined ? 'the JSON has no type' : 'a list of plugins needs a file name that ends in .conflist';
 }
 
 function parseJson(text: string): Record<string, unknown> | undefined {

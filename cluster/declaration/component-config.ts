@@ -48,7 +48,7 @@ function proxyModeFindings({ mode }: Config): PlacedFinding[] {
   if (mode === undefined || mode === '' || (typeof mode === 'string' && proxyModes.includes(mode))) return [];
   const hint =
     mode === 'userspace'
-      ? 'Kubernetes has removed userspace: nftables is the modern choice'
+      ? 'Kubernetes has removed the userspace mode: nftables is the modern choice'
       : 'nftables is the modern choice';
   return [{ at: ['mode'], finding: { code: 'invalid-proxy-mode', want: proxyModes.join(', '), hint } }];
 }

@@ -12,7 +12,7 @@ import { withdrawnProblems } from './withdrawn-rules.ts';
 export interface Parts {
   fields: Partial<DeclarationInput>;
   nodes: RawNode[];
-  /** Names of all pools, also of invalid ones. */
+  /** Names of all pools, including invalid pools. */
   poolNames: string[];
 }
 
@@ -26,7 +26,10 @@ export interface RawNode {
   controlPlane: boolean | 'unclear';
 }
 
-/** Rules between fields. They check the valid fields even if other fields are invalid, so that all problems are reported at once. */
+/**
+ * Checks the rules that involve several fields. The valid fields are checked even if other fields are invalid, so that all problems are
+ * reported at once.
+ */
 export function crossProblems(root: Record<string, unknown>): Problem[] {
   const parts = {
     fields: validFields(root),

@@ -5,8 +5,9 @@ import type { ApprovalPolicy } from './maintenance.ts';
 import type { DeclarationInput } from './schema.ts';
 
 /**
- * cluster.yaml, validated and normalised: every default is filled in, addresses and subnets are canonical. schema.ts describes the fields;
- * only those that differ from the schema's output are listed here. `parseDeclaration` creates it; workflow code may import this type.
+ * cluster.yaml, validated and normalised: every default is filled in, and addresses and subnets are canonical. `parseDeclaration` returns
+ * this type, and workflow code may import it. schema.ts describes all fields. This interface lists only the fields that differ from the
+ * schema's output.
  */
 export interface Declaration extends Omit<DeclarationInput, 'images' | 'approvals'> {
   nodes: NodeDeclaration[];
@@ -18,7 +19,10 @@ export interface Declaration extends Omit<DeclarationInput, 'images' | 'approval
   constraints: DeclarationInput['constraints'] & { control_plane_count: number };
   approvals: ApprovalPolicy;
   addons: Addon[];
-  /** Which CAs are trusted. Stored beside the text of the revision, not in the file; absent until a CA was rotated. */
+  /**
+   * The CAs that the cluster trusts. This field is not part of cluster.yaml: it is stored with each accepted revision of the file. It is
+   * absent until the first CA rotation.
+   */
   trust?: ClusterTrust;
 }
 

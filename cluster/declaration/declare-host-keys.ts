@@ -3,8 +3,8 @@ import { canonicalJson } from '../canonical.ts';
 import { openDeclaration } from './parse.ts';
 
 /**
- * Adds `ssh.host_key` to the nodes in `hostKeys`; the rest of the text stays as it is. Undefined when a node is written in a way that
- * leaves no place for the key, such as an alias.
+ * Adds `ssh.host_key` to the nodes in `hostKeys`, and leaves the rest of the text unchanged. Returns undefined if the key can't be
+ * inserted for a node, for example because the node is written as a YAML alias.
  */
 export function declareHostKeys(text: string, hostKeys: ReadonlyMap<string, string>): string | undefined {
   const nodes = parseDocument(text).get('nodes');
@@ -16,10 +16,10 @@ export function declareHostKeys(text: string, hostKeys: ReadonlyMap<string, stri
     return [isMap(ssh) ? additionTo(ssh, { entry, text }) : additionTo(node, { entry: `ssh: { ${entry} }`, text })];
   });
   const changed = additions.reduceRight((whole, { at, added }) => whole.slice(0, at) + added + whole.slice(at), text);
-  return saysTheSame({ text, changed, hostKeys }) ? changed : undefined;
+  return addsOnlyHostKeys({ text, changed, hostKeys }) ? changed : undefined;
 }
 
-/** Inserts an entry into a mapping, after the last entry whose value certainly ends on its own line. */
+/** Returns the position and the text that add an entry to a mapping. The new entry follows the last entry with a scalar value. */
 function additionTo(map: YAMLMap, { entry, text }: { entry: string; text: string }): { at: number; added: string } {
   const last = map.items.findLast(({ value }) => isScalar(value));
   const [begin, end] = [last?.key, last?.value].map((part) => (isNode(part) ? part.range : undefined));
@@ -29,8 +29,8 @@ function additionTo(map: YAMLMap, { entry, text }: { entry: string; text: string
   return { at: end[1] + text.slice(end[1]).search(/\r?\n|$/u), added: `\n${indent}${entry}` };
 }
 
-/** Whether two texts declare the same except for these host keys. */
-function saysTheSame({
+/** Whether `changed` is the same declaration as `text`, with only `hostKeys` added. */
+function addsOnlyHostKeys({
   text,
   changed,
   hostKeys,

@@ -2,7 +2,10 @@ import { defaultsOf, firstDefaults } from './defaults.ts';
 import { flagOf } from './extra-args.ts';
 import { isMapping, type Mapping } from './mapping.ts';
 
-/** Sets `defaults` to the generation `inForce` if the document names no generation, and fills in that generation's default `options`. */
+/**
+ * Fills in the default `options`. The document's field `defaults` selects a generation, which is a numbered set of defaults. If that field
+ * is absent, it is set to `inForce`.
+ */
 export function withDefaults(document: Mapping, inForce = firstDefaults): Mapping {
   const generation = document['defaults'] ?? inForce;
   // Anything but a number is refused by the schema.
@@ -10,7 +13,7 @@ export function withDefaults(document: Mapping, inForce = firstDefaults): Mappin
   return { ...document, defaults: generation, options: completed(document['options'], options) };
 }
 
-/** The declared value, with defaults for the fields that it leaves out. */
+/** Returns the declared value, with defaults for its missing fields. */
 function completed(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined) return defaults;
   if (!isMapping(declared) || !isMapping(defaults)) return declared;
@@ -21,7 +24,7 @@ function completed(declared: unknown, defaults: unknown): unknown {
   return { ...declared, ...Object.fromEntries(fields) };
 }
 
-/** The file's entries come first, because problems refer to them by index. */
+/** Appends the default flags that are not declared. The declared flags come first, because reported problems refer to them by index. */
 function withFlags(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined || !Array.isArray(defaults)) return defaults;
   if (!Array.isArray(declared)) return declared;

@@ -1,13 +1,16 @@
 import type { Component } from '../components/component.ts';
 import type { ConfigDocument, KubeApiOptions, Options } from './service-options.ts';
 
-/** The defaults of a cluster. Everything that differs between generations of defaults is in `generations`. */
+/**
+ * One generation (a numbered set) of defaults. A cluster selects its generation with `defaults:` in cluster.yaml. Everything that differs
+ * between generations is in `generations`.
+ */
 export interface Defaults {
   /** Defaults for fields of `options`. Values in cluster.yaml take precedence. */
   options: { [Name in keyof Options]?: DefaultSettings };
-  /** Which of our files on a node are visible to a component's container. */
+  /** Whether a component's container sees the installed files of all components on the node, or only its own files. */
   visibleFiles: 'of all components' | 'of its own';
-  /** Linux capabilities of each component's container, which can't gain others. */
+  /** Linux capabilities of each component's container. A container with a list can't gain further capabilities. */
   capabilities: 'as Docker has them' | Record<Component, Capability[] | 'as Docker has them'>;
   /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;
@@ -18,7 +21,7 @@ export interface Defaults {
 /** The group that a ClusterRoleBinding of the same name binds to cluster-admin. */
 export const boundAdministrators = 'cke:administrators';
 
-/** Capabilities by Docker's names. */
+/** Linux capabilities, named as in Docker. */
 export type Capability = 'NET_BIND_SERVICE' | 'SETGID' | 'SETUID';
 
 /** Pod Security Standards by mode: violations are refused (`enforce`), logged (`audit`), or answered with a warning (`warn`). */
@@ -43,7 +46,7 @@ const aeadCipherSuites = [
 const tlsCipherSuites = `--tls-cipher-suites=${aeadCipherSuites.join(',')}`;
 const onLoopback = '--bind-address=127.0.0.1';
 
-/** Logs who requested what, without contents. Health checks and leases are left out, since they would fill the log. */
+/** Logs the metadata of requests, without bodies. Health checks and leases are left out, since they would fill the log. */
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
@@ -100,7 +103,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
       'etcd-rivers': ['SETGID', 'SETUID'],
       etcd: [],
       'vault-kms': [],
-      // The published binary has this file capability: the kernel refuses to execute it in a container that lacks the capability.
+      // The upstream binary has this file capability. The kernel refuses to execute the binary in a container that lacks the capability.
       'kube-apiserver': ['NET_BIND_SERVICE'],
       'kube-controller-manager': [],
       'kube-scheduler': [],
@@ -113,13 +116,13 @@ const generations: readonly [Defaults, ...Defaults[]] = [
   },
 ];
 
-/** The generation of defaults for clusters that were accepted before generations existed, and have none on record. */
+/** The generation for clusters that have no stored generation, because they were accepted before generations existed. */
 export const firstDefaults = 1;
 
 /** The newest generation: the highest value of `defaults:`, and the default for new clusters. */
 export const newestDefaults = generations.length;
 
-/** The defaults of a generation. A generation that this release does not know yet gets the newest known defaults. */
+/** Returns the defaults of a generation. If this release does not know the generation yet, returns the newest known defaults. */
 export function defaultsOf(generation: number): Defaults {
   return generations[generation - 1] ?? generations[generations.length - 1] ?? generations[0];
 }

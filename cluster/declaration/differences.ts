@@ -8,9 +8,9 @@ export interface Changes {
   removed: string[];
 }
 
-const LONGEST = 60;
+const MAX_VALUE_LENGTH = 60;
 
-/** What differs between two declarations, field by field; nodes and pools are compared by name. */
+/** Compares two declarations field by field. Nodes and pools are matched by name. */
 export function changesBetween(before: Declaration, after: Declaration): Changes {
   const [old, fresh] = [byName(before.nodes), byName(after.nodes)];
   const removed = Object.keys(old).filter((name) => !(name in fresh));
@@ -29,17 +29,17 @@ function byName(entries: readonly { name: string }[]): Record<string, unknown> {
   return Object.fromEntries(entries.map((entry) => [entry.name, entry]));
 }
 
-/** What differs in all fields but `nodes`. */
+/** Lists the differences in all fields except `nodes`. */
 export function settingDifferences(before: Declaration, after: Declaration): string[] {
   return differences(withoutNodes(before), withoutNodes(after), '');
 }
 
-/** The declaration without its nodes, and without the state of CA rotations, which nobody declares. */
+/** Returns the declaration without `nodes` and `trust`. `trust` is the state of CA rotations, and is not part of cluster.yaml. */
 function withoutNodes({ nodes: _nodes, trust: _trust, pools, ...rest }: Declaration): unknown {
   return { ...rest, pools: byName(pools) };
 }
 
-/** What differs between two values, a line for each field. */
+/** Lists the differences between two values, one line per field. */
 export function differences(before: unknown, after: unknown, path: string): string[] {
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
   if (!isMapping(before) || !isMapping(after)) return [`~ ${path}: ${shown(before)} → ${shown(after)}`];
@@ -50,5 +50,5 @@ export function differences(before: unknown, after: unknown, path: string): stri
 function shown(value: unknown): string {
   if (value === undefined) return 'nothing';
   const text = JSON.stringify(value);
-  return text.length <= LONGEST ? text : `${text.slice(0, LONGEST - 1)}…`;
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;
 }

@@ -1,5 +1,8 @@
 import type { Declaration } from './declaration.ts';
 
-/** Whether the declared provider is `kms`: Vault wraps the data keys of Secrets, through vault-kms on the control planes. */
+/**
+ * Whether the declared encryption provider is `kms`. With that provider, Vault wraps the data keys of Secrets, through the vault-kms
+ * plugin on the control planes.
+ */
 export const wrapsByVault = ({ secrets_encryption }: Pick<Declaration, 'secrets_encryption'>): boolean =>
   secrets_encryption?.provider === 'kms';

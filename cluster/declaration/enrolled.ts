@@ -2,13 +2,14 @@ import type { EnrolledNode } from '../observation.ts';
 import type { Declaration, NodeDeclaration } from './declaration.ts';
 import { nodeAt, nodeNamed } from './nodes.ts';
 
-/** What the management etcd keeps about a prepared node. */
+/** Returns the record that the manager stores in its own etcd once it has set up a node. */
 export function enrolled({ address, user, control_plane, ssh }: NodeDeclaration): EnrolledNode {
   return { address, user, control_plane, ssh };
 }
 
 /**
- * Nodes that were prepared and are not declared any more. A machine that is declared under another name is left out, since it is in use.
+ * Returns the nodes that have a record but are no longer declared. A machine that is now declared under another name is not returned,
+ * because it is still in use.
  */
 export function departedNodes(
   declaration: Pick<Declaration, 'nodes'>,
@@ -20,7 +21,7 @@ export function departedNodes(
   });
 }
 
-/** A declared node, or a recorded one that has left; undefined for an unknown name. */
+/** Looks up a node by name, first in the declaration and then in the records. Returns undefined for an unknown name. */
 export function knownNode(
   declaration: Pick<Declaration, 'nodes'>,
   name: string,
@@ -30,7 +31,7 @@ export function knownNode(
   return nodeNamed(declaration, name) ?? (left && departedNode(name, left));
 }
 
-/** A node that has left, with the fields that are needed to reach and clean it. */
+/** Builds a node that is no longer declared from its record. The result has the fields needed to reach and clean up the machine. */
 export function departedNode(name: string, { address, user, control_plane, ssh }: EnrolledNode): NodeDeclaration {
   return { name, address, user, control_plane, ssh, labels: {}, annotations: {}, taints: [] };
 }

@@ -5,7 +5,7 @@ import type { ServiceName } from './service-flags.ts';
 
 const denied = /^(LD_[A-Z_]+|PATH|BASH_ENV|ENV|IFS|KUBECONFIG|HOME|GCONV_PATH|GLIBC_TUNABLES)$/;
 
-/** What is wrong with the name of an environment variable for a component. */
+/** Validates the name of an environment variable for a component. */
 export function environmentNameFinding(component: ServiceName, name: string): Finding | undefined {
   if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name))
     return {
@@ -17,22 +17,23 @@ export function environmentNameFinding(component: ServiceName, name: string): Fi
     return {
       code: 'env-not-allowed',
       want: `no ${name} here`,
-      hint: 'env not allowed: it would change which code or which settings run',
+      hint: 'env not allowed: this variable would change the code or the settings that the component uses',
     };
   if (isSecretName(name)) return { code: 'secret-literal', want: 'no secret in the declaration', hint: secretHint };
   return undefined;
 }
 
-/** What is wrong with the value of an environment variable. */
+/** Validates the value of an environment variable. */
 export function environmentValueFinding(value: string): Finding | undefined {
   if (!/\p{Cc}/u.test(value)) return undefined;
   return { code: 'control-character', want: 'printable text', hint: 'remove the control character' };
 }
 
-/** etcd also reads each flag from a variable ETCD_…, so the variables of managed and forbidden flags are refused, too. */
+/** etcd also reads each flag from a variable ETCD_…. If a flag is not allowed in `extra_args`, its variable is refused, too. */
 function isManagedByEnvironment(component: ServiceName, name: string): boolean {
   if (component !== 'etcd' || !name.startsWith('ETCD_')) return false;
   return flagStanding('etcd', name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), 'false') !== 'free';
 }
 
-const secretHint = 'secrets must be references: put it into a file on the node and mount it with extra_binds';
+const secretHint =
+  'secrets must be references: put the secret in a file on the node, and mount the file with extra_binds';

@@ -1,15 +1,15 @@
-/** Facts about one minor of etcd. Everything that differs between minors is here. */
+/** Facts about one minor version of etcd. Everything that differs between minor versions is here. */
 export interface EtcdMinor {
-  /** The first patch without known bugs that lose data. */
+  /** The first patch release without known data-loss bugs. */
   firstTrusted: string;
   /**
-   * Maps each removed flag (without leading dashes) to its replacement. Older minors accept these flags; this minor does not start with
-   * them.
+   * Maps each removed flag (without leading dashes) to its replacement. Older versions accept these flags, but this version refuses to
+   * start if one is set.
    */
   removedFlags: ReadonlyMap<string, string>;
 }
 
-const nothing = 'nothing instead';
+const nothing = 'no such flag (it has no replacement)';
 
 const removedBefore3_6 = new Map([
   ['ca-file', nothing],
@@ -55,7 +55,7 @@ const removedIn3_7 = new Map([
   ['experimental-watch-progress-notify-interval', '--watch-progress-notify-interval'],
 ]);
 
-/** The minors for which the rules that protect etcd's data were tested, the newest last. */
+/** The supported minor versions, oldest first. The rules that protect etcd's data were tested with these versions. */
 export const etcdMinors: Readonly<Record<string, EtcdMinor>> = {
   '3.6': { firstTrusted: '3.6.14', removedFlags: removedBefore3_6 },
   '3.7': { firstTrusted: '3.7.1', removedFlags: removedIn3_7 },

@@ -5,8 +5,8 @@ import type { ServiceName } from './service-flags.ts';
 const entry = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
 
 /**
- * Splits a `--name=value` entry into name and value; undefined for any other text. The name has no leading dashes, and `_` becomes `-`, as
- * in Kubernetes.
+ * Splits a `--name=value` entry into name and value. Returns undefined if the text is not a flag. The returned name has no leading dashes,
+ * and `_` becomes `-`, as in Kubernetes.
  */
 export function flagOf(text: string): { name: string; value: string } | undefined {
   const match = entry.exec(text);
@@ -19,7 +19,7 @@ export function flagValue(extraArgs: readonly string[], name: string): string | 
   return extraArgs.map(flagOf).findLast((flag) => flag?.name === name)?.value;
 }
 
-/** What is wrong with one entry of `extra_args`. Rules D-11, D-13. */
+/** Validates one entry of `extra_args` (D-11, D-13). */
 export function extraArgFinding(component: ServiceName, text: string): Finding | undefined {
   const control = /\p{Cc}/u.exec(text);
   if (control !== null) return controlCharacter;
@@ -32,7 +32,7 @@ export function extraArgFinding(component: ServiceName, text: string): Finding |
   return component === 'rivers' || component === 'etcd-rivers' ? riversFinding(flag) : undefined;
 }
 
-/** Entries that set a flag which an earlier entry has set: each with its own index and the index of the earlier entry. */
+/** Finds entries that repeat a flag. `index` is the position of the repetition, and `first` is the position of the flag's first entry. */
 export function repeatedFlags(extraArgs: readonly string[]): { index: number; first: number; name: string }[] {
   const seen = new Map<string, number>();
   return extraArgs.flatMap((text, index) => {
@@ -45,7 +45,7 @@ export function repeatedFlags(extraArgs: readonly string[]): { index: number; fi
   });
 }
 
-/** What is wrong with etcd's heartbeat interval and election timeout, both in milliseconds. Rule D-13. */
+/** Validates etcd's heartbeat interval and election timeout, both in milliseconds (D-13). */
 export function electionFinding(extraArgs: readonly string[]): Finding | undefined {
   const heartbeat = Number(flagValue(extraArgs, 'heartbeat-interval') ?? 100);
   const election = Number(flagValue(extraArgs, 'election-timeout') ?? 1000);
@@ -57,7 +57,7 @@ export function electionFinding(extraArgs: readonly string[]): Finding | undefin
       want: 'whole milliseconds, at least 1',
       hint: 'for example --heartbeat-interval=100',
     };
-  if (election > 50_000) return { code: 'etcd-timing', got, want: 'at most 50000', hint: 'etcd takes at most 50 s' };
+  if (election > 50_000) return { code: 'etcd-timing', got, want: 'at most 50000', hint: 'etcd accepts at most 50 s' };
   if (election >= 5 * heartbeat) return undefined;
   const hint = `election-timeout must be at least 5 times heartbeat-interval: ${5 * heartbeat} or more`;
   return { code: 'etcd-timing', got, want: 'election-timeout ≥ 5 × heartbeat-interval', hint };
@@ -68,7 +68,7 @@ function riversFinding({ name, value }: { name: string; value: string }): Findin
     return {
       code: 'unknown-flag',
       want: riversFlags.map((flag) => `--${flag}`).join(', '),
-      hint: 'the proxies are HAProxy: only these settings of CKE’s rivers are understood',
+      hint: 'rivers is implemented with HAProxy, and supports only these flags of CKE’s rivers',
     };
   if (/^\d+(ms|s|m)$/.test(value) && Number.parseInt(value, 10) > 0) return undefined;
   return {
@@ -99,7 +99,7 @@ const tooLong: Finding = {
 const managed = (name: string): Finding => ({
   code: 'managed-flag',
   want: `no --${name} here`,
-  hint: `--${name} is a managed flag: it follows from the declaration, remove it`,
+  hint: `--${name} is a managed flag: remove it, because its value is derived from the declaration`,
 });
 
 const forbidden = (name: string): Finding => ({

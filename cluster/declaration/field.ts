@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Finding, PathStep } from './problem.ts';
 
-/** A finding about a part of a value, with the path of that part. */
+/** A validation error in a part of a value. `at` is the path of that part. */
 export interface PlacedFinding {
   at: PathStep[];
   finding: Finding;
@@ -14,7 +14,7 @@ export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   });
 }
 
-/** A schema with a rule for its whole value. */
+/** Adds a validation rule to a schema. The rule reports at most one problem, for the value as a whole. */
 export function checked<Schema extends z.ZodType>(
   schema: Schema,
   find: (value: z.output<Schema>) => Finding | undefined,
@@ -25,7 +25,7 @@ export function checked<Schema extends z.ZodType>(
   });
 }
 
-/** A schema with a rule that reports problems in parts of its value. */
+/** Adds a validation rule to a schema. The rule may report several problems, each with a path inside the value. */
 export function placed<Schema extends z.ZodType>(
   schema: Schema,
   find: (value: z.output<Schema>) => PlacedFinding[],
@@ -50,7 +50,7 @@ export function between({ least, most }: Bounds) {
   return z.number().min(least).max(most);
 }
 
-/** A text that matches a pattern; `want` describes the pattern. */
+/** Schema of a string that must match `pattern`. `want` describes the pattern in error messages. */
 export function matching(pattern: RegExp, { want, hint }: { want: string; hint: string }) {
   return checked(z.string(), (value) => (pattern.test(value) ? undefined : { code: 'invalid-text', want, hint }));
 }

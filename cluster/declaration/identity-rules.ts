@@ -32,7 +32,7 @@ export function nodeIdentityProblems({ nodes, fields }: Parts): Problem[] {
   ];
 }
 
-/** A node with another node's address as its name would get a certificate for that machine (C-04). */
+/** Refuses a hostname that is the address of another node: the node would get a certificate that is valid for the other node (C-04). */
 function borrowedAddresses(nodes: RawNode[]): Problem[] {
   const canonical = (text: string | undefined) => (text === undefined ? undefined : canonicalAddress(text));
   const owners = new Map(nodes.map(({ address, index }) => [canonical(address), index]));
@@ -40,7 +40,7 @@ function borrowedAddresses(nodes: RawNode[]): Problem[] {
     const named = canonical(hostname);
     const owner = named === undefined ? undefined : owners.get(named);
     if (owner === undefined || owner === index) return [];
-    const hint = `it is the address of nodes/${owner}, whose identity its certificates would carry`;
+    const hint = `this hostname is the address of nodes/${owner}, so this node’s certificates would also be valid for nodes/${owner}`;
     const want = 'a name of its own';
     return [problemAt(['nodes', index, 'hostname'], hostname, { code: 'duplicate-hostname', want, hint })];
   });
@@ -61,7 +61,7 @@ function duplicates(nodes: RawNode[], { code, field, identity, want }: Uniquenes
     const first = seen.get(key);
     if (first === undefined) seen.set(key, node.index);
     if (first === undefined) return [];
-    const hint = `nodes/${first} and nodes/${node.index} have the same ${field.join('.')}: are they one machine?`;
+    const hint = `nodes/${first} and nodes/${node.index} have the same ${field.join('.')}: are they the same machine?`;
     return [problemAt(['nodes', node.index, ...field], key, { code, want, hint })];
   });
 }
@@ -91,6 +91,6 @@ function controlPlaneProblems(nodes: RawNode[], wanted: number | undefined): Pro
 
 function sizeHint(count: number): string {
   if (count === 0) return 'mark one node, or three, with control_plane: true';
-  if (count > 7) return `too many: ${count} voters make every write slower and no safer, keep 7 at most`;
+  if (count > 7) return `too many: ${count} voting etcd members make every write slower and no safer; keep at most 7`;
   return `${count} control planes tolerate no more failures than ${count - 1}: use ${count - 1} or ${count + 1}`;
 }

@@ -16,7 +16,7 @@ const component = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 const digestPattern = /^sha256:[0-9a-f]{64}$/;
 
-/** Reads a reference by the grammar of the distribution project; undefined when the text does not follow that grammar. */
+/** Parses an image reference with the grammar of the CNCF Distribution project. Returns undefined if the text is not valid. */
 export function parseImageReference(text: string): ImageReference | undefined {
   const [named = '', digest, ...more] = text.split('@');
   if (more.length > 0 || (digest !== undefined && !digestPattern.test(digest)) || text.length > 512) return undefined;
@@ -43,26 +43,26 @@ export function versionOfImage(image: string | undefined): Version | undefined {
   return parseVersion(parseImageReference(image ?? '')?.tag ?? '');
 }
 
-/** What is wrong with an image override: its form, or that it has neither tag nor digest. */
+/** Validates an image override. It must be a valid reference, with a digest or with a tag other than `latest`. */
 export function imageFinding(text: string): Finding | undefined {
   const reference = parseImageReference(text);
   if (reference === undefined)
     return {
       code: 'invalid-image',
       want: '[registry/]repository[:tag][@sha256:…]',
-      hint: 'reference grammar: lower-case path without .., a digest has 64 hexadecimal digits',
+      hint: 'the reference grammar requires a lower-case path without "..", and 64 hexadecimal digits in a digest',
     };
   if (reference.digest !== undefined) return undefined;
   if (reference.tag === undefined || reference.tag === 'latest')
     return {
       code: 'floating-image',
       want: 'a tag that names a version, or a digest',
-      hint: 'without it every node could run something else',
+      hint: 'otherwise each node could run a different image',
     };
   return undefined;
 }
 
-/** What is wrong with a registry mirror: `host[:port][/path]`. */
+/** Validates a registry mirror: `host[:port][/path]`. */
 export function mirrorFinding(text: string): Finding | undefined {
   const [host = '', ...path] = text.split('/');
   const known = /[.:]/.test(host) || host === 'localhost' || path.length === 0;
@@ -75,17 +75,17 @@ export function mirrorFinding(text: string): Finding | undefined {
   };
 }
 
-/** What is wrong with the name of a registry: `host[:port]`. */
+/** Validates the name of a registry: `host[:port]`. */
 export function registryFinding(text: string): Finding | undefined {
   if (text.length <= 256 && registryPattern.test(text) && (/[.:]/.test(text) || text === 'localhost')) return undefined;
   return {
     code: 'invalid-registry',
     want: 'host[:port], such as registry.example.com:5000',
-    hint: 'as in the names of its images: no https://, no path',
+    hint: 'write the host as it appears in image names: no https://, no path',
   };
 }
 
-/** The reference with its registry replaced by a mirror; short names of Docker Hub get their full path. */
+/** Replaces the registry of an image reference with a mirror. Docker Hub's short names get the prefix `library/`. */
 export function mirrored(text: string, mirror: string): string {
   const reference = parseImageReference(text);
   if (reference === undefined) return text;

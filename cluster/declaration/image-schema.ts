@@ -24,15 +24,15 @@ const versioned = checked(image, (text) =>
 
 const tagMissing: Finding = {
   code: 'image-version',
-  want: 'a tag with the version, beside the digest: name:v1.34.4@sha256:…',
-  hint: 'a digest alone does not tell whether it is a downgrade',
+  want: 'a tag with the version, in addition to the digest: name:v1.34.4@sha256:…',
+  hint: 'a downgrade cannot be detected from a digest alone',
 };
 
-/** `images`: overrides of single images, a mirror for the others. */
+/** Schema of `images`: overrides for individual images, and a registry mirror for all images without an override. */
 export const imagesSchema = strict({
   registry_mirror: checked(z.string(), mirrorFinding)
     .exactOptional()
-    .describe('`host[:port][/path]` that takes the place of the registry in every image without an override.'),
+    .describe('`host[:port][/path]` of a mirror. It replaces the registry in every image that has no override.'),
   require_digests: z.boolean().default(false).describe('Whether every image must be pinned by its digest.'),
   etcd: checked(versioned, etcdFinding).describe(`etcd: ${trustedEtcd}.`),
   rivers: image.describe('HAProxy, for rivers and etcd-rivers.'),
@@ -42,15 +42,22 @@ export const imagesSchema = strict({
   'kube-proxy': versioned.describe('kube-proxy.'),
   kubelet: versioned.describe('kubelet.'),
   coredns: image.describe('CoreDNS, the DNS of the cluster.'),
-  unbound: image.describe('Unbound, the DNS cache of each node; with `sh`, `unbound-control` and `unbound-checkconf`.'),
-  'unbound-exporter': image.describe('Exporter for `dns_exporter`; Cybozu’s, for its flag `-web.reuse-port`.'),
-  'vault-kms': image.describe('vault-kubernetes-kms, a version that logs in by certificate; for the provider `kms`.'),
+  unbound: image.describe(
+    'Unbound, the DNS cache of each node. The image must contain `sh`, `unbound-control` and `unbound-checkconf`.',
+  ),
+  'unbound-exporter': image.describe(
+    'Unbound metrics exporter for `dns_exporter`. It must support the flag `-web.reuse-port`, as Cybozu’s build does.',
+  ),
+  'vault-kms': image.describe(
+    'vault-kubernetes-kms, used with the encryption provider `kms`. The version must support certificate login to Vault.',
+  ),
   'cni-plugins': image.describe(
-    'CNI plug-ins in /opt/cni/bin, with `sh`: those that a node lacks are copied from there. Used with `require_digests` only when it is named here.',
+    'Image that contains `sh`, and CNI plug-ins in /opt/cni/bin. Plug-ins that a node lacks are copied from this image. If ' +
+      '`require_digests` is set, the default image is not used, so plug-ins are copied only if this field is set.',
   ),
 });
 
-/** `private_registries`: the registries that need a login, and where each login is in Vault. */
+/** `private_registries`: the registries that need a login, and the Vault entry that holds each login. */
 export const privateRegistriesSchema = placed(
   z
     .array(
@@ -59,15 +66,15 @@ export const privateRegistriesSchema = placed(
           '`host[:port]` of the registry, as in the names of images; `docker.io` for Docker Hub.',
         ),
         credentials_secret: vaultEntry().describe(
-          'Entry of the secret `registries` in the cluster’s Vault KV that holds `USERNAME:PASSWORD`.',
+          'Name of the entry that holds `USERNAME:PASSWORD`, within the secret `registries` in the cluster’s Vault KV.',
         ),
       }),
     )
     .max(50),
-  (registries) => repeated(registries, 'host', twice),
+  (registries) => repeated(registries, 'host', duplicateRegistry),
 );
 
-const twice: Finding = { code: 'duplicate', want: 'each registry once', hint: 'a registry has one login' };
+const duplicateRegistry: Finding = { code: 'duplicate', want: 'each registry once', hint: 'a registry has one login' };
 
 function etcdFinding(text: string | undefined): Finding | undefined {
   const version = versionOfImage(text);
@@ -75,6 +82,7 @@ function etcdFinding(text: string | undefined): Finding | undefined {
   const first = parseVersion(etcdMinors[minorOf(version)]?.firstTrusted ?? '');
   if (first !== undefined && compareVersions(version, first) >= 0) return undefined;
   const hint =
-    'older versions are insecure: watches can bypass authorisation, and unauthorised clients can exhaust etcd. Newer minors are not tested with the rules that protect etcd’s data';
+    'older versions are insecure: watches can bypass authorisation, and unauthorised clients can exhaust etcd. Newer minor ' +
+    'versions are not tested with the rules that protect etcd’s data';
   return { code: 'etcd-version', want: trustedEtcd, hint };
 }

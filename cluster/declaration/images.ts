@@ -1,6 +1,6 @@
 import { rulesOf } from './minors.ts';
 
-/** Images that a cluster needs; `rivers` also runs etcd-rivers. */
+/** The images that a cluster needs. The `rivers` image is also used for etcd-rivers. */
 export const imageNames = [
   'etcd',
   'rivers',
@@ -18,7 +18,7 @@ export const imageNames = [
 
 export type ImageName = (typeof imageNames)[number];
 
-/** The images of a cluster. `cni-plugins` is absent when images must be pinned and it is not declared. */
+/** The images of a cluster. `cni-plugins` is absent if `require_digests` is set and the declaration has no override for that image. */
 export type Images = Record<Exclude<ImageName, 'cni-plugins'>, string> & { 'cni-plugins'?: string };
 
 /** The default images for an exact Kubernetes version (`1.34.4`). Each is used unless the declaration overrides it. */

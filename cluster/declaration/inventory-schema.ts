@@ -3,7 +3,7 @@ import { argv, checked, placed, strict, whole } from './field.ts';
 import { nodeSchema, sshPort } from './node-schema.ts';
 import type { Finding } from './problem.ts';
 
-/** The source that lists the machines, and how much one run may change. */
+/** Schema of `inventory`: the source that lists the machines, how often it is read, and how many workers may be removed at once. */
 export const inventorySchema = placed(
   strict({
     sabakan: strict({
@@ -11,7 +11,7 @@ export const inventorySchema = placed(
       /** The variables `having` and `notHaving` of the query to sabakan. */
       variables: z.record(z.string(), z.unknown()).exactOptional(),
     }).exactOptional(),
-    url: checked(z.string(), (text) => serverFinding(text) ?? plainFinding(text)).exactOptional(),
+    url: checked(z.string(), (text) => serverFinding(text) ?? unencryptedFinding(text)).exactOptional(),
     command: argv.min(1).exactOptional(),
     every_minutes: whole({ least: 1, most: 1440 }).default(5),
     maximum_removals: whole({ least: 0, most: 5000 }).default(5),
@@ -27,12 +27,12 @@ export type InventorySettings = z.output<typeof inventorySchema>;
 const oneSource: Finding = {
   code: 'one-of',
   want: 'one of sabakan, url and command',
-  hint: 'one inventory lists the machines of a cluster',
+  hint: 'a cluster gets its machines from exactly one inventory source',
 };
 
 /**
- * `nodes` of a template: as in cluster.yaml, but without the fields that identify a single machine. (CKE's templates have an empty
- * address.)
+ * Schema of a node in an inventory template: a node of cluster.yaml without the fields that identify a single machine. An empty address is
+ * accepted, because CKE's templates contain one.
  */
 export const nodeTemplateSchema = nodeSchema.omit({ address: true, hostname: true, ssh: true }).extend({
   address: checked(z.string(), (text) => (text === '' ? undefined : noAddress)).exactOptional(),
@@ -42,28 +42,32 @@ export const nodeTemplateSchema = nodeSchema.omit({ address: true, hostname: tru
 const noAddress: Finding = {
   code: 'invalid-template',
   want: 'no address',
-  hint: 'the inventory names the machines; this node is a template for them',
+  hint: 'this node is only a template; the addresses come from the inventory',
 };
 
 function serverFinding(text: string): Finding | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol))
-    return { code: 'invalid-url', want: 'an https:// address', hint: 'with its port, such as https://10.0.0.5:10443' };
+    return {
+      code: 'invalid-url',
+      want: 'an https:// address',
+      hint: 'include the port, such as https://10.0.0.5:10443',
+    };
   if (url.username === '' && url.password === '') return undefined;
   return {
     code: 'secret-literal',
     want: 'an address without credentials',
-    hint: 'use a command that reads them from a file on the manager',
+    hint: 'use a command that reads the credentials from a file on the manager',
     got: '(redacted)',
   };
 }
 
 /** Without TLS, an attacker on the network path could add machines to the cluster. */
-function plainFinding(text: string): Finding | undefined {
+function unencryptedFinding(text: string): Finding | undefined {
   if (/^https:/i.test(text)) return undefined;
   return {
     code: 'invalid-url',
     want: 'an https:// address',
-    hint: 'an unencrypted answer could name foreign machines',
+    hint: 'without TLS, an attacker could add machines to the response',
   };
 }

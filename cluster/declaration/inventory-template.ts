@@ -33,7 +33,7 @@ const templateSchema = z.object({
 
 type TemplateFields = z.output<typeof templateSchema>;
 
-/** Parses and judges a new template. Reports all problems at once, with their lines. */
+/** Parses and validates a new template. Reports all problems at once, with their line numbers. */
 export function parseTemplate(text: string, inForce?: InForce): TemplateParsing {
   const reading = readYaml(text);
   if (reading.outcome === 'refused') return { ...reading, warnings: [] };
@@ -50,11 +50,15 @@ export function parseTemplate(text: string, inForce?: InForce): TemplateParsing 
   if (parsed.success && own.length === 0 && rest.outcome === 'accepted')
     return { outcome: 'accepted', template: templateOf(parsed.data, rest.declaration), warnings };
   const others = rest.outcome === 'refused' ? rest.problems : [];
-  const told = new Set(own.map(({ path }) => path));
-  return { outcome: 'refused', problems: placed([...own, ...others.filter(({ path }) => !told.has(path))]), warnings };
+  const reportedPaths = new Set(own.map(({ path }) => path));
+  return {
+    outcome: 'refused',
+    problems: placed([...own, ...others.filter(({ path }) => !reportedPaths.has(path))]),
+    warnings,
+  };
 }
 
-/** Opens an accepted template, maybe of an older release, without judging it again. */
+/** Parses an accepted template without validating it again, because an older release may have accepted it under other rules. */
 export function openTemplate(accepted: AcceptedText): InventoryTemplate | undefined {
   const reading = readYaml(accepted.text);
   if (reading.outcome === 'refused') return undefined;
@@ -91,8 +95,8 @@ function templateOf({ inventory, nodes }: TemplateFields, declaration: Declarati
 }
 
 /**
- * A full set of placeholder nodes, so that the rules for a whole cluster can judge the template: one node per node template, followed by
- * as many control planes as `control_plane_count` still needs.
+ * Returns placeholder nodes, so that the template can be validated like a complete cluster. There is one placeholder per node template,
+ * followed by enough extra control planes to reach `control_plane_count`.
  */
 function placeholders(root: Mapping): NodeEntry[] {
   const nodes = (Array.isArray(root['nodes']) ? root['nodes'] : []).filter(isMapping);
@@ -105,7 +109,9 @@ function placeholders(root: Mapping): NodeEntry[] {
   }));
 }
 
-/** As in CKE, there must be exactly one template for control planes. If there are several for workers, each needs a different role. */
+/**
+ * As in CKE, there must be exactly one template for control planes. If there are several worker templates, each needs a different role.
+ */
 function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
   const controlPlanes = nodes.filter((node) => node.control_plane).length;
   const roles = nodes.map((node) => (node.control_plane ? undefined : (node.labels[roleLabel] ?? '')));
@@ -125,15 +131,15 @@ function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
 const oneControlPlane = {
   code: 'invalid-template',
   want: 'one node with control_plane: true',
-  hint: 'constraints.control_plane_count says how many control planes are made from it',
+  hint: 'constraints.control_plane_count sets how many control planes are created from that node template',
 };
 const countMissing = {
   code: 'required',
-  want: 'how many control planes there are to be: 1, 3, 5 or 7',
+  want: 'the number of control planes: 1, 3, 5 or 7',
   hint: 'constraints: {control_plane_count: 3}',
 };
 const ownRole = {
   code: 'invalid-template',
-  want: 'a role of its own for each template of workers',
+  want: 'a different role for each worker template',
   hint: `labels: {${roleLabel}: compute}, using the role that the inventory gives these machines`,
 };

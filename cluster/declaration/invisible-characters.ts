@@ -29,14 +29,17 @@ export function invisibleCharacters(text: string): (Problem & { line: number })[
         path: '',
         got: `a ${name} (${code}) at line ${line}, column ${found.index + 1}`,
         want: 'ordinary spaces only',
-        hint: 'it looks like a space or like nothing, and YAML reads it as a letter: delete it and type a space',
+        hint: 'this character is invisible or looks like a space, but YAML reads it as a letter: delete it and type a space',
         line,
       },
     ];
   });
 }
 
-/** Invisible characters near a problem: in its line, in the line below, or in the name of an unknown field. */
+/**
+ * Returns the invisible characters that may have caused `problems`: characters in the line of a problem or in the next line. If the name
+ * of an unknown field contains an invisible character, all lines are searched.
+ */
 export function suspectCharacters(text: string, problems: readonly Problem[]): Problem[] {
   const lines = new Set(problems.flatMap(({ line }) => (line === undefined ? [] : [line, line + 1])));
   const isInName = problems.some(({ path }) => path.includes(String.raw`\u{`));

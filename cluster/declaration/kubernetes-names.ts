@@ -13,7 +13,7 @@ export function isDnsSubdomain(text: string): boolean {
   return text.length <= 253 && text.split('.').every((part) => label.test(part));
 }
 
-/** Why a text is not a valid node name (RFC 1123 subdomain, each label at most 63 characters). */
+/** Validates a node name (RFC 1123 subdomain, each label at most 63 characters). */
 export function hostNameFinding(text: string): Finding | undefined {
   const reason = hostNameReason(text);
   return reason === undefined
@@ -22,7 +22,7 @@ export function hostNameFinding(text: string): Finding | undefined {
 }
 
 function hostNameReason(text: string): string | undefined {
-  if (text === '') return 'leave the field out to use the address as name';
+  if (text === '') return 'leave the field out to use the address as the name';
   const foreign = /[^a-z0-9.-]/u.exec(text)?.[0];
   if (foreign !== undefined && /[A-Z]/.test(foreign)) return 'Kubernetes node names are lower-case';
   if (foreign !== undefined) return `invalid character ${characterName(foreign)}`;
@@ -30,7 +30,7 @@ function hostNameReason(text: string): string | undefined {
   if (text.length > 253) return `${text.length} characters, at most 253 are allowed`;
   const long = text.split('.').find((part) => part.length > 63);
   if (long !== undefined) return `a label of ${long.length} characters, at most 63 are allowed`;
-  return isDnsSubdomain(text) ? undefined : 'each part between dots begins and ends with a letter or a digit';
+  return isDnsSubdomain(text) ? undefined : 'each part between dots must begin and end with a letter or a digit';
 }
 
 /** Formats a character for a message: printable ASCII stays as it is, any other character becomes its code point. */
@@ -39,11 +39,12 @@ export function characterName(character: string): string {
   return code > 0x20 && code < 0x7f ? character : `U+${code.toString(16).toUpperCase().padStart(4, '0')}`;
 }
 
-/** What is wrong with the key of a label, annotation or taint: `[prefix/]name`. */
+/** Validates the key of a label, annotation or taint: `[prefix/]name`. */
 export function qualifiedNameFinding(text: string): Finding | undefined {
   const [name = '', prefix, ...more] = text.split('/').toReversed();
   if (more.length > 0) return keyFinding('at most one slash');
-  if (prefix !== undefined && !isDnsSubdomain(prefix)) return keyFinding('the part before the slash is a DNS name');
+  if (prefix !== undefined && !isDnsSubdomain(prefix))
+    return keyFinding('the part before the slash must be a DNS name');
   if (name.length > 63) return keyFinding(`the name has ${name.length} characters, at most 63 are allowed`);
   return qualified.test(name)
     ? undefined
@@ -52,7 +53,7 @@ export function qualifiedNameFinding(text: string): Finding | undefined {
 
 const keyFinding = (hint: string): Finding => ({ code: 'invalid-key', want: 'a Kubernetes key: [prefix/]name', hint });
 
-/** What is wrong with the value of a label or a taint. */
+/** Validates the value of a label or a taint. */
 export function labelValueFinding(text: string): Finding | undefined {
   const want = 'a Kubernetes label value';
   if (text.length > 63)

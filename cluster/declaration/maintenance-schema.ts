@@ -29,56 +29,72 @@ const selector = strict({
   matchLabels: z
     .record(checked(z.string(), qualifiedNameFinding), checked(z.string(), labelValueFinding))
     .exactOptional()
-    .describe('Labels that must be equal.'),
-  matchExpressions: z.array(requirement).max(100).exactOptional().describe('Further conditions.'),
+    .describe('Labels that an object must have, with exactly these values.'),
+  matchExpressions: z
+    .array(requirement)
+    .max(100)
+    .exactOptional()
+    .describe('Label expressions that an object must also match.'),
 });
 
 export const evictionLimits = {
   eviction_timeout_seconds: whole({ least: 1, most: DAY })
     .default(600)
-    .describe('How long a drain may take; it is given up then, and tried again later.'),
-  evict_retries: count.default(0).describe('Minimum number of eviction retries before a drain is given up.'),
-  evict_interval: seconds.default(0).describe('Seconds between two attempts; 5 at least.'),
+    .describe('Timeout of a drain, in seconds. A drain that times out is abandoned and retried later.'),
+  evict_retries: count.default(0).describe('Minimum number of eviction retries before a drain is abandoned.'),
+  evict_interval: seconds.default(0).describe('Seconds between eviction attempts. Values below 5 are treated as 5.'),
   protected_namespaces: selector
     .exactOptional()
-    .describe('Namespaces whose pods a drain may only evict, not delete; all when absent.'),
-  protected_job_pods: selector.exactOptional().describe('Job pods that hold up a drain; all when absent.'),
+    .describe(
+      'Selects the namespaces whose pods a drain may evict but never delete. If absent, all namespaces are protected.',
+    ),
+  protected_job_pods: selector
+    .exactOptional()
+    .describe('Selects the running Job pods that block a drain. If absent, every running Job pod blocks a drain.'),
 };
 
 export const rebootSchema = strict({
   reboot_command: argv
     .default([])
     .describe(
-      'Command on the worker’s machine that reboots a node; its address is appended. None: the node’s own `systemctl reboot`.',
+      'Command that reboots a node. It runs on the Temporal worker’s machine, with the node’s address appended. If empty, ' +
+        '`systemctl reboot` is run on the node instead.',
     ),
   boot_check_command: argv
     .default([])
     .describe(
-      'Command that prints `true` once a node has booted; address and Unix time of the reboot are appended. If empty, a change of the kernel’s boot id is used instead.',
+      'Command that prints `true` once a node has booted. The node’s address and the Unix time of the reboot are appended. If ' +
+        'empty, a change of the kernel’s boot id is used instead.',
     ),
-  max_concurrent_reboots: whole({ least: 1, most: 1000 }).default(1).describe('Nodes that reboot at the same time.'),
+  max_concurrent_reboots: whole({ least: 1, most: 1000 })
+    .default(1)
+    .describe('Maximum number of nodes that reboot at the same time.'),
   command_timeout_seconds: whole({ least: 0, most: WEEK })
     .default(0)
     .describe('Timeout of one attempt, in seconds. 0 means 1800 for `reboot_command` and 60 for `boot_check_command`.'),
-  command_retries: count.default(0).describe('Further attempts.'),
+  command_retries: count.default(0).describe('Number of retries if the command fails.'),
   command_interval: seconds.default(0).describe('Seconds between attempts.'),
   ...evictionLimits,
 });
 
 const repairStep = strict({
-  repair_command: argv.min(1).describe('Command that repairs a machine; its address is appended.'),
-  command_timeout_seconds: whole({ least: 0, most: WEEK }).default(30).describe('Limit for one attempt; 0 = none.'),
-  command_retries: count.default(0).describe('Further attempts.'),
+  repair_command: argv.min(1).describe('Command that repairs a machine. The machine’s address is appended.'),
+  command_timeout_seconds: whole({ least: 0, most: WEEK })
+    .default(30)
+    .describe('Timeout of one attempt, in seconds; 0 means no timeout.'),
+  command_retries: count.default(0).describe('Number of retries if the command fails.'),
   command_interval: seconds.default(0).describe('Seconds between attempts.'),
   need_drain: z.boolean().default(false).describe('Whether the node is drained first.'),
-  watch_seconds: seconds.default(0).describe('How long the machine is watched for health afterwards.'),
+  watch_seconds: seconds.default(0).describe('Seconds to wait for the machine to become healthy after the command.'),
 });
 
 const repairOperation = strict({
   operation: z.string().min(1).max(100).describe('Name of the operation.'),
   repair_steps: z.array(repairStep).min(1).max(50).describe('Steps, in order.'),
   health_check_command: argv.min(1).describe('Command that prints `true` for a healthy machine.'),
-  command_timeout_seconds: whole({ least: 0, most: WEEK }).default(30).describe('Limit of the health check; 0 = none.'),
+  command_timeout_seconds: whole({ least: 0, most: WEEK })
+    .default(30)
+    .describe('Timeout of the health check, in seconds; 0 means no timeout.'),
   success_command: argv.default([]).describe('Command that runs after a successful repair.'),
   success_command_timeout: whole({ least: 0, most: WEEK })
     .default(30)
@@ -89,8 +105,14 @@ export const repairSchema = strict({
   repair_procedures: z
     .array(
       strict({
-        machine_types: z.array(z.string().min(1).max(100)).min(1).describe('Machine types this is for.'),
-        repair_operations: z.array(repairOperation).min(1).describe('What can be done to them.'),
+        machine_types: z
+          .array(z.string().min(1).max(100))
+          .min(1)
+          .describe('Machine types that this procedure applies to.'),
+        repair_operations: z
+          .array(repairOperation)
+          .min(1)
+          .describe('Repair operations that are available for these machine types.'),
       }),
     )
     .max(100)
@@ -98,7 +120,7 @@ export const repairSchema = strict({
     .describe('Procedures by machine type.'),
   max_concurrent_repairs: whole({ least: 1, most: 1000 })
     .default(1)
-    .describe('Machines under repair at the same time.'),
+    .describe('Maximum number of machines under repair at the same time.'),
   ...evictionLimits,
 });
 
@@ -106,10 +128,10 @@ export const trustedRestMappings = placed(
   z.array(
     strict({
       group: z.string().default('').describe('API group; empty for the core group.'),
-      version: z.string().min(1).describe('API version, `v1`.'),
+      version: z.string().min(1).describe('API version, such as `v1`.'),
       kind: z.string().min(1).describe('Kind.'),
       resource: z.string().min(1).describe('Plural resource name.'),
-      namespaced: z.boolean().default(false).describe('Whether the resource lives in namespaces.'),
+      namespaced: z.boolean().default(false).describe('Whether the resource is namespaced.'),
     }),
   ),
   (mappings) =>

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import type { evictionLimits, rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
 import type { approvalsSchema, etcdBackupSchema, notificationsSchema } from './operations-schema.ts';
 
-/** Eviction limits, used by both reboots and repairs. If a selector is absent, everything is protected. */
+/** Eviction limits, used by both reboots and repairs. An absent selector protects all namespaces or all Job pods. */
 export type EvictionLimits = z.output<z.ZodObject<typeof evictionLimits>>;
 
 /** A Kubernetes label selector. */
@@ -19,7 +19,10 @@ export type S3Target = NonNullable<z.output<typeof etcdBackupSchema>['s3']>;
 
 type ApprovalsInput = z.output<typeof approvalsSchema>;
 
-/** Risks of steps that wait for approval. `approval-policy` always needs approval, so declarations don't list it. */
+/**
+ * The reasons why a step may need approval. `approval-policy` (a change to the approval policy itself) always needs approval, so
+ * declarations don't list it.
+ */
 export type ApprovalReason = ApprovalsInput['required_for'][number] | 'approval-policy';
 
 export interface ApprovalPolicy extends Omit<ApprovalsInput, 'required_for'> {

@@ -1,16 +1,16 @@
 import type { PathStep } from './problem.ts';
 
-/** A mapping of a document that was not validated yet. */
+/** A YAML mapping that has not been validated yet. */
 export type Mapping = Record<string, unknown>;
 
-/** Reports a field of an older release: its path, its value, and the present form. */
-export type Report = (steps: PathStep[], value: unknown, today: string) => void;
+/** Reports a field that uses the syntax of an older release. Takes the field's path, its value, and the syntax to use instead. */
+export type Report = (steps: PathStep[], value: unknown, replacement: string) => void;
 
 export function isMapping(value: unknown): value is Mapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Moves a field's value to another name. */
+/** Renames a field in place. */
 export function rename(mapping: Mapping, from: string, to: string): void {
   mapping[to] = mapping[from];
   delete mapping[from];

@@ -13,35 +13,37 @@ import {
   type Withdrawn,
 } from './withdrawn-settings.ts';
 
-/** Facts about one minor of Kubernetes. Everything that differs between minors is here. */
+/** Facts about one minor version of Kubernetes. Everything that differs between minor versions is here. */
 export interface Minor {
-  /** The newest tested patch. New clusters get it. */
+  /** The newest tested patch release, which new clusters use. */
   tested: string;
-  /** Last day of upstream support: `2027-02-28`. */
+  /** Last day of upstream support, such as `2027-02-28`. */
   supportedUntil: string;
   /**
-   * Tags of the images that belong to this minor. Existing clusters adopt these tags when the manager is upgraded, so a later release may
-   * only change their patch versions for this minor. Clusters that release 0.1.0 accepted have no etcd tag of their own on record.
+   * Default image tags of etcd and CoreDNS for this minor version. A later release of the manager may change only the patch version in
+   * these tags, because existing clusters adopt the tags when the manager is upgraded. For example, release 0.1.0 stored no etcd tag for
+   * its clusters, so they use this default.
    */
   etcd: string;
   coredns: string;
   /** Version of apiserver.config.k8s.io for the AuthenticationConfiguration. */
   authentication: 'v1beta1' | 'v1';
   /**
-   * Whether kubelet starts with cgroup version 1; `if told so` means that it starts only with `failCgroupV1: false` in its configuration.
+   * Whether kubelet starts on a host with cgroup v1. `if told so` means that it starts only with `failCgroupV1: false` in its
+   * configuration.
    */
   cgroup1: 'yes' | 'if told so';
   /** Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. */
   oldRuntime: 'works' | 'loses support' | 'refused';
-  /** Admission plug-ins of the API server, which refuses to start when a flag names an unknown one. */
+  /** The admission plug-ins that the API server knows. The API server refuses to start if a flag names any other plug-in. */
   admissionPlugins: readonly string[];
-  /** Settings that components refuse from this minor on; absent when none is known. */
+  /** Settings that components no longer accept, starting with this minor version. Absent if no such setting is known. */
   withdrawn?: Withdrawn;
 }
 
 const before1_37 = { etcd: 'v3.6.16', coredns: 'v1.14.7' } as const;
 
-/** The supported minors, the newest last. */
+/** The supported minor versions, oldest first. */
 export const minors = {
   '1.33': {
     tested: '1.33.13',
@@ -97,22 +99,22 @@ export const minors = {
 
 export const supportedMinors = Object.keys(minors);
 
-/** The newest known minor, whose rules also apply to later ones. */
+/** The newest known minor version. Its rules also apply to later versions. */
 export const newestMinor = '1.37';
 
-/** Version of a new cluster whose declaration names none. */
+/** The Kubernetes version of a new cluster whose declaration has no `kubernetes_version`. */
 export const defaultKubernetesVersion = minors[newestMinor].tested;
 
 /** The first minor whose kubelet refuses container runtimes that don't report their cgroup driver, as announced by upstream. */
 export const endOfOldRuntimes = '1.38';
 
 /**
- * The Kubernetes version to assume if an accepted text names none and none is stored with it. Release 0.1.0 stored no versions, and built
- * its clusters with this version.
+ * The Kubernetes version to assume if an accepted declaration has neither `kubernetes_version` nor a stored version. Release 0.1.0 of the
+ * manager stored no versions, and built its clusters with this version.
  */
 export const versionBeforeStored = '1.34.4';
 
-/** A minor newer than this release follows the rules of the newest known one, except for changes that upstream has announced. */
+/** Rules for a minor version that this release does not know yet: the newest known rules, plus the changes announced upstream. */
 const notYetKnown: Minor = { ...minors[newestMinor], oldRuntime: 'refused' };
 
 /** The facts for an exact version such as `1.37.3`. */
@@ -122,7 +124,7 @@ export function rulesOf(kubernetesVersion: string): Minor {
   return (version && known[minorOf(version)]) ?? notYetKnown;
 }
 
-/** Whether a version is of a minor that came out after this release. */
+/** Whether a Kubernetes version is newer than every minor version that this release knows. */
 export function isNotYetKnown({ major, minor }: Version): boolean {
   const newest = parseVersion(defaultKubernetesVersion);
   return major === newest?.major && minor > newest.minor;

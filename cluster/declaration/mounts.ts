@@ -1,8 +1,11 @@
 import type { Finding } from './problem.ts';
 import type { ServiceName } from './service-flags.ts';
 
-/** Host paths that would give control of the machine. A mount must not be one of them, contain one, or lie inside one (D-12). */
-const guarded = [
+/**
+ * Host paths that would give a container control of the machine. Mounting such a path, a parent of it, or anything inside it is refused
+ * (D-12).
+ */
+const forbiddenHostPaths = [
   '/run/docker.sock',
   '/var/run/docker.sock',
   '/etc/shadow',
@@ -13,7 +16,7 @@ const guarded = [
   '/proc',
 ];
 
-/** Paths in the containers that our own mounts use. */
+/** For each component, the container paths at which the manager mounts files and directories. */
 const managedDestinations: Record<ServiceName, string[]> = {
   etcd: ['/var/lib/etcd', '/etc/etcd'],
   rivers: ['/etc/rivers'],
@@ -39,16 +42,16 @@ const managedDestinations: Record<ServiceName, string[]> = {
   ],
 };
 
-/** What is wrong with a path of a mount, on the host or in the container. */
+/** Validates the form of a mount's host path or container path. */
 export function pathFinding(text: string): Finding | undefined {
   if (!text.startsWith('/'))
-    return { code: 'path-not-absolute', want: 'an absolute path', hint: 'begin it with a slash' };
+    return { code: 'path-not-absolute', want: 'an absolute path', hint: 'begin the path with a slash' };
   if (/[:,]/.test(text))
     return { code: 'path-delimiter', want: 'a path without : and ,', hint: 'Docker reads : and , as delimiters' };
   if (/\p{Cc}/u.test(text))
     return { code: 'control-character', want: 'printable text', hint: 'remove the control character' };
   if (text.split('/').some((part) => part === '..' || part === '.'))
-    return { code: 'path-not-clean', want: 'a path without . and ..', hint: 'write the path that is meant' };
+    return { code: 'path-not-clean', want: 'a path without . and ..', hint: 'write the resolved path' };
   if (text.length > 1 && /\/$|\/\//.test(text))
     return {
       code: 'path-not-clean',
@@ -58,25 +61,25 @@ export function pathFinding(text: string): Finding | undefined {
   return undefined;
 }
 
-/** Why a host path must not be mounted: it would give control of the machine. */
+/** Validates the host path of a mount. Refuses a path that would give the container control of the machine. */
 export function mountSourceFinding(text: string): Finding | undefined {
   const form = pathFinding(text);
   if (form !== undefined) return form;
-  const hit = guarded.find((path) => contains(text, path) || contains(path, text));
+  const hit = forbiddenHostPaths.find((path) => contains(text, path) || contains(path, text));
   if (hit === undefined) return undefined;
   return {
     code: 'forbidden-mount',
-    want: 'a directory of the component’s own',
-    hint: `forbidden mount: it exposes ${hit}`,
+    want: 'a directory that only this component uses',
+    hint: `forbidden mount: this path exposes ${hit}`,
   };
 }
 
-/** Why a path in the container can't be used: our own mounts are there. */
+/** Validates the container path of a mount. Refuses a path that would hide one of the manager's mounts. */
 export function mountDestinationFinding(component: ServiceName, text: string): Finding | undefined {
   const form = pathFinding(text);
   if (form !== undefined) return form;
   const hit = managedDestinations[component].find(
-    (path) => contains(text, path) || (contains(path, text) && isClosed(path)),
+    (path) => contains(text, path) || (contains(path, text) && holdsKeysOrData(path)),
   );
   if (hit === undefined) return undefined;
   return {
@@ -86,8 +89,8 @@ export function mountDestinationFinding(component: ServiceName, text: string): F
   };
 }
 
-/** Managed trees that hold keys or data: nothing may be mounted inside them either. */
-function isClosed(path: string): boolean {
+/** Whether one of the manager's mounts holds keys or data. Nothing may be mounted inside such a directory. */
+function holdsKeysOrData(path: string): boolean {
   return path.startsWith('/etc/') || path === '/var/lib/etcd';
 }
 

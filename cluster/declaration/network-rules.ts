@@ -34,8 +34,8 @@ function overlapProblems({ fields }: Parts, { service, pod }: Networks): Problem
   if (!subnetsOverlap(service, pod)) return [];
   const finding = {
     code: 'subnet-overlap',
-    want: 'a subnet apart from service_subnet',
-    hint: `choose another one, without overlap with service_subnet ${fields.service_subnet}`,
+    want: 'a subnet outside service_subnet',
+    hint: `choose a subnet that does not overlap with service_subnet ${fields.service_subnet}`,
   };
   return [problemAt(['pod_subnet'], fields.pod_subnet, finding)];
 }
@@ -43,7 +43,7 @@ function overlapProblems({ fields }: Parts, { service, pod }: Networks): Problem
 const otherFamily: Finding = {
   code: 'address-family',
   want: 'the address family of service_subnet',
-  hint: 'IPv4 and IPv6 are not mixed in one cluster',
+  hint: 'IPv4 and IPv6 cannot be mixed in one cluster',
 };
 
 function nodeAddressProblems({ nodes, fields }: Parts, { service, pod }: Networks): Problem[] {
@@ -76,7 +76,7 @@ function dnsProblems({ fields }: Parts): Problem[] {
   const check = (steps: (string | number)[], address: unknown): Problem[] => {
     if (typeof address !== 'string' || (subnetContains(service, address) && !taken.includes(address))) return [];
     const hint = taken.includes(address)
-      ? 'the first addresses are the network’s and the API’s'
+      ? 'the first two addresses are reserved for the network and the Kubernetes API'
       : 'a cluster IP must be inside service_subnet';
     return [problemAt(steps, address, { code: 'dns-address', want: `an address inside ${service_subnet}`, hint })];
   };
@@ -110,7 +110,7 @@ function podSubnetProblems({ fields, nodes }: Parts, { pod }: Networks): Problem
   const where = node_cidr_mask_size === undefined ? ['pod_subnet'] : ['node_cidr_mask_size'];
   const longest = Math.min(pod.prefix + 16, pod.family === 4 ? 30 : 126);
   if (mask < pod.prefix || mask > longest) {
-    const want = `a share from /${pod.prefix} to /${longest} of ${pod_subnet} for each node`;
+    const want = `a prefix length from /${pod.prefix} to /${longest} for each node’s pod CIDR in ${pod_subnet}`;
     return [
       problemAt(where, node_cidr_mask_size ?? pod_subnet, {
         code: 'pod-subnet-size',
@@ -119,15 +119,19 @@ function podSubnetProblems({ fields, nodes }: Parts, { pod }: Networks): Problem
       }),
     ];
   }
-  const shares = subnetSize({ ...pod, prefix: pod.prefix }) / subnetSize({ ...pod, prefix: mask });
-  if (shares >= BigInt(nodes.length)) return [];
-  const hint = `${pod_subnet} has ${shares} shares of /${mask} for ${nodes.length} nodes`;
+  const podCidrCount = subnetSize({ ...pod, prefix: pod.prefix }) / subnetSize({ ...pod, prefix: mask });
+  if (podCidrCount >= BigInt(nodes.length)) return [];
+  const hint = `${pod_subnet} has room for ${podCidrCount} pod CIDRs of size /${mask}, but there are ${nodes.length} nodes`;
   return [
-    problemAt(where, pod_subnet, { code: 'pod-subnet-size', want: `a share for each of ${nodes.length} nodes`, hint }),
+    problemAt(where, pod_subnet, {
+      code: 'pod-subnet-size',
+      want: `a pod CIDR for each of ${nodes.length} nodes`,
+      hint,
+    }),
   ];
 }
 
-const allocation = [
+const cidrAllocationFlags = [
   'allocate-node-cidrs',
   'cluster-cidr',
   'node-cidr-mask-size',
@@ -146,8 +150,8 @@ function nodeCidrProblems({ fields }: Parts): Problem[] {
   if (pod_subnet !== undefined)
     return extraArgs.flatMap((entry, index) => {
       const name = flagOf(entry)?.name ?? '';
-      if (!allocation.includes(name)) return [];
-      const hint = `--${name} is a managed flag: it follows from pod_subnet and node_cidr_mask_size`;
+      if (!cidrAllocationFlags.includes(name)) return [];
+      const hint = `--${name} is a managed flag: its value is derived from pod_subnet and node_cidr_mask_size`;
       return [
         problemAt(['options', 'kube-controller-manager', 'extra_args', index], entry, {
           code: 'managed-flag',

@@ -11,9 +11,13 @@ import { serviceParams } from './service-schema.ts';
 const bootTaints = z
   .array(taintSchema)
   .max(100)
-  .describe('Taints that a node has when it registers, and again after each boot, before its kubelet starts.');
+  .describe(
+    'Taints that a node gets when it registers. They are set again after each boot, before the kubelet starts.',
+  );
 const criEndpoint = checked(z.string(), criFinding).describe('Socket of the container runtime for pods.');
-const inPlaceUpdate = z.boolean().describe('Whether a running, outdated kubelet is restarted.');
+const inPlaceUpdate = z
+  .boolean()
+  .describe('Whether a running kubelet is restarted when its image or configuration is outdated.');
 export const cniConfFields = strict({
   name: matching(/^[0-9A-Za-z_.-]{1,128}$/, { want: 'a file name', hint: 'letters, digits, _, . and -' }).describe(
     'File name in /etc/cni/net.d.',
@@ -37,7 +41,10 @@ export const kubeletSchema = strict({
 /** `options.kube-proxy`. */
 export const kubeProxySchema = strict({
   ...serviceParams('kube-proxy'),
-  disable: z.boolean().default(false).describe('Whether kube-proxy is left out (the network plug-in does its work).'),
+  disable: z
+    .boolean()
+    .default(false)
+    .describe('Whether to run without kube-proxy, for a network plug-in that replaces it.'),
   config: proxyConfig.exactOptional().describe('Partial KubeProxyConfiguration, merged over our defaults.'),
 });
 
@@ -48,17 +55,17 @@ export const poolKubeletSchema = strict({
   cni_conf_file: cniConfFile.exactOptional(),
   config: placed(kubeletConfig, domainFindings)
     .exactOptional()
-    .describe('Partial KubeletConfiguration, merged over that of `options.kubelet`.'),
+    .describe('Partial KubeletConfiguration, merged over `options.kubelet.config`.'),
   cri_endpoint: criEndpoint.exactOptional(),
   in_place_update: inPlaceUpdate.exactOptional(),
 });
 
-/**
- * `pools[].kube-proxy`: absent fields are taken from `options.kube-proxy`. Whether there is a kube-proxy is decided for the whole cluster.
- */
+/** `pools[].kube-proxy`: absent fields are taken from `options.kube-proxy`. kube-proxy can be disabled only for the whole cluster. */
 export const poolKubeProxySchema = strict({
   ...serviceParams('kube-proxy'),
-  config: proxyConfig.exactOptional().describe('Partial KubeProxyConfiguration, merged over that of the cluster.'),
+  config: proxyConfig
+    .exactOptional()
+    .describe('Partial KubeProxyConfiguration, merged over `options.kube-proxy.config`.'),
 });
 
 function domainFindings({ clusterDomain }: z.output<typeof kubeletConfig>): PlacedFinding[] {
@@ -68,7 +75,7 @@ function domainFindings({ clusterDomain }: z.output<typeof kubeletConfig>): Plac
 const domainOfPool: Finding = {
   code: 'managed-field',
   want: 'no clusterDomain in a pool',
-  hint: 'a cluster has one domain, which certificates and DNS carry: options.kubelet.config.clusterDomain',
+  hint: 'a cluster has one domain, which its certificates and DNS use: set it in options.kubelet.config.clusterDomain',
 };
 
 function criFinding(text: string): Finding | undefined {

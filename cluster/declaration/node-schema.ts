@@ -26,23 +26,25 @@ export const labelsSchema = attributes(checked(z.string(), labelValueFinding)).d
 export const taintsSchema = z.array(taintSchema).max(100).default([]);
 
 export const nodeSchema = strict({
-  address: addressSchema.describe('IP address of the node, canonical, unique in the cluster.'),
+  address: addressSchema.describe('IP address of the node, in canonical form. It must be unique in the cluster.'),
   hostname: checked(z.string(), hostNameFinding)
     .exactOptional()
-    .describe('Kubernetes node name; the address when absent.'),
-  user: sshUser.describe('SSH user, member of the group docker on the node.'),
+    .describe('Kubernetes node name. Defaults to the address.'),
+  user: sshUser.describe('SSH user. The user must be in the group docker on the node.'),
   control_plane: z.boolean().default(false).describe('Whether the node runs etcd and the control plane.'),
   annotations: attributes(z.string())
     .default({})
-    .describe('Annotations of the Node object; one that is taken out here is removed there.'),
+    .describe('Annotations of the Node object. Deleting an annotation here removes it from the Node.'),
   labels: labelsSchema.describe('Labels of the Node object. Deleting a label here removes it from the Node.'),
   taints: taintsSchema.describe('Taints of the Node object.'),
-  pool: z.string().exactOptional().describe('Name of the pool whose settings hold here; see `pools`.'),
+  pool: z.string().exactOptional().describe('Name of the pool whose settings apply to this node; see `pools`.'),
   ssh: strict({
-    port: sshPort.exactOptional().describe('SSH port; `ssh.port` of the cluster when absent.'),
+    port: sshPort.exactOptional().describe('SSH port. Defaults to the cluster’s `ssh.port`.'),
     host_key: hostKeySchema
       .exactOptional()
-      .describe('Host key: `SHA256:…` or a public key line; pinned on first contact when absent.'),
+      .describe(
+        'Host key: `SHA256:…` or a public key line. If absent, the key seen on the first connection is pinned.',
+      ),
   })
     .prefault({})
     .describe('How this node is reached.'),
@@ -67,7 +69,7 @@ function sizeFinding(entries: Record<string, string>): Finding | undefined {
     code: 'too-large',
     got: `${size} characters`,
     want: `at most ${MAX_ANNOTATION_BYTES}`,
-    hint: 'Kubernetes’ limit',
+    hint: 'this is the size limit of Kubernetes',
   };
 }
 

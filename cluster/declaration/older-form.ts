@@ -8,14 +8,16 @@ import { dropRemovedAdmissionPlugins } from './admission-plugins.ts';
 import { dropLabelOfEtcdDirectory } from './own-mounts.ts';
 
 /**
- * Rewrites fields of older CKE releases (from 1.14 on). Each rewritten field gets a warning that names the present form. As in CKE, null
- * entries and empty optional texts count as absent. Does not change the given root.
+ * Converts fields of older CKE releases (1.14 and later) to the current syntax, and returns a warning for each converted field. As in CKE,
+ * null entries and empty optional strings count as absent. Does not modify `root`.
  */
 export function fromOlderForm(root: Mapping): { root: Mapping; warnings: Problem[] } {
   const copy = withoutNulls(root);
   const warnings: Problem[] = [];
-  const report: Report = (steps, value, today) => {
-    warnings.push(problemAt(steps, value, { code: 'older-form', want: today, hint: `older form: write ${today}` }));
+  const report: Report = (steps, value, replacement) => {
+    warnings.push(
+      problemAt(steps, value, { code: 'older-form', want: replacement, hint: `older form: write ${replacement}` }),
+    );
   };
   dropEmptyTexts(copy);
   convertNodes(copy, report);
@@ -52,22 +54,22 @@ function convertConstraints(root: Mapping, report: Report): void {
   const { constraints } = root;
   if (!isMapping(constraints)) return;
   for (const name of constraintNames) {
-    const today = name.replaceAll('-', '_');
-    if (!(name in constraints) || today in constraints) continue;
-    report(['constraints', name], constraints[name], today);
-    rename(constraints, name, today);
+    const replacement = name.replaceAll('-', '_');
+    if (!(name in constraints) || replacement in constraints) continue;
+    report(['constraints', name], constraints[name], replacement);
+    rename(constraints, name, replacement);
   }
 }
 
 /**
- * In old releases backups were a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled one is kept, and the schema
- * then requires a target (`directory` or `s3`).
+ * In old releases backups were a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled `etcd_backup` is kept, and
+ * the schema then requires a target (`directory` or `s3`).
  */
 function convertBackup(root: Mapping, report: Report): void {
   const backup = root['etcd_backup'];
   if (!isMapping(backup) || !('enabled' in backup || 'pvc_name' in backup || 'rotate' in backup)) return;
   if (backup['enabled'] !== true) {
-    report(['etcd_backup'], backup, 'nothing, because it is not enabled');
+    report(['etcd_backup'], backup, 'nothing, because etcd_backup is not enabled');
     delete root['etcd_backup'];
     return;
   }

@@ -2,23 +2,23 @@ import { isMapping, rename } from './mapping.ts';
 import type { Mapping, Report } from './mapping.ts';
 
 /** Old fields of options.kubelet that have moved into the kubelet's configuration document. */
-const moved: [older: string, today: string, convert: (value: unknown) => unknown][] = [
+const moved: [older: string, replacement: string, convert: (value: unknown) => unknown][] = [
   ['domain', 'clusterDomain', (value) => value],
   ['allow_swap', 'failSwapOn', (value) => (typeof value === 'boolean' ? !value : value)],
   ['container_log_max_size', 'containerLogMaxSize', (value) => (typeof value === 'number' ? String(value) : value)],
   ['container_log_max_files', 'containerLogMaxFiles', (value) => value],
 ];
 
-/** Rewrites the kubelet's options of CKE 1.14 to 1.17. */
+/** Converts kubelet options from the syntax of CKE 1.14–1.17 to the current syntax. */
 export function convertKubelet(options: Mapping, report: Report): void {
   const { kubelet } = options;
   if (!isMapping(kubelet)) return;
-  for (const [older, today, convert] of moved) {
+  for (const [older, replacement, convert] of moved) {
     if (!(older in kubelet)) continue;
     const config = configOf(kubelet);
-    if (today in config) continue;
-    report(['options', 'kubelet', older], kubelet[older], `options.kubelet.config.${today}`);
-    config[today] = convert(kubelet[older]);
+    if (replacement in config) continue;
+    report(['options', 'kubelet', older], kubelet[older], `options.kubelet.config.${replacement}`);
+    config[replacement] = convert(kubelet[older]);
     delete kubelet[older];
   }
   convertRuntime(kubelet, report);

@@ -11,12 +11,14 @@ import { encryptedFinding, webhookFinding } from './webhook-url.ts';
 const DAY_SECONDS = 86_400;
 
 export const sshSchema = strict({
-  port: sshPort.default(22).describe('SSH port of the nodes that name none.'),
+  port: sshPort.default(22).describe('Default SSH port of the nodes.'),
   bastion: strict({
     address: addressSchema.describe('IP address of the jump host.'),
-    port: sshPort.default(22).describe('Its SSH port.'),
-    user: sshUser.describe('SSH user on it.'),
-    host_key: hostKeySchema.exactOptional().describe('Its host key; pinned on first contact when absent.'),
+    port: sshPort.default(22).describe('SSH port of the jump host.'),
+    user: sshUser.describe('SSH user on the jump host.'),
+    host_key: hostKeySchema
+      .exactOptional()
+      .describe('Host key of the jump host. If absent, the key seen on the first connection is pinned.'),
   })
     .exactOptional()
     .describe('Jump host that all nodes are reached through.'),
@@ -25,22 +27,25 @@ export const sshSchema = strict({
     hint: 'the file that AuthorizedKeysFile of sshd_config names on the nodes',
   })
     .default('.ssh/authorized_keys')
-    .describe('Where `ssh rotate-key` exchanges the key on the nodes; the SSH user must be able to write it.'),
+    .describe(
+      'File on the nodes in which `ssh rotate-key` replaces the key. The SSH user must be able to write this file.',
+    ),
   require_host_keys: z
     .boolean()
     .default(false)
     .describe(
-      'Whether to refuse a new control plane without `host_key` if nobody can verify its key: with `apply --yes`, without a terminal, from an inventory, or while its SSH server does not answer.',
+      'Whether to refuse a new control plane without `host_key` if no operator can verify its key. That is the case with ' +
+        '`apply --yes`, without a terminal, for nodes from an inventory, and while the node’s SSH server is unreachable.',
     ),
 });
 
 export const reconcileSchema = strict({
   interval_seconds: whole({ least: 1, most: DAY_SECONDS })
     .default(60)
-    .describe('How often the cluster is looked at when nothing happens; events wake it at once.'),
+    .describe('Seconds between observations of an idle cluster. An event triggers an observation immediately.'),
   file_check_seconds: whole({ least: 10, most: DAY_SECONDS })
     .default(600)
-    .describe('How often a look compares the files on a node with what was installed.'),
+    .describe('Seconds between checks that the files installed on a node are unchanged.'),
 });
 
 /**
@@ -51,25 +56,25 @@ export const certificatesSchema = placed(
   strict({
     lifetime_hours: between({ least: 0.02, most: 87_600 })
       .default(8760)
-      .describe('Lifetime of a leaf certificate; fractions are for tests.'),
+      .describe('Lifetime of a leaf certificate, in hours. Fractional values are meant for tests.'),
     renew_before_hours: between({ least: 0.005, most: 58_400 })
       .exactOptional()
       .describe(
-        'Hours before expiry at which a certificate is renewed; when absent, 720 or a third of the lifetime, whichever is less.',
+        'Hours before expiry at which a certificate is renewed. Defaults to 720 or a third of the lifetime, whichever is less.',
       ),
     sans: placed(z.array(checked(z.string(), serverNameFinding)).max(50), repeatedNames)
       .exactOptional()
       .describe(
-        'Further DNS names and IP addresses of the API servers, such as those of a load balancer; their certificates carry them.',
+        'Additional DNS names and IP addresses to include in the API servers’ certificates, for example for a load balancer.',
       ),
   }),
   ({ lifetime_hours, renew_before_hours }) =>
     renew_before_hours === undefined || renew_before_hours <= (lifetime_hours * 2) / 3
       ? []
-      : [{ at: ['renew_before_hours'], finding: renewsForEver }],
+      : [{ at: ['renew_before_hours'], finding: renewsTooEarly }],
 );
 
-const renewsForEver: Finding = {
+const renewsTooEarly: Finding = {
   code: 'invalid-duration',
   want: 'at most two thirds of lifetime_hours',
   hint: 'a certificate would be renewed almost as soon as it is issued',
@@ -80,13 +85,15 @@ export const caRotationSchema = strict({
   token_overlap_hours: whole({ least: 0, most: 87_600 })
     .default(25)
     .describe(
-      'How long the old key still verifies tokens of service accounts. Kubelets renew mounted tokens within a day; raise this if clients keep their tokens longer.',
+      'Hours for which the old key still verifies service account tokens. Kubelets renew mounted tokens within a day; raise ' +
+        'this if clients keep their tokens longer.',
     ),
   pods: z
     .enum(['ask', 'restart', 'leave'])
     .default('ask')
     .describe(
-      'What to do with pods that started before a new Kubernetes CA was published: list them and wait, restart their Deployment, DaemonSet or StatefulSet, or leave them.',
+      'What to do with pods that started before a new Kubernetes CA was published. `ask` lists the pods and waits. `restart` ' +
+        'restarts their Deployment, DaemonSet or StatefulSet. `leave` leaves them running.',
     ),
 });
 
@@ -102,7 +109,7 @@ function certificatesFinding(text: string): Finding | undefined {
     : {
         code,
         want: 'whole certificates in PEM',
-        hint: 'one of them is truncated: its END line, or a part of it, is missing',
+        hint: 'a certificate is truncated: its END line is missing or incomplete',
       };
 }
 
@@ -110,15 +117,17 @@ export const secretsEncryptionSchema = placed(
   strict({
     provider: z
       .enum(encryptionProviders)
-      .describe('The provider that encrypts Secrets. A change is carried out by cke-client secrets rotate-key.'),
+      .describe(
+        'The provider that encrypts Secrets. After changing it, run `cke-client secrets rotate-key` to switch providers.',
+      ),
     vault: strict({
       address: checked(z.string(), encryptedFinding).describe(
-        '`https://host:port` of Vault, as control planes reach it.',
+        'Address (`https://host:port`) at which the control planes reach Vault.',
       ),
       /** If absent, the system CAs of the plugin's image are used. */
       ca: checked(z.string(), certificatesFinding)
         .exactOptional()
-        .describe('PEM of the CA of Vault’s own certificate; public CAs when absent.'),
+        .describe('CA that signed Vault’s server certificate, in PEM. If absent, public CAs are trusted.'),
     })
       .exactOptional()
       .describe('For the provider `kms`: the Vault whose transit engine wraps the data keys.'),
@@ -132,7 +141,7 @@ export const secretsEncryptionSchema = placed(
 const vaultMissing: Finding = {
   code: 'required',
   want: 'the address of Vault, because provider is kms',
-  hint: 'vault: {address: https://…:8200, ca: …}, as control planes reach it',
+  hint: 'vault: {address: https://…:8200, ca: …}, with Vault’s address as the control planes reach it',
 };
 
 const vaultUnused: Finding = {
@@ -143,9 +152,11 @@ const vaultUnused: Finding = {
 
 export const etcdBackupSchema = placed(
   strict({
-    schedule: checked(z.string(), scheduleFinding).describe('Five cron fields, UTC.'),
+    schedule: checked(z.string(), scheduleFinding).describe('Cron schedule with five fields, in UTC.'),
     retention: whole({ least: 1, most: 10_000 }).default(10).describe('How many snapshots are kept.'),
-    directory: checked(z.string(), pathFinding).exactOptional().describe('Directory of the worker’s machine.'),
+    directory: checked(z.string(), pathFinding)
+      .exactOptional()
+      .describe('Directory for the snapshots, on the Temporal worker’s machine.'),
     s3: strict({
       endpoint: checked(z.string(), webhookFinding).describe('Address of the S3 service.'),
       bucket: matching(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, {
@@ -153,7 +164,7 @@ export const etcdBackupSchema = placed(
         hint: '3 to 63 of a-z, 0-9, . and -',
       }).describe('Bucket.'),
       region: z.string().min(1).max(64).default('us-east-1').describe('Region.'),
-      prefix: z.string().max(200).default('').describe('Put before each object’s name.'),
+      prefix: z.string().max(200).default('').describe('Prefix of each object’s name.'),
       /** The entry holds access_key_id and secret_access_key. */
       credentials_secret: vaultEntry().describe('Entry in the cluster’s Vault KV with the credentials.'),
     })
@@ -163,7 +174,11 @@ export const etcdBackupSchema = placed(
   ({ directory, s3 }) => ((directory === undefined) === (s3 === undefined) ? [{ at: [], finding: oneTarget }] : []),
 );
 
-const oneTarget: Finding = { code: 'one-of', want: 'either directory or s3', hint: 'say where the snapshots go, once' };
+const oneTarget: Finding = {
+  code: 'one-of',
+  want: 'either directory or s3',
+  hint: 'declare exactly one destination for the snapshots',
+};
 
 export const constraintsSchema = strict({
   /** Defaults to the number of control planes in `nodes`. */
@@ -173,18 +188,22 @@ export const constraintsSchema = strict({
   minimum_workers_rate: whole({ least: 0, most: 100 })
     .default(80)
     .describe(
-      'Percentage of machines that must remain workers; an inventory’s removal that would leave fewer waits for approval.',
+      'Minimum percentage of the inventory’s machines that must remain worker nodes. If an inventory update would remove ' +
+        'workers and fall below this percentage, the update waits for approval.',
     ),
   maximum_unreachable_nodes_for_reboot: whole({ least: 0, most: 5000 })
     .default(0)
     .describe('No reboot starts while more nodes than this are unreachable.'),
   maximum_repair_queue_entries: whole({ least: 0, most: 5000 })
     .default(0)
-    .describe('An inventory adds no repairs if the repair queue would then be longer than this; 0: it never adds any.'),
+    .describe(
+      'The inventory queues no repairs if the repair queue would grow beyond this length. With 0, the inventory never queues repairs.',
+    ),
   wait_seconds_to_repair_rebooting: whole({ least: 0, most: DAY_SECONDS })
     .default(0)
     .describe(
-      'Seconds that a machine may take to reboot; after that, other reboots no longer wait for it, and an inventory may have it repaired. 0 means 900.',
+      'Seconds that a machine may take to reboot. After that, other reboots no longer wait for the machine, and the inventory ' +
+        'may queue a repair for it. 0 means 900.',
     ),
 });
 
@@ -203,12 +222,14 @@ export const approvalsSchema = strict({
       ]),
     )
     .default(['data-loss'])
-    .describe('Steps that wait for approval.'),
-  expire_after_hours: whole({ least: 1, most: 720 }).default(24).describe('How long an approval holds.'),
+    .describe('Kinds of steps that wait for approval.'),
+  expire_after_hours: whole({ least: 1, most: 720 }).default(24).describe('Hours for which an approval is valid.'),
   by_another_person: z
     .boolean()
     .exactOptional()
-    .describe('Whether a change needs the approval of somebody else than the person who applied it; no when absent.'),
+    .describe(
+      'Whether the person who approves a change must differ from the person who applied it. Defaults to false.',
+    ),
 });
 
 export const notificationsSchema = strict({
@@ -219,8 +240,10 @@ export const notificationsSchema = strict({
           name: matching(/^[a-z0-9][a-z0-9-]{0,62}$/, { want: 'a short name', hint: 'a-z, 0-9 and hyphens' }).describe(
             'Name.',
           ),
-          url: checked(z.string(), encryptedFinding).exactOptional().describe('Address that gets a POST with JSON.'),
-          url_secret: vaultEntry().exactOptional().describe('Entry in the cluster’s Vault KV that holds the address.'),
+          url: checked(z.string(), encryptedFinding)
+            .exactOptional()
+            .describe('URL that receives each event as a JSON POST request.'),
+          url_secret: vaultEntry().exactOptional().describe('Entry in the cluster’s Vault KV that holds the URL.'),
           events: z
             .array(z.enum(['blocked', 'approval-needed', 'crash-loop', 'converged', 'failed', 'certificate-expiry']))
             .min(1)
@@ -239,7 +262,7 @@ export const notificationsSchema = strict({
 const oneUrl: Finding = {
   code: 'one-of',
   want: 'either url or url_secret',
-  hint: 'an address that holds a token belongs into Vault',
+  hint: 'if the URL contains a token, store it in Vault and use url_secret',
 };
 
 export const updateStrategySchema = strict({
@@ -249,17 +272,20 @@ export const updateStrategySchema = strict({
   max_concurrent_drains: whole({ least: 0, most: 1000 })
     .default(0)
     .describe(
-      'Nodes that are drained at the same time before their kubelet gets another version; 0: pods stay, none is drained.',
+      'Maximum number of nodes that are drained at the same time for a change of the kubelet version. With 0, nodes are not ' +
+        'drained and their pods keep running.',
     ),
   api_server_drain_seconds: whole({ least: 0, most: 60 })
     .default(3)
     .describe(
-      'Seconds for which a stopping API server still answers requests after it is withdrawn and reports not ready. If it is the only API server, 0 is used.',
+      'Seconds for which a stopping API server keeps answering requests after it has been taken out of service and reports ' +
+        'not ready. A cluster with only one API server always uses 0.',
     ),
   rolling_replace: z
     .boolean()
     .default(false)
     .describe(
-      'Allows a change that keeps fewer than a majority of the present control planes; they are replaced one at a time.',
+      'Allows a change that keeps fewer than a majority of the current control planes. The control planes are then replaced ' +
+        'one at a time.',
     ),
 });

@@ -9,13 +9,13 @@ import { serviceParams } from './service-schema.ts';
 
 const etcd = strict({
   ...serviceParams('etcd'),
-  /** Prefix of the host directories; in CKE, the name of the Docker volume. */
+  /** In CKE, this was the name of a Docker volume. */
   volume_name: matching(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, {
     want: 'letters, digits, _, . and -',
     hint: 'the name of a directory, not a path',
   })
     .default('etcd-cke')
-    .describe('Name under which etcd’s data is kept on the host.'),
+    .describe('Name of the directory in /var/lib that holds etcd’s data on the host.'),
 });
 
 const etcdRivers = strict({

@@ -9,10 +9,13 @@ const otherDocument: Problem = {
   path: '',
   got: 'something else, without nodes and service_subnet',
   want: 'the declaration of a cluster',
-  hint: 'name another file; cke-client new writes a first one',
+  hint: 'pass a different file, or create a declaration with cke-client new',
 };
 
-/** Reports a README or a script as one problem, instead of one problem per line; undefined for a declaration with YAML mistakes. */
+/**
+ * Detects a file that is not a declaration at all, such as a README or a script, and returns one problem instead of one per line. Returns
+ * undefined for a declaration that merely has YAML mistakes.
+ */
 export function otherText(source: string | Uint8Array, problems: readonly Problem[]): Problem | undefined {
   const [first] = problems;
   if (first?.code !== 'yaml-syntax' || problems.some(({ code }) => code === 'too-deep')) return undefined;
