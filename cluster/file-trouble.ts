@@ -11,7 +11,7 @@ const troubles: Record<string, string> = {
   EISDIR: 'this is a folder',
   ENOTDIR: 'a part of the path is a file, not a folder',
   ENOSPC: 'the disk is full',
-  EDQUOT: 'your quota of the disk is used up',
+  EDQUOT: 'your disk quota is used up',
   EROFS: 'the disk is read-only',
 };
 
@@ -25,7 +25,7 @@ const troublesOf: Record<FileUse, Record<string, string>> = {
     ENOENT: 'there is no such folder',
     EACCES: 'you may not write there',
     EPERM: 'you may not write there',
-    EEXIST: 'there is a file already, and it stays as it is',
+    EEXIST: 'the file already exists and was left unchanged',
     EFBIG: 'the file is larger than your limit',
   },
 };

@@ -1,30 +1,31 @@
 /**
- * Text written by others: log lines, names, error messages, answers of servers. Each kind of output has a function that escapes such text,
- * so that terminals don't execute its control codes and the Web UI doesn't turn it into links.
+ * Escapes foreign text, which is text that this program did not write: log lines, names, error messages and server responses. There is one
+ * function for each kind of output. Escaping keeps terminals from executing control codes in the text, and keeps the Web UI from turning
+ * the text into links.
  */
 
 /**
  * Control characters (C0, DEL and C1), halves of surrogate pairs, and characters that change the writing direction or break the line.
  * Newlines and tabs are not among them.
  */
-const commanding = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
+const unsafeCharacters = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
 
 /** For terminals, logs and notifications: writes control characters as `\x1b` or `\u202e`. Newlines and tabs stay. */
 export function visibleText(text: string): string {
-  return text.replace(commanding, (character) => {
+  return text.replace(unsafeCharacters, (character) => {
     const code = character.charCodeAt(0).toString(16);
     return code.length <= 2 ? `\\x${code.padStart(2, '0')}` : `\\u${code.padStart(4, '0')}`;
   });
 }
 
-/** For JSON: escapes the same characters; the JSON still parses to the same data. */
+/** For JSON: escapes the same characters as `visibleText`. The result still parses to the same data. */
 export function visibleJson(json: string): string {
-  return json.replace(commanding, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return json.replace(unsafeCharacters, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 const longestLine = 200;
 
-/** For one line of the Web UI's timeline, which does not render Markdown: at most 200 characters. */
+/** For the Web UI's timeline, which does not render Markdown: returns one escaped line of at most 200 characters. */
 export function visibleLine(text: string): string {
   return visibleText(text.replaceAll(/\s+/gu, ' ')).slice(0, longestLine);
 }
@@ -42,7 +43,10 @@ export function joinMarkdown(pieces: Markdown[], between: ' ' | '\n' | '\n\n'): 
   return pieces.filter((piece) => piece !== '').join(between) as Markdown;
 }
 
-/** Underscores inside a word need no escape. Two dashes do: the Web UI would show one long dash. */
+/**
+ * Characters that Markdown would interpret. Underscores inside a word need no escaping. Two dashes in a row are escaped, because the Web
+ * UI would render them as one long dash.
+ */
 const markup = /[\\`*<>[\]&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|(?<=-)-|-(?=-)/gu;
 
 /** Characters that would begin a heading, a list or a horizontal rule. */

@@ -1,6 +1,6 @@
 /**
- * Caches the result of a pure function per argument, for as long as the argument exists. Only for objects that nobody changes:
- * declarations, specs, the facts of one decision.
+ * Caches the result of a pure function by the identity of its argument, until the argument is garbage collected. Use it only for arguments
+ * that are never mutated, such as declarations, specs and the facts of one decision.
  */
 export function memoByIdentity<K extends object, V>(make: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, { made: V }>();

@@ -3,7 +3,7 @@ import type { Declaration } from './declaration/declaration.ts';
 import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
 import type { OperationReport } from './plan.ts';
 
-/** A notification, sent once. */
+/** A notification, called a story in this code. Each story is sent only once. */
 export interface Story {
   event: NotificationEvent;
   /**
@@ -13,7 +13,7 @@ export interface Story {
   keys: string[];
   /** The first line. */
   title: string;
-  /** Reasons, each with its fix; at most 20. */
+  /** The body: at most 20 reasons, each with its fix. */
   lines: string[];
 }
 
@@ -25,7 +25,7 @@ export function subscriptionsOf({ notifications }: Pick<Declaration, 'notificati
   return notifications.webhooks.map(({ name, events }) => ({ name, events }));
 }
 
-/** Keys of the stories that were sent, by event. The cluster's entity keeps them. */
+/** Keys of the stories that were already sent, by event. The cluster's long-running entity workflow stores these keys. */
 export type Told = Partial<Record<NotificationEvent, string[]>>;
 
 const mostLines = 20;
@@ -68,7 +68,10 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
   ].filter(({ keys }) => keys.length > 0);
 }
 
-/** The stories that have to be sent, and the keys to remember. `converged` is sent only after another event. Pure. */
+/**
+ * Returns the stories that have to be sent, and the keys to remember. A `converged` story is sent only if the remembered keys include an
+ * event other than `converged`. Pure.
+ */
 export function newsOf(stories: Story[], told: Told): { news: Story[]; told: Told } {
   const inTrouble = Object.entries(told).some(([event, keys]) => event !== 'converged' && keys.length > 0);
   const news = stories.filter(({ event, keys }) =>
@@ -82,11 +85,11 @@ function blocked({ gate, node, component, because, fix }: OperationReport['block
   return { key, line: fix === undefined ? because : `${because} — ${fix}` };
 }
 
-function story(event: NotificationEvent, title: string, told: { key: string; line: string }[]): Story {
+function story(event: NotificationEvent, title: string, entries: { key: string; line: string }[]): Story {
   return {
     event,
-    keys: [...new Set(told.map(({ key }) => key))].sort(),
+    keys: [...new Set(entries.map(({ key }) => key))].sort(),
     title,
-    lines: told.slice(0, mostLines).map(({ line }) => line),
+    lines: entries.slice(0, mostLines).map(({ line }) => line),
   };
 }

@@ -18,13 +18,15 @@ export interface Observation {
   nodes: Record<string, NodeObservation>;
   etcd: EtcdObservation;
   kubernetes: KubernetesObservation;
-  /** Facts from the management etcd. */
+  /** Records from the management etcd, in which this program stores its own state. */
   records: ClusterRecords;
   /** Nodes that were prepared and are not declared any more, by name; absent when there are none. */
   departing?: Record<string, DepartingNode>;
 }
 
-/** A node that has left the declaration: as it was declared when it was last prepared, and as it is observed now. */
+/**
+ * A node that was removed from the declaration. `node` is its declaration at the time it was last prepared. `seen` is its current state.
+ */
 export interface DepartingNode {
   node: NodeDeclaration;
   seen: NodeObservation;
@@ -35,27 +37,30 @@ export type NodeObservation = UnreachableNode | ObservedNode;
 export interface UnreachableNode {
   state: 'unreachable';
   code: ErrorCode;
-  /** The sentence an operator reads. */
+  /** Why the node is unreachable, as a sentence for the operator. */
   because: string;
-  /** The fix that the error names. */
+  /** The fix that the error suggests. */
   fix?: string;
 }
 
 /** Why a node could not be observed, with the fix, as one sentence. */
 export function whyUnseen(seen: UnreachableNode | undefined): string {
-  if (seen === undefined) return 'it was not looked at';
+  if (seen === undefined) return 'it was not part of the observation';
   return seen.fix === undefined ? seen.because : `${seen.because} (${seen.fix})`;
 }
 
 export interface ObservedNode {
   state: 'observed';
-  /** Our containers, by component; a missing key means that there is none. */
+  /** Our containers, by component. A missing key means that the component has no container. */
   containers: Partial<Record<Component, ContainerObservation>>;
-  /** Unmet requirements that preflight found; `unknown` for a node without our file container, until preflight has run there. */
+  /**
+   * The unmet requirements that the preflight check found. The value is `unknown` if the check has not run yet on a node that lacks our
+   * file container (the helper container through which we access the node's files).
+   */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
   etcdDirectory: 'unknown' | 'absent' | 'empty' | 'intact';
-  /** Damaged files, as of the last check: a sentence for each component; absent when there are none. */
+  /** For each component with damaged files at the last check, a sentence that describes the damage; absent when no files are damaged. */
   damage?: Partial<Record<Component, string>>;
   /** Cgroup version, `1` or `2`; only read if an upgrade may depend on it. */
   cgroupVersion?: string;
@@ -64,7 +69,7 @@ export interface ObservedNode {
 export interface ContainerObservation {
   id: string;
   state: 'created' | 'running' | 'restarting' | 'exited' | 'paused' | 'dead' | 'removing';
-  /** Seconds since it was started, when running. */
+  /** Seconds since the container was started, if it is running. */
   upSeconds: number;
   /** The container's ComponentSpec as canonical JSON, read from a label; undefined when the container is not ours. */
   spec?: string;
@@ -75,7 +80,7 @@ export interface ContainerObservation {
   /** How often Docker has restarted the container; only read while the container is not running steadily. */
   restarts?: number;
   exitCode?: number;
-  /** Last log lines; only read while it is not running steadily. */
+  /** Last log lines; only read while the container is not running steadily. */
   lastLog?: string[];
 }
 
@@ -88,11 +93,12 @@ export type EtcdObservation =
       state: 'observed';
       clusterId: string;
       members: EtcdMember[];
-      /** `enabled`, `disabled`, or not known. */
       authentication: 'enabled' | 'disabled' | 'unknown';
     };
 
-/** A member as described by the member list and by its own answers. Ids are decimal strings, because they exceed 2^53. */
+/**
+ * An etcd member, as described by the member list and by the member's own responses. Ids are decimal strings, because they exceed 2^53.
+ */
 export interface EtcdMember {
   id: string;
   /** Empty for a member that was added but never started. */
@@ -109,7 +115,10 @@ export interface EtcdMember {
   dataVersion?: string;
   /** Applied raft index of the member. */
   appliedIndex?: string;
-  /** Seconds for which the member has been in sync, or out of sync, without an observed interruption or a change of voters. */
+  /**
+   * Seconds for which the member has been continuously in sync, or continuously out of sync. The count restarts when an interruption is
+   * observed or the set of voters changes.
+   */
   sinceSeconds?: number;
   alarms: string[];
 }
@@ -125,7 +134,7 @@ export type KubernetesObservation =
       etcdEndpoints?: Endpoints;
       /** Built-in objects that are missing or differ, by `kind/namespace/name`, with the reason. */
       outdatedObjects: { key: string; because: string }[];
-      /** Objects of users; absent when there are none. */
+      /** Findings about the Kubernetes objects that users have declared; absent when there are no such objects. */
       resources?: ResourceFindings;
       /** CertificateSigningRequests that await their certificate; absent when there are none. */
       approvedRequests?: ApprovedRequest[];
@@ -147,7 +156,7 @@ export interface KubernetesNode {
   annotations: Record<string, string>;
   taints: Taint[];
   podCidr?: string;
-  /** Volumes that are still attached for its pods; absent when there are none. */
+  /** Number of volumes that are still attached for the node's pods; absent when there are none. */
   volumesInUse?: number;
   kubeletVersion: string;
   /** Container runtime for pods, such as `containerd://1.7.24`; absent before the kubelet's first report. */
@@ -156,7 +165,7 @@ export interface KubernetesNode {
   system?: string;
 }
 
-/** What the management etcd knows about a cluster, besides its declarations. */
+/** What the management etcd stores about a cluster, besides its declarations. */
 export interface ClusterRecords {
   etcd: EtcdRecord;
   /** Node attributes that we set and therefore may remove, by node name. */
@@ -173,7 +182,7 @@ export interface ClusterRecords {
   reboots?: Record<string, RebootRecord>;
   /** Set while a person has paused reboots: no new reboot begins. */
   rebootPause?: { by: string; because: string; at: string };
-  /** Repairs by machine address. Finished ones stay until somebody deletes them. */
+  /** Repairs by machine address. A finished repair is kept until a person deletes it. */
   repairs?: Record<string, RepairRecord>;
   /** Set while a person has paused repairs: no new repair begins. */
   repairPause?: { by: string; because: string; at: string };
@@ -185,7 +194,7 @@ export interface ClusterRecords {
   takenUp?: Partial<Record<Component, Record<string, TakenUp>>>;
 }
 
-/** Certificates that a container has reloaded since its start. They are newer than those in its label. */
+/** Certificates that a container has reloaded since it started. They are newer than the certificates listed in the container's label. */
 export interface TakenUp {
   containerId: string;
   certificates: IssuedCertificate[];
@@ -202,7 +211,10 @@ export interface NodeLease {
   at: string;
 }
 
-/** Attempts that were given up: how many, why the last one was given up, and when the next may begin (RFC 3339). */
+/**
+ * Record of abandoned attempts. `times` is their number, `because` is the reason why the last attempt was abandoned, and `until` is the
+ * earliest time for the next attempt (RFC 3339).
+ */
 export interface Postponement {
   times: number;
   because: string;
@@ -212,40 +224,49 @@ export interface Postponement {
 }
 
 export interface RebootRecord {
-  /** Who asked for it, e.g. `alice@bastion`, and when (RFC 3339). The oldest request comes first. */
+  /** Who requested the reboot, e.g. `alice@bastion`, and when (RFC 3339). The oldest request is handled first. */
   by: string;
   at: string;
-  /** Set once the reboot command was sent. Has the time of the command, the boot id before it, and the time of the last check. */
+  /**
+   * Set once the reboot command was sent. `at` is the time of the command, and `bootId` is the boot id before the command. `askedAt` is
+   * the time when we last checked whether the machine has rebooted.
+   */
   begun?: { at: string; bootId: string; askedAt?: string };
   /**
-   * If the machine got the reboot command but did not seem to reboot, `told` keeps the time and boot id from `begun`. If the boot id
-   * changes later, the machine is not rebooted again.
+   * Set when the reboot was postponed. If the machine received the reboot command but did not seem to reboot, `told` keeps the time and
+   * boot id from `begun`. If the boot id changes later, the machine has rebooted after all and is not rebooted again.
    */
   postponed?: Postponement & { told?: { at: string; bootId: string } };
 }
 
-/** A requested repair and its progress. */
+/** A request to repair a machine. */
 export interface RepairWish {
   /** Address of the machine, whether it is a node of the cluster or not. */
   address: string;
   /** `machineType` and `operation` select the steps in `repair.repair_procedures`. */
   machineType: string;
   operation: string;
-  /** Serial number of the machine, for people. */
+  /** Serial number of the machine; only for display. */
   serial?: string;
-  /** A person such as `alice@bastion`, or the name of an inventory. */
+  /** Who requested the repair: a person such as `alice@bastion`, or the name of an inventory. */
   by: string;
   source: 'person' | 'inventory';
 }
 
 export interface RepairRecord extends RepairWish {
-  /** When it was requested, RFC 3339. The oldest request comes first. */
+  /** When the repair was requested, RFC 3339. The oldest request is handled first. */
   at: string;
-  /** Index of the next step, or of the step whose command has begun. */
+  /** Index of the current repair step: the step whose command has begun, or else the next step to run. */
   step: number;
-  /** The command of this step. `endedAt` is missing while it runs, and also when the worker crashed meanwhile. */
+  /**
+   * Start and end time of the current step's command. `endedAt` is absent while the command runs, and stays absent if the Temporal worker
+   * crashed during the command.
+   */
   command?: { at: string; endedAt?: string };
-  /** Set when the worker crashed during the command of this step, and the machine was unhealthy afterwards. */
+  /**
+   * Set when the current step is run a second time. This happens if the Temporal worker crashed during the step's command, and the machine
+   * was still unhealthy afterwards.
+   */
   repeated?: 'step';
   /** When the health check last reported that the machine is not healthy. */
   unhealthyAt?: string;
@@ -253,25 +274,28 @@ export interface RepairRecord extends RepairWish {
   over?: { result: 'succeeded' | 'failed' | 'cancelled'; at: string; because: string };
 }
 
-/** Why a node is drained: it leaves, its kubelet is upgraded, it reboots, or it is repaired. */
+/** Why a node is drained: the node leaves the cluster, its kubelet is upgraded, or the node is rebooted or repaired. */
 export type DrainPurpose = 'departure' | 'upgrade' | 'reboot' | 'repair';
 
 export interface DrainRecord {
-  /** Absent in records of older releases. */
+  /** Absent in records written by older releases. */
   purpose?: DrainPurpose;
-  /** Whether the node was schedulable before. A node that a person had cordoned stays so after the drain. */
+  /** Whether the node was schedulable before the drain. A node that a person had cordoned stays cordoned after the drain. */
   before?: 'schedulable' | 'cordoned';
-  /** When it began, RFC 3339. */
+  /** When the drain began, RFC 3339. */
   since: string;
   /** When eviction of the pods was last attempted, RFC 3339. */
   at: string;
-  /** Pods that could not be evicted then, with the API server's reasons. */
+  /** Pods that could not be evicted in the last attempt, with the API server's reasons. */
   refused: { pod: string; because: string }[];
-  /** Number of eviction attempts; absent in records of older releases. */
+  /** Number of eviction attempts; absent in records written by older releases. */
   asked?: number;
 }
 
-/** The bootstrap of a cluster's etcd: the state is `started` from the creation of the token until every member is in sync. */
+/**
+ * Record of the bootstrap of a cluster's etcd. The state is `started` from the creation of the cluster token until every member is in
+ * sync.
+ */
 export type EtcdRecord =
   | { state: 'never' }
   | {
@@ -284,9 +308,9 @@ export type EtcdRecord =
 
 /** A person's order to restore etcd from a snapshot. */
 export interface EtcdRestore {
-  /** `machine:/path` of the snapshot, which is on the worker's machine. */
+  /** `machine:/path` of the snapshot. The file is on the machine of the Temporal worker. */
   place: string;
-  /** SHA-256 of the file, hexadecimal, so that all nodes get the same data. */
+  /** SHA-256 of the file, hexadecimal. It ensures that all nodes restore the same data. */
   digest: string;
   by: string;
   /** RFC 3339. */
@@ -295,7 +319,10 @@ export interface EtcdRestore {
   before: Record<string, string>;
 }
 
-/** One etcd membership of a node. Each membership gets a new data directory, named after the membership. */
+/**
+ * One etcd membership of a node. A node gets a new membership each time it joins etcd. Each membership has its own data directory, named
+ * after the membership.
+ */
 export interface Membership {
   /** Directory below /var/lib/<volume_name>, e.g. `m-3f9c2a`. */
   directory: string;

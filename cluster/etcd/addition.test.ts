@@ -13,7 +13,12 @@ describe('may a member be added', () => {
   test.each<[string, Partial<AddLearner>, string, string]>([
     ['to three in sync?', {}, 'allowed', ''],
     ['to three that are to stay three, for a swap?', { wantedSize: 3 }, 'allowed', ''],
-    ['to four that are to be three?', { etcd: etcdWith({ synced: 4 }), wantedSize: 3 }, 'I-18', 'one is removed first'],
+    [
+      'to four that are to be three?',
+      { etcd: etcdWith({ synced: 4 }), wantedSize: 3 },
+      'I-18',
+      'a voter must be removed first',
+    ],
     ['while one is down?', { etcd: etcdWith({ synced: 2, down: 1 }) }, 'I-06', 'a failed member has to be removed'],
     ['while one cannot be observed?', { etcd: etcdWith({ synced: 2, unobserved: 1 }) }, 'I-06', 'cannot observe cp-3'],
     [

@@ -21,16 +21,18 @@ export interface AddLearner {
   peerUrl: string;
   /** Number of declared control planes. */
   wantedSize: number;
-  /** Nodes whose members stay: see isUndisturbed. */
+  /** Names of the declared control planes, whose members stay in the cluster. If absent, all members stay. */
   staying?: readonly string[];
   /** Seconds for which every voter has been in sync without a break. */
   stableSeconds: number;
 }
 
 /**
- * Whether a member may be added, always as a learner (I-05): all voters are in sync (I-06), no other change is under way (I-04, I-15), and
- * the peer URL is new (I-12). A URL reused within two seconds could give the new member the id of the removed one; I-04 prevents that,
- * since it demands a pause after every change of the members.
+ * Whether a member may be added. A new member always joins as a learner (I-05). All voters must be in sync (I-06), no other change may be
+ * under way (I-04, I-15), and no member may have the peer URL yet (I-12).
+ *
+ * If the peer URL of a removed member were reused within two seconds, the new member could get the id of the removed member. I-04 prevents
+ * this by requiring a pause after every membership change.
  */
 export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: AddLearner): Verdict {
   return allOf(
@@ -45,14 +47,15 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 }
 
 /**
- * I-18, when adding: while a member is being replaced, there may be one voter more than wanted, but never two. The exception is when all
- * voters are leaving: then a new member is added first. Without that member no declared control plane can handle requests, so no leaving
- * control plane can be withdrawn from the endpoints.
+ * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
+ *
+ * The limit does not apply when all voters are leaving. In that case no declared control plane can handle requests until a new member is
+ * added. Until then, none of the leaving control planes can be withdrawn from the endpoints.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));
   if (voters.length <= wanted || allLeave) return allowed;
-  return refused('I-18', `there are ${voters.length} voters and ${wanted} are wanted: one is removed first`);
+  return refused('I-18', `there are ${voters.length} voters and ${wanted} are wanted: a voter must be removed first`);
 }
 
 function isNewUrl({ members }: ObservedEtcd, peerUrl: string): Verdict {
@@ -67,7 +70,7 @@ function hasNoLearner(etcd: ObservedEtcd): Verdict {
   return refused('I-04', `${learners.map(memberLabel).join(', ')} is still a learner: one membership change at a time`);
 }
 
-/** I-06: failed members are removed before any is added. */
+/** I-06: failed members must be removed before a new member is added. */
 function allVotersSynced(etcd: ObservedEtcd): Verdict {
   const voters = countVoters(votersOf(etcd));
   return atLeast({
@@ -75,24 +78,24 @@ function allVotersSynced(etcd: ObservedEtcd): Verdict {
     voters,
     needed: voters.total,
     when: 'now',
-    otherwise: 'a failed member has to be removed before one is added',
+    otherwise: 'a failed member has to be removed before a new member is added',
   });
 }
 
 export interface PromoteLearner {
   etcd: ObservedEtcd;
   memberId: string;
-  /** Nodes whose members stay: see isUndisturbed. */
+  /** Names of the declared control planes, whose members stay in the cluster. If absent, all members stay. */
   staying?: readonly string[];
-  /** Whether the data directory on the learner's node belongs to this membership. */
+  /** Whether the data directory on the learner's node belongs to this learner, and not to an earlier member on that node. */
   directory: 'matches' | 'differs' | 'unknown';
   /** Seconds for which the learner has been seen caught up without a break. */
   caughtUpSeconds: number;
 }
 
 /**
- * Largest lag of a learner, in raft entries. etcd itself accepts a learner at 90 % of the leader's index: at index 10 million, that is a
- * million missing entries.
+ * Largest accepted lag of a learner, in raft entries. etcd itself promotes a learner that has reached 90 % of the leader's index. At index
+ * 10 million, such a learner would lack a million entries.
  */
 const largestLag = 1_000n;
 
@@ -100,13 +103,15 @@ const largestLag = 1_000n;
  * Lag in raft entries that is always accepted. The indexes of leader and learner are read a moment apart, so a young cluster, with a small
  * index, needs some tolerance.
  */
-const noise = 10n;
+const alwaysAcceptedLag = 10n;
 const caughtUpPauseSeconds = 2;
 
 /**
- * Whether a learner may become a voter (I-07): it was started, has the right data directory, and has been caught up for two seconds. Also,
- * the present voters that are in sync must be a quorum of the grown cluster even without the learner. A single voter is the exception: a
- * cluster of two needs both members.
+ * Whether a learner may become a voter (I-07). The learner must have been started, have the right data directory, and have been caught up
+ * for two seconds.
+ *
+ * The current voters that are in sync must also form a quorum of the enlarged cluster, without counting the learner. This does not apply
+ * when there is only one voter, because the quorum of a two-member cluster is both members.
  */
 export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds }: PromoteLearner): Verdict {
   const learner = memberById(etcd, memberId);
@@ -119,7 +124,7 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
   if (caughtUpSeconds < caughtUpPauseSeconds)
     return refusedForNow(
       'I-07',
-      `${label} has been caught up for ${caughtUpSeconds} s: it is looked at again after ${caughtUpPauseSeconds} s`,
+      `${label} has been caught up for ${caughtUpSeconds} s; a promotion requires ${caughtUpPauseSeconds} s`,
     );
   const voters = countVoters(votersOf(etcd));
   const needed = voters.total === 1 ? 1 : quorum(voters.total + 1);
@@ -132,7 +137,7 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
       voters,
       needed,
       when: `for a cluster of ${voters.total + 1} with ${label} counted as absent`,
-      otherwise: 'its failure would stop writes',
+      otherwise: 'a failure of the new voter would stop writes',
     }),
   );
 }
@@ -146,7 +151,7 @@ export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMem
   const ahead = BigInt(leader.appliedIndex);
   const lag = ahead - BigInt(learner.appliedIndex);
   const percent = ahead / 100n;
-  const bound = percent > largestLag ? largestLag : percent < noise ? noise : percent;
+  const bound = percent > largestLag ? largestLag : percent < alwaysAcceptedLag ? alwaysAcceptedLag : percent;
   if (lag <= bound) return allowed;
   return refusedForNow('I-07', `${label} is ${lag} entries behind the leader, and a promotion allows at most ${bound}`);
 }

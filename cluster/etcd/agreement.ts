@@ -8,7 +8,7 @@ export interface MemberListView {
 
 export type Agreement = { kind: 'agreed' } | { kind: 'disagreed'; because: string };
 
-/** I-14: all views must show the same cluster and the same members, so that two clusters are never taken for one. */
+/** I-14: all views must show the same cluster and the same members, so that two clusters are never mistaken for one. */
 export function agree(views: readonly MemberListView[]): Agreement {
   const [first, ...others] = views;
   if (first === undefined) return { kind: 'disagreed', because: 'no member list could be read' };
@@ -27,7 +27,7 @@ export function agree(views: readonly MemberListView[]): Agreement {
   return { kind: 'agreed' };
 }
 
-/** Names and states are ignored, because they change by themselves: a learner publishes its name when it starts. */
+/** Ignores names and states, because they change without a membership change. For example, a learner publishes its name when it starts. */
 function digest({ members }: MemberListView): string {
   const lines = members.map(({ id, peerUrls, role }) => `${id} ${role} ${[...peerUrls].toSorted().join(',')}`);
   return lines.toSorted().join('\n');

@@ -7,14 +7,17 @@ import type { Verdict } from './verdict.ts';
 export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdict {
   const corrupt = members.filter(({ alarms }) => alarms.includes('CORRUPT'));
   if (corrupt.length === 0) return allowed;
-  return refused('I-15', `etcd says that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`);
+  return refused('I-15', `etcd reports that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`);
 }
 
 /**
- * I-15: no membership change during an alarm, nor while the members that stay run different versions, since the upgrade should end first.
- * Learners and leaving members may run another version: a learner already has the new version, and a leaving member never gets it. In a
- * cluster of two voters the versions may differ, too: neither voter can be restarted (A-06), so the upgrade would never end. `staying`
- * lists the declared control planes; if it is absent, all members stay.
+ * I-15: refuses a membership change while etcd has an alarm. Also refuses while the members that stay run different versions, because the
+ * upgrade should finish first. The version check has these exceptions:
+ * - Learners are ignored, because a learner already has the new version.
+ * - Leaving members are ignored, because they are never upgraded.
+ * - A cluster of two voters is not checked. Neither voter can be restarted (A-06), so the upgrade would never finish.
+ *
+ * `staying` lists the declared control planes. If it is absent, all members stay.
  */
 export function isUndisturbed({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);

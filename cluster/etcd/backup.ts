@@ -1,25 +1,25 @@
 /** A verified snapshot of etcd. */
 export interface Backup {
-  /** RFC 3339. */
+  /** When the snapshot was taken, RFC 3339. */
   at: string;
   /** Cluster id, decimal; a restored cluster has a new one. */
   clusterId: string;
   /** Revision, decimal. */
   revision: string;
   bytes: number;
-  /** `machine:/path` or `s3://bucket/key`. */
+  /** Location of the snapshot: `machine:/path` or `s3://bucket/key`. */
   place: string;
 }
 
 /** Record of a cluster's backups. */
 export interface BackupRecord {
-  /** Kept snapshots, the latest first. */
+  /** The retained snapshots, newest first. */
   kept: Backup[];
   /** The latest attempt, if it failed. */
   failed?: { at: string; because: string };
   /** Why copies beyond `retention` could not be deleted from the bucket. */
   undeleted?: string;
-  /** Numbers of keys at the revision of the latest snapshot. */
+  /** The cluster's key counts at the revision of the latest snapshot. A restore drill compares the restored keys with these counts. */
   counted?: CountedKeys;
   /** The latest restore drill. */
   drill?: Drill;
@@ -33,8 +33,9 @@ export interface CountedKeys {
 }
 
 /**
- * Result of a restore drill. Times are RFC 3339. `uncompared` is the reason why the restored keys were not compared with the cluster's
- * keys. `passedAt` is the time when a drill last passed; it is set only in the stored record.
+ * Result of a restore drill, which is a trial restore of the latest snapshot. Times are RFC 3339. `uncompared` is the reason why the
+ * restored keys were not compared with the cluster's keys. `passedAt` is the time when a drill last passed; it is set only in the stored
+ * record.
  */
 export type Drill =
   | { outcome: 'passed'; at: string; place: string; keys: number; uncompared?: string }
@@ -42,7 +43,7 @@ export type Drill =
 
 export interface TakenBackup {
   backup: Backup;
-  /** Places of older snapshots that were deleted to make room. */
+  /** Locations of older snapshots that were deleted to make room. */
   dropped: readonly string[];
   /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, an earlier failure stays on record. */
   copy?: 'to come';
@@ -53,7 +54,7 @@ export interface TakenBackup {
 /** Maximum number of snapshots in the record: the largest `retention` that can be declared. */
 const mostListed = 10_000;
 
-/** The record with a new backup. Pure. */
+/** Returns the record with the new backup added. Pure. */
 export function withBackup(before: BackupRecord, taken: TakenBackup): BackupRecord {
   const { backup, dropped, copy, undeleted, counted = before.counted } = taken;
   const others = before.kept.filter(({ place }) => place !== backup.place && !dropped.includes(place));
@@ -63,7 +64,7 @@ export function withBackup(before: BackupRecord, taken: TakenBackup): BackupReco
   return { ...rest, ...(undeleted !== undefined && { undeleted }) };
 }
 
-/** The record with a new drill. The time of the last passed drill is kept. Pure. */
+/** Returns the record with the result of a new drill. The time of the last passed drill is kept. Pure. */
 export function withDrill(before: BackupRecord, drill: Drill): BackupRecord {
   const last = before.drill;
   const passedAt = last?.outcome === 'passed' ? last.at : last?.passedAt;
@@ -80,19 +81,19 @@ export function keyCountDifferences(wanted: CountedKeys['keys'], found: CountedK
   });
 }
 
-/** Time and revision from the name of a snapshot, such as `2026-01-01T00-00-00-000Z-revision-4711.db`; empty for other names. */
+/** Parses the time and revision from a snapshot name such as `2026-01-01T00-00-00-000Z-revision-4711.db`. Returns `{}` for other names. */
 export function toldByName(place: string): { at?: string; revision?: string } {
   const name = /(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)-\d{3}Z-revision-(\d+)\.db$/u;
   const [, hour, minute, second, revision] = name.exec(place) ?? [];
   return revision === undefined ? {} : { at: `${hour}:${minute}:${second}Z`, revision };
 }
 
-/** `revision 4711, 21.4 MB, bastion:/var/lib/cke/snapshots/prod/….db`. */
+/** Describes a backup, e.g. `revision 4711, 21.4 MB, bastion:/var/lib/cke/snapshots/prod/….db`. */
 export function describeBackup({ revision, bytes, place }: Backup): string {
   return `revision ${revision}, ${megabytes(bytes)}, ${place}`;
 }
 
-/** `the restore drill passed: 4711 keys of bastion:/var/lib/cke/snapshots/prod/….db`. */
+/** Describes a drill, e.g. `the restore drill passed: 4711 keys of bastion:/var/lib/cke/snapshots/prod/….db`. */
 export function describeDrill(drill: Drill): string {
   if (drill.outcome === 'passed') {
     const uncompared = drill.uncompared === undefined ? '' : `, not compared with the cluster's: ${drill.uncompared}`;
@@ -101,7 +102,7 @@ export function describeDrill(drill: Drill): string {
   return `the restore drill ${drill.outcome === 'failed' ? 'failed' : 'was skipped'}: ${drill.because}`;
 }
 
-/** `21.4 MB`. */
+/** Formats a size, e.g. `21.4 MB`. */
 export function megabytes(bytes: number): string {
   return `${(bytes / 1e6).toFixed(1)} MB`;
 }

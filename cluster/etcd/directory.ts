@@ -22,8 +22,8 @@ export interface WipeDirectory {
 }
 
 /**
- * W-01, W-03, W-07: a data directory may be moved into the trash only when its member is in no member list any more. Wiping the data of a
- * voter loses acknowledged writes of the whole cluster.
+ * W-01, W-03, W-07: a data directory may be moved into the trash only after its member has been removed from the member list. Wiping the
+ * data of a voter can make the whole cluster lose acknowledged writes.
  */
 export function mayWipe({ directory, container, etcd, peerUrl, condemned }: WipeDirectory): Verdict {
   if (container === 'unknown') return unknown('W-07', 'cannot observe whether a container still uses the directory');
@@ -53,13 +53,16 @@ function mayWipeUnread(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | '
   );
 }
 
-/** The exception to W-01: a person has ordered the destruction of the whole cluster, and the member does not run any more. */
+/**
+ * The exception to W-01: the data of a current member may be wiped if a person has ordered the destruction of the whole cluster and the
+ * member no longer runs.
+ */
 export function mayGiveUp({
   cluster,
   container = 'absent',
 }: {
   cluster: 'given up' | 'wanted';
-  /** State of the container that uses the directory; absent when the container itself is about to be removed. */
+  /** State of the container that uses the directory. Omit it when the container itself is about to be removed. */
   container?: WipeDirectory['container'];
 }): Verdict {
   if (cluster === 'wanted') return refused('W-01', 'nobody has ordered the destruction of this cluster');
@@ -68,7 +71,8 @@ export function mayGiveUp({
 }
 
 /**
- * W-02: a directory is moved into the volume's `trash/` instead of being deleted. Returns its name there. `at` is in seconds since 1970.
+ * W-02: a data directory is moved into the volume's `trash/` instead of being deleted. Returns the name that the directory gets in the
+ * trash. `at` is a Unix time in seconds.
  */
 export function trashName({ memberId, epoch, at }: { memberId: string; epoch: number; at: number }): string {
   return `${memberId}-${epoch}-${at}`;
@@ -91,10 +95,13 @@ export function mayStartEmpty({ record, member }: StartEmpty): Verdict {
     );
   if (record.state === 'never')
     return refused('W-04', 'no bootstrap was recorded: the cluster token must be recorded before etcd first starts');
-  return refused('W-04', 'the cluster was bootstrapped before, and this node is no member of it');
+  return refused('W-04', 'the cluster was bootstrapped before, and this node is not a member');
 }
 
-/** W-05, W-06: a voter may only be started from its settled spec, and on the data that it had. */
+/**
+ * W-05, W-06: a voter may only be started on its existing data, and from its settled spec. The settled spec is the container spec for
+ * every start after the first. It makes etcd exit if the data are missing.
+ */
 export function mayStartVoter({
   directory,
   spec,
@@ -105,9 +112,12 @@ export function mayStartVoter({
   const intact: Record<DirectoryFacts['state'], Verdict> = {
     intact: allowed,
     unknown: unknown('W-05', 'cannot observe the data directory'),
-    absent: refused('W-05', 'the data directory is gone: the voter has failed, it is removed and not restarted'),
-    empty: refused('W-05', 'the data directory is empty: the voter has failed, it is removed and not restarted'),
+    absent: refused('W-05', 'the data directory is gone: the voter has failed and must be removed, not restarted'),
+    empty: refused('W-05', 'the data directory is empty: the voter has failed and must be removed, not restarted'),
   };
-  const settled = spec === 'settled' ? allowed : refused('W-06', 'a voter is restarted from its settled spec only');
+  const settled =
+    spec === 'settled'
+      ? allowed
+      : refused('W-06', 'a voter must be restarted from its settled spec, not from the spec of its first start');
   return allOf(intact[directory], settled);
 }

@@ -17,7 +17,7 @@ export function learnersOf({ members }: Pick<ObservedEtcd, 'members'>): EtcdMemb
   return members.filter(({ role }) => role === 'learner');
 }
 
-/** Name of a member for people: its node, else its own name, else its id. */
+/** Display name of a member: the name of its node if known, otherwise the member's name, otherwise its id. */
 export function memberLabel({ node, name, id }: Pick<EtcdMember, 'node' | 'name' | 'id'>): string {
   return node ?? (name || `member ${id}`);
 }
@@ -50,18 +50,18 @@ interface AtLeast {
 }
 
 /**
- * Whether at least `needed` voters are in sync: allowed when they are, unknown when unobservable ones could make up the number, refused
- * otherwise.
+ * Whether at least `needed` voters are in sync. If too few are, the verdict is `unknown` when the unobservable voters could make up the
+ * difference, and `refused` when they could not.
  */
 export function atLeast({ rule, voters, needed, when, otherwise }: AtLeast): Verdict {
   const { synced, total, unobserved } = voters;
   if (synced >= needed) return allowed;
-  const numbers = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
+  const numbers = `${when}, ${synced} of ${total} voters are known to be in sync and ${needed} are needed; otherwise ${otherwise}`;
   if (synced + unobserved.length >= needed) return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${numbers}`);
   return refusedForNow(rule, numbers);
 }
 
-/** I-01: no membership call without a quorum that can commit it. */
+/** I-01: a membership change is requested only if there is a quorum to commit it. */
 export function hasQuorum(etcd: Pick<ObservedEtcd, 'members'>): Verdict {
   const voters = countVoters(votersOf(etcd));
   return atLeast({
@@ -78,7 +78,7 @@ export function memberById(etcd: Pick<ObservedEtcd, 'members'>, id: string): Etc
   return etcd.members.find((member) => member.id === id);
 }
 
-/** The leader, as observed last. Promotions and moves of leadership are sent to it (I-17). */
+/** The leader according to the last observation. Requests to promote a learner or to move leadership are sent to the leader (I-17). */
 export function leaderOf({ members }: Pick<ObservedEtcd, 'members'>): EtcdMember | undefined {
   return members.find(({ leader }) => leader === 'leader');
 }
@@ -89,7 +89,7 @@ export function stableSeconds(etcd: ObservedEtcd): number {
   return Math.floor(Math.min(...since));
 }
 
-/** Seconds for which a member has been in the state `sync`; 0 if it is in the other state. */
+/** Seconds for which a member has been in sync (`synced`) or out of sync (`not`). Returns 0 if the member is not in the given state. */
 export function steadyFor(etcd: ObservedEtcd, memberId: string, sync: 'synced' | 'not'): number {
   const member = memberById(etcd, memberId);
   const is = member?.sync === 'synced' ? 'synced' : 'not';

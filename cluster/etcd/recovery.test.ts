@@ -23,9 +23,9 @@ test.each([
   ['cp-1', 'cp-2 is ahead: it has raft index 1003, and cp-1 has 998'],
   ['cp-5', 'cp-2 is ahead: it has raft index 1003, and cp-5 does not report its raft index'],
   ['cp-3', 'cp-3 has no data: its directory is missing or empty'],
-  ['cp-4', "cp-4 can't be looked at: no answer in 10 s"],
+  ['cp-4', "cp-4 can't be inspected: no answer in 10 s"],
   ['cp-6', 'etcd on cp-6 is stopped, so some writes may be only in its log; start it first: docker start etcd'],
-  ['w-1', 'w-1 has no member of etcd'],
+  ['w-1', 'w-1 has no etcd member'],
 ])('W-11: not with the data of %s', (from, because) => {
   const survivors = [behind, ahead, emptied, unreachable, restarted, stopped] as Survivor[];
   expect(mayRecoverFrom(from, survivors)).toEqual({ kind: 'refused', rule: 'W-11', because });

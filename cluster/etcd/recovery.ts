@@ -11,16 +11,16 @@ export interface Survivor {
   because?: string;
   /** Whether etcd runs. The database of a stopped member may lack committed writes, until etcd starts again and replays its log. */
   process?: 'runs' | 'stopped';
-  /** Decimal. Absent if etcd does not answer clients, for example after a restart without a quorum. */
+  /** The member's raft index, decimal. Absent if etcd does not answer clients, for example after a restart without a quorum. */
   raftIndex?: string;
   revision?: string;
 }
 
-/** W-11: whether etcd may be restored from the data of one member. Whether the quorum is lost is checked by `mayRestore`. */
+/** W-11: whether etcd may be restored from the data of one member. `mayRestore` checks separately that the quorum is lost. */
 export function mayRecoverFrom(from: string, survivors: readonly Survivor[]): Verdict {
   const chosen = survivors.find(({ node }) => node === from);
-  if (chosen === undefined) return refused('W-11', `${from} has no member of etcd`);
-  if (chosen.data === 'unknown') return refused('W-11', `${from} can't be looked at: ${chosen.because}`);
+  if (chosen === undefined) return refused('W-11', `${from} has no etcd member`);
+  if (chosen.data === 'unknown') return refused('W-11', `${from} can't be inspected: ${chosen.because}`);
   if (chosen.data === 'gone') return refused('W-11', `${from} has no data: its directory is missing or empty`);
   if (chosen.process === 'stopped')
     return refused(

@@ -11,7 +11,7 @@ export interface RemoveHealthyVoter {
   memberId: string;
   /** Number of declared control planes. */
   wantedSize: number;
-  /** Nodes whose members stay: see isUndisturbed. */
+  /** Names of the declared control planes, whose members stay in the cluster. If absent, all members stay. */
   staying?: readonly string[];
   /** Seconds for which every voter has been in sync without a break. */
   stableSeconds: number;
@@ -28,7 +28,8 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   const label = memberLabel(member);
   if (member.role === 'learner') return refused('I-08', `${label} is a learner`);
-  if (member.sync === 'unsynced') return refused('I-08', `${label} is not in sync: it is removed as a failed member`);
+  if (member.sync === 'unsynced')
+    return refused('I-08', `${label} is not in sync: it can only be removed as a failed member`);
   if (member.sync === 'unknown') return unknown('I-08', `cannot observe ${label}`);
   const voters = votersOf(etcd);
   if (voters.length < 2) return refused('I-10', `${label} is the last voter: removing it deletes the cluster`);
@@ -59,25 +60,29 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
 }
 
 /**
- * I-18, when removing: there have to be more voters than wanted, so that a replaced member is removed only after its successor was added.
+ * I-18, when removing: there must be more voters than declared. A member that is being replaced is therefore removed only after its
+ * successor was added.
  */
 function isSizeSurplus(voters: number, wanted: number): Verdict {
   if (voters > wanted) return allowed;
-  return refused('I-18', `there are ${voters} voters and ${wanted} are wanted: another is added first`);
+  return refused('I-18', `there are ${voters} voters and ${wanted} are wanted: a new member must be added first`);
 }
 
 function doesNotLead(etcd: ObservedEtcd, memberId: string): Verdict {
   const member = memberById(etcd, memberId);
   if (member?.leader === 'follower') return allowed;
   if (member?.leader === 'leader')
-    return refused('I-08', `${memberLabel(member)} leads: leadership is moved away first`);
+    return refused('I-08', `${memberLabel(member)} is the leader: leadership must be moved to another member first`);
   return unknown('I-08', 'cannot observe which member leads');
 }
 
-/** Why a member that is down is removed; being slow is no reason (I-09). */
+/** The reason for removing a member that is down. A member is never removed just for being slow (I-09). */
 export type FailureCause = 'not-declared' | 'directory-lost' | 'corrupt' | 'approved';
 
-/** A member with corrupt data is removed as `corrupt`, whatever other cause applies: its own alarm must not block its removal (I-15). */
+/**
+ * Returns `corrupt` for a member with corrupt data, even if another cause applies. With any other cause, the member's own alarm would
+ * block its removal (I-15).
+ */
 export function failureCause(
   member: Pick<EtcdMember, 'alarms'> | undefined,
   otherwise: 'not-declared' | 'directory-lost',
@@ -96,8 +101,9 @@ export interface RemoveFailedVoter {
 }
 
 /**
- * Whether a failed voter may be removed (I-09): the others are a quorum that can commit the removal (I-01), the grace time is over, and
- * there is a reason besides being down. The others need not be stable (I-04), since they only become stable through the removal.
+ * Whether a failed voter may be removed (I-09). The other voters must form a quorum that can commit the removal (I-01), and the grace
+ * period must be over. There must also be a cause other than the voter being down. The stability rule (I-04) does not apply, because the
+ * cluster becomes stable only after the removal.
  */
 export function mayRemoveFailedVoter({
   etcd,
@@ -109,13 +115,13 @@ export function mayRemoveFailedVoter({
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   const label = memberLabel(member);
-  if (member.role === 'learner') return refused('I-09', `${label} is a learner: it is removed as such`);
+  if (member.role === 'learner') return refused('I-09', `${label} is a learner, not a failed voter`);
   if (member.sync === 'synced') return refused('I-09', `${label} is in sync: it has not failed`);
   if (cause === 'none') return refused('I-09', `${label} is down, which alone is no reason to remove it`);
   if (failedSeconds < graceSeconds)
     return refusedForNow(
       'I-09',
-      `${label} has been down for ${failedSeconds} s of the ${graceSeconds} s that it is given to come back`,
+      `${label} has been down for ${failedSeconds} s; its grace period is ${graceSeconds} s`,
     );
   const voters = votersOf(etcd);
   if (voters.length < 2) return refused('I-10', `${label} is the last voter: removing it deletes the cluster`);

@@ -8,13 +8,14 @@ import { noCorruption } from './alarms.ts';
 export interface RestartVoter {
   etcd: EtcdObservation;
   memberId: string;
-  /** Set when the outage is accepted: in a cluster of one or two voters no voter can be restarted without an outage (A-06). */
+  /** Set when an outage is accepted. In a cluster of one or two voters, restarting any voter causes an outage (A-06). */
   outage?: 'accepted';
 }
 
 /**
- * Whether a voter may be restarted: the other voters must be a quorum during the restart (I-03 with this member counted as down; table
- * T1). A voter that is already out of sync may be restarted as long as the others are a quorum.
+ * Whether a voter may be restarted. The other voters must form a quorum during the restart. This is rule I-03 with the restarting member
+ * counted as down; see table T1 in docs/rules.md. A voter that is already out of sync may also be restarted, as long as the other voters
+ * form a quorum.
  */
 export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdict {
   if (etcd.state === 'unobservable') return unknown('I-01', `cannot observe etcd: ${etcd.because}`);
@@ -38,7 +39,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
   if (voters.length <= 2)
     return refused(
       'A-06',
-      `restarting ${label}, one of ${voters.length} voters, is an outage: it needs to be accepted first`,
+      `restarting ${label}, one of ${voters.length} voters, is an outage: the outage must be accepted first`,
     );
   return allOf(
     noCorruption(etcd),
@@ -58,7 +59,7 @@ export interface MoveLeader {
   to: string;
 }
 
-/** Whether leadership may move to a member: it is a voter in sync, and a quorum can elect it. */
+/** Whether leadership may move to a member. The member must be a voter and in sync. */
 export function mayMoveLeader({ etcd, to }: MoveLeader): Verdict {
   const target = memberById(etcd, to);
   if (target === undefined) return refused('I-11', `etcd has no member ${to}`);
@@ -68,7 +69,10 @@ export function mayMoveLeader({ etcd, to }: MoveLeader): Verdict {
   return allowed;
 }
 
-/** The best voter to move leadership to: in sync, with the highest applied index; undefined when there is none besides the leader. */
+/**
+ * Returns the id of the best new leader: the voter in sync with the highest applied index, other than the member `leaving`. Returns
+ * undefined if there is no such voter.
+ */
 export function nextLeader(etcd: ObservedEtcd, leaving: string): string | undefined {
   const candidates = votersOf(etcd).filter(({ id, sync }) => id !== leaving && sync === 'synced');
   const [best] = candidates.toSorted((a, b) => (appliedIndex(a) < appliedIndex(b) ? 1 : -1));

@@ -3,11 +3,11 @@ import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RestoreFacts {
-  /** Voters in sync and all voters; undefined while the cluster can't be observed. */
+  /** Number of voters in sync, and of all voters; undefined while the cluster can't be observed. */
   voters: { synced: number; total: number } | undefined;
   /** Nodes on which etcd runs; only used while the cluster can't be observed. */
   running?: readonly string[];
-  /** Revisions, decimal: the snapshot's, and the cluster's newest known one. */
+  /** The snapshot's revision and the cluster's newest known revision, both decimal. */
   snapshotRevision: string | undefined;
   currentRevision: string | undefined;
   /** Whether a person has accepted the loss of all writes after the snapshot. */
@@ -20,13 +20,14 @@ export function mayRestore({ voters, running = [], snapshotRevision, currentRevi
 }
 
 function quorumIsLost(voters: RestoreFacts['voters'], running: readonly string[]): Verdict {
-  const where = running.length === 0 ? '' : `: etcd runs on ${running.join(', ')}, and can't be asked`;
+  const where = running.length === 0 ? '' : `: etcd runs on ${running.join(', ')}, but can't be queried`;
   if (voters === undefined) return unknown('W-09', `cannot observe whether the quorum is lost${where}`);
   const needed = quorum(voters.total);
   if (voters.synced < needed) return allowed;
   return refused(
     'W-09',
-    `the cluster is healthy: ${voters.synced} of ${voters.total} voters are in sync, ${needed} are a quorum; a restore would throw its state away`,
+    `the cluster is healthy: ${voters.synced} of ${voters.total} voters are in sync and the quorum is ${needed}; ` +
+      'a restore would discard the current data',
   );
 }
 
@@ -42,6 +43,7 @@ function lossIsAccepted(
   if (lost <= 0n) return allowed;
   return refused(
     'W-09',
-    `the snapshot is of revision ${snapshot} and the cluster was at ${current}: ${lost} revisions would be lost, and nobody has accepted that`,
+    `the snapshot has revision ${snapshot} and the cluster was at ${current}: ` +
+      `${lost} revisions would be lost, and nobody has accepted that`,
   );
 }

@@ -85,6 +85,6 @@ test('an activity stops unless the verdict is allowed, and its error names the r
   demand(allowed, 'remove cp-2');
   expect(() => demand(refused('I-03', '3 of 4'), 'remove cp-2')).toThrow(CkeError);
   expect(() => demand(unknown('I-01', 'cannot observe cp-3'), 'remove cp-2')).toThrow(
-    'to remove cp-2 cannot be judged: cannot observe cp-3',
+    'cannot tell whether it is safe to remove cp-2: cannot observe cp-3',
   );
 });

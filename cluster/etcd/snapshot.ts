@@ -2,7 +2,7 @@ import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface SnapshotFacts {
-  /** Bytes of the file. */
+  /** Size of the file, in bytes. */
   size: number;
   /** Whether the SHA-256 at the end of the file matches its content. */
   checksum: 'matches' | 'differs' | 'unknown';
@@ -10,7 +10,7 @@ export interface SnapshotFacts {
   revision: string | undefined;
   /** Revision of the previous snapshot, decimal. */
   previousRevision?: string;
-  /** Whether the cluster was restored since the previous snapshot, which may lower the revision. */
+  /** Whether the cluster was restored since the previous snapshot. A restore may lower the revision. */
   restoredSince: 'yes' | 'no';
   /** Alarms at the time of the snapshot. */
   alarms: readonly string[];
@@ -30,7 +30,9 @@ export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
     checksumFits(facts.checksum),
     revisionVerdict(facts),
     facts.copy === 'elsewhere' ? allowed : refused('W-10', 'its only copy is on the node itself'),
-    facts.alarms.length === 0 ? allowed : refused('W-10', `taken while etcd had raised ${facts.alarms.join(', ')}`),
+    facts.alarms.length === 0
+      ? allowed
+      : refused('W-10', `it was taken while etcd had these alarms: ${facts.alarms.join(', ')}`),
   );
 }
 
@@ -51,5 +53,8 @@ function revisionVerdict({ revision, previousRevision, restoredSince }: Snapshot
   if (revision === undefined) return unknown('W-10', 'its status cannot be read');
   if (previousRevision === undefined || restoredSince === 'yes') return allowed;
   if (BigInt(revision) >= BigInt(previousRevision)) return allowed;
-  return refused('W-10', `its revision ${revision} is below ${previousRevision} of the one before it`);
+  return refused(
+    'W-10',
+    `its revision ${revision} is below ${previousRevision}, the revision of the previous snapshot`,
+  );
 }

@@ -1,7 +1,10 @@
 import { allowed, refusedForNow } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Seconds for which everything has to be in sync before the next change. etcd itself requires that peers have been connected for 5 s. */
+/**
+ * Seconds for which all voters must be in sync before the next membership change. etcd itself requires that peers have been connected for
+ * 5 s.
+ */
 const settledSeconds = 10;
 
 /** I-04: the members have been stable since the last change. */

@@ -3,8 +3,11 @@ import { isSettledSpec } from '../components/etcd.ts';
 import type { EtcdMember, Membership, Observation } from '../observation.ts';
 
 /**
- * Adds records for members that run on our nodes without a record. A management etcd that was restored from a backup lacks the members
- * that were added after the backup. Such a member is ours when it is a voter in sync, and its container was started from a settled spec.
+ * Adds the missing records of members that run on our nodes. Records can be missing after the management etcd, which stores them, was
+ * restored from a backup. The backup has no records of members that were added later.
+ *
+ * An unrecorded member counts as ours if it is a voter in sync and its container was started from a settled spec. The settled spec is the
+ * container spec for every start after a member's first start.
  */
 export function withStandingMembers(observation: Observation): Observation {
   const { etcd, records } = observation;
@@ -23,7 +26,7 @@ export function withStandingMembers(observation: Observation): Observation {
   return { ...observation, records: { ...records, etcd: current } };
 }
 
-/** The name of the data directory that a settled voter runs on. */
+/** The name of the member's data directory; undefined unless the member is a voter in sync that runs from a settled spec. */
 function directoryOf({ role, sync }: EtcdMember, seen: Observation['nodes'][string] | undefined): string | undefined {
   if (role !== 'voter' || sync !== 'synced' || seen?.state !== 'observed') return undefined;
   const { state, spec = '' } = seen.containers.etcd ?? {};

@@ -27,7 +27,7 @@ export function changed(etcd: ObservedEtcd, id: string, member: Partial<EtcdMemb
   return { ...etcd, members: etcd.members.map((one) => (one.id === id ? { ...one, ...member } : one)) };
 }
 
-/** A follower in sync, unless fields of `member` override that. */
+/** Builds a voter that is a follower and in sync. Fields of `member` override these defaults. */
 export function memberOf(number: number, member: Partial<EtcdMember>): EtcdMember {
   return {
     id: String(number),

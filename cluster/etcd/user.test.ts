@@ -10,7 +10,7 @@ test.each([
   ['the role of the API servers', '/app/', 'kube-apiserver'],
   ['a role with a space', '/app/', 'a b'],
 ])('an application is not given %s', (_what, prefix, role) => {
-  expect(() => demandHarmless({ user: 'app', role, prefix })).toThrow('no etcd user was made');
+  expect(() => demandHarmless({ user: 'app', role, prefix })).toThrow('no etcd user was created');
 });
 
 test('an application is given keys of its own', () => {

@@ -2,7 +2,7 @@ import { CkeError } from '../errors.ts';
 
 /** An application's own etcd user: it may read and write the keys below a prefix. */
 export interface EtcdUser {
-  /** The common name of its certificate. */
+  /** The common name of the user's certificate. */
   user: string;
   role: string;
   prefix: string;
@@ -16,9 +16,9 @@ const ours = ['root', 'kube-apiserver', 'etcd-rivers'];
 export function demandHarmless({ role, prefix }: EtcdUser): void {
   if (prefix === '' || registry.startsWith(prefix) || prefix.startsWith(registry))
     throw refused(
-      'the prefix reaches into the keys of Kubernetes',
+      'the prefix overlaps the keys of Kubernetes',
       prefix,
-      'a prefix of the application’s own, e.g. /app/',
+      'a prefix that only the application uses, e.g. /app/',
     );
   if (ours.includes(role) || !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u.test(role))
     throw refused('the role cannot be used', role, `up to 64 letters, digits and . _ -, and not ${ours.join(', ')}`);
@@ -27,7 +27,7 @@ export function demandHarmless({ role, prefix }: EtcdUser): void {
 function refused(sentence: string, got: string, want: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `no etcd user was made: ${sentence}`,
+    message: `no etcd user was created: ${sentence}`,
     got: JSON.stringify(got.slice(0, 80)),
     want,
     remedy: 'never',

@@ -1,6 +1,7 @@
 /**
- * Answer of a safety rule. `unknown` blocks like `refused`, and is reported as "cannot observe". `because` is a sentence with the numbers,
- * for people; `rule` is the rule's id in docs/rules.md. `cure: 'time'` marks a refusal that ends by itself after some seconds.
+ * Result of checking a safety rule. `unknown` blocks the action just as `refused` does, and is reported as "cannot observe". `because`
+ * explains the result to an operator, with the relevant numbers. `rule` is the rule's id in docs/rules.md. `cure: 'time'` marks a refusal
+ * that is expected to clear after a few seconds, without intervention.
  */
 export type Verdict =
   | { kind: 'allowed' }
@@ -21,7 +22,7 @@ export function unknown(rule: string, because: string): Verdict {
   return { kind: 'unknown', rule, because };
 }
 
-/** All rules must allow the action: the first refusal wins, then the first unknown. */
+/** Allows the action only if all verdicts do. Otherwise returns the first refusal or, if there is none, the first `unknown` verdict. */
 export function allOf(...verdicts: Verdict[]): Verdict {
   return verdicts.find(({ kind }) => kind === 'refused') ?? verdicts.find(({ kind }) => kind === 'unknown') ?? allowed;
 }

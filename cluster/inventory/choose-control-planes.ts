@@ -13,11 +13,12 @@ export interface Candidacy {
 }
 
 const dayMilliseconds = 86_400_000;
-const ageSteps = [250, 500, 1000];
+const ageThresholdDays = [250, 500, 1000];
 
 /**
- * The best machine for a new control plane, by CKE's rules. A machine qualifies only if all its taints are tolerated. Spares are
- * preferred, then the rack with the fewest control planes, then the machine that retires last. Undefined when no machine qualifies.
+ * Picks the best machine for a new control plane, by CKE's rules. A machine qualifies only if all its taints are tolerated. Machines with
+ * the spare taint are preferred, then machines in the rack with the fewest control planes, then the machine that retires last. Returns
+ * undefined when no machine qualifies.
  */
 export function bestControlPlane(
   candidates: readonly Machine[],
@@ -34,7 +35,10 @@ export function bestControlPlane(
   return byScore(spares.length > 0 ? spares : untainted, controlPlanes, candidacy.now).at(0);
 }
 
-/** The control plane to demote first: an unhealthy one, then one in a rack with several, then the one that retires first. */
+/**
+ * Picks the control plane to demote. Unhealthy machines are picked first, then machines in the rack with the most control planes, then the
+ * machine that retires first.
+ */
 export function worstControlPlane(controlPlanes: readonly Machine[], now: Date): Machine | undefined {
   const sick = controlPlanes.filter(({ state }) => state !== 'healthy');
   return byScore(sick.length > 0 ? sick : controlPlanes, controlPlanes, now).at(-1);
@@ -55,9 +59,9 @@ function inRackOf({ rack }: Machine, controlPlanes: readonly Machine[]): number 
   return rack === undefined ? 0 : controlPlanes.filter((other) => other.rack === rack).length;
 }
 
-/** Score from -3 to 3 for the time until the machine's retirement; negative when it is overdue. */
+/** Score from -3 to 3 for the time until the machine's retirement. The score is negative when the retirement is long overdue. */
 function ageScore({ retiresAt }: Machine, now: Date): number {
   if (retiresAt === undefined) return 0;
   const days = (Date.parse(retiresAt) - now.getTime()) / dayMilliseconds;
-  return ageSteps.filter((step) => days > step).length - ageSteps.filter((step) => days < -step).length;
+  return ageThresholdDays.filter((step) => days > step).length - ageThresholdDays.filter((step) => days < -step).length;
 }

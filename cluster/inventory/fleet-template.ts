@@ -1,10 +1,10 @@
 import type { Taint } from '../declaration/service-options.ts';
 import type { Machine } from './machine.ts';
 
-/** Label of a node template that names the role of its machines, as in CKE. */
+/** The label by which a node template selects machines of one role, as in CKE. */
 export const roleLabel = 'cke.cybozu.com/role';
 
-/** What all nodes of one kind have in common, in the fields of `nodes` in cluster.yaml. */
+/** The settings that all nodes of one kind share. The fields are those of an entry of `nodes` in cluster.yaml. */
 export interface NodeTemplate {
   user: string;
   labels: Record<string, string>;
@@ -19,7 +19,7 @@ export interface FleetTemplate {
   workers: NodeTemplate[];
 }
 
-/** A template without a role is for machines of every role. */
+/** Whether a template applies to a machine. A template without a role label applies to all machines. */
 export function isFor({ labels }: NodeTemplate, { role }: Machine): boolean {
   const wanted = labels[roleLabel] ?? '';
   return wanted === '' || wanted === role;

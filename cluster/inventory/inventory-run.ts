@@ -1,7 +1,7 @@
 import type { Story } from '../notification.ts';
 import type { InventoryRefusal, WithheldRemovals } from './next-nodes.ts';
 
-/** Result of one run of the inventory. `at` is a time in RFC 3339. */
+/** Result of one inventory run, which reads the machine inventory and derives the declared nodes from it. `at` is a time in RFC 3339. */
 export type InventoryRun =
   | InventoryChange
   | { at: string; outcome: 'refused'; refusal: InventoryRefusal }
@@ -12,9 +12,9 @@ export interface InventoryChange {
   outcome: 'changed' | 'unchanged';
   /** Number of machines in the inventory. */
   machines: number;
-  /** Why the declaration changes, one sentence each. */
+  /** The reasons why the declaration changes, one sentence per reason. */
   reasons: string[];
-  /** The accepted revision; absent when no revision was accepted, as in a plan. */
+  /** The revision of the declaration that was accepted; absent if none was accepted, for example in `inventory plan`. */
   revision?: number;
   /** Node removals that wait for approval. `fingerprint` identifies exactly these nodes. */
   withheld?: WithheldRemovals & { fingerprint: string };
@@ -30,12 +30,12 @@ export function isCalm(run: InventoryRun): boolean {
   return (run.outcome === 'changed' || run.outcome === 'unchanged') && run.withheld === undefined;
 }
 
-/** Notifications about a run, without those that the previous run already caused. */
+/** The notifications to send about a run. Omits a notification that the previous run already caused. */
 export function inventoryStories(cluster: string, run: InventoryRun, before: InventoryRun | undefined): Story[] {
   const story = storyOf(cluster, run);
   if (story === undefined) return [];
-  const told = before && storyOf(cluster, before)?.keys;
-  return JSON.stringify(told) === JSON.stringify(story.keys) ? [] : [story];
+  const previousKeys = before && storyOf(cluster, before)?.keys;
+  return JSON.stringify(previousKeys) === JSON.stringify(story.keys) ? [] : [story];
 }
 
 function storyOf(cluster: string, run: InventoryRun): Story | undefined {

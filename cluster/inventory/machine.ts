@@ -1,4 +1,4 @@
-/** State of a machine, in sabakan's words, in lower case. */
+/** The states of a machine. They are the states of the inventory service sabakan, in lower case. */
 export const machineStates = [
   'uninitialized',
   'healthy',
@@ -18,18 +18,18 @@ export interface Machine {
   address: string;
   /** Kubernetes node name; the address when absent. */
   hostname?: string;
-  /** Selects the machine's node template, such as `compute`. */
+  /** Role, such as `compute`. It selects the machine's node template. */
   role?: string;
-  /** Selects the procedure in `repair`, such as `r640`; in sabakan, the type of the machine's BMC. */
+  /** Machine type, such as `r640`. It selects the repair procedure in the declaration's `repair`. In sabakan, this is the BMC type. */
   type?: string;
   state: MachineState;
   /** Seconds since the machine entered this state. */
   secondsInState: number;
   rack?: number;
   indexInRack?: number;
-  /** RFC 3339. */
+  /** When the machine was registered in the inventory, RFC 3339. */
   registeredAt?: string;
-  /** RFC 3339: when its lease or its warranty ends. */
+  /** When the machine's lease or warranty ends, RFC 3339. */
   retiresAt?: string;
   /** Labels of its Kubernetes node. */
   labels: Record<string, string>;

@@ -5,23 +5,25 @@ import { isFor, roleLabel, type FleetTemplate, type NodeTemplate } from './fleet
 import type { Machine } from './machine.ts';
 import { nodeOfMachine, type NodeEntry } from './node-of-machine.ts';
 
-/** Seconds after which a retired worker is removed: until then sabakan may revert the state. */
+/**
+ * Seconds for which a machine must be `retired` before its worker is removed. Until then, the inventory (sabakan) may revert the state.
+ */
 const retiredSeconds = 300;
 
 export interface FleetFacts extends Candidacy {
   template: FleetTemplate;
   machines: readonly Machine[];
-  /** `nodes` of the declaration in force; none for a new cluster. */
+  /** `nodes` of the current declaration; empty for a new cluster. */
   nodes: readonly NodeEntry[];
   limits: RemovalLimits;
-  /** Number of control planes that there must be. */
+  /** Required number of control planes. */
   controlPlaneCount: number;
 }
 
 export interface RemovalLimits {
   /** Maximum number of workers that one change may remove without approval. */
   maximumRemovals: number;
-  /** Percentage of all machines that must be left as workers. */
+  /** Minimum percentage of all machines that must remain workers after a change without approval. */
   minimumWorkersRate: number;
 }
 
@@ -43,7 +45,7 @@ export type NextNodes =
     }
   | { outcome: 'refused'; refusal: InventoryRefusal };
 
-/** Why no declaration is generated: the rule, its numbers, and what a person can do. */
+/** Why no declaration is generated: the violated rule, the actual and required numbers, and the fix. */
 export interface InventoryRefusal {
   message: string;
   got: string;
@@ -52,8 +54,9 @@ export interface InventoryRefusal {
 }
 
 /**
- * The cluster's nodes according to its inventory. Every healthy machine is used; control planes are replaced only when the inventory no
- * longer lists them. The same facts give the same nodes. `approved` lists the addresses of workers whose removal a person has approved.
+ * Computes the cluster's nodes from its inventory. Every healthy machine is used. A control plane is replaced only when the inventory no
+ * longer lists it. The same facts always give the same nodes. `approved` lists the addresses of workers whose removal a person has
+ * approved.
  */
 export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): NextNodes {
   const refusal = incompleteAnswer(facts);
@@ -73,7 +76,9 @@ export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): 
   };
 }
 
-/** An inventory that lists only a small part of the cluster's machines is broken: the nodes that it omits must not be removed. */
+/**
+ * An inventory that is empty or lists fewer than half of the cluster's nodes is considered broken. The omitted nodes must not be removed.
+ */
 function incompleteAnswer({ machines, nodes }: FleetFacts): InventoryRefusal | undefined {
   const listed = new Set(machines.map(({ address }) => address));
   const found = nodes.filter(({ address }) => listed.has(address)).length;
@@ -82,7 +87,7 @@ function incompleteAnswer({ machines, nodes }: FleetFacts): InventoryRefusal | u
     message: 'the answer of the inventory is incomplete',
     got: `${machines.length} machines, among them ${found} of the cluster's ${nodes.length} nodes`,
     want: nodes.length === 0 ? 'at least one machine' : `at least half of the cluster's ${nodes.length} nodes`,
-    fix: 'correct the inventory or its query; to remove the nodes all the same: cke-client apply cluster.yaml',
+    fix: 'correct the inventory or its query; to remove the nodes anyway: cke-client apply cluster.yaml',
   };
 }
 
@@ -143,7 +148,7 @@ function minority(before: number, staying: number): InventoryRefusal {
     message: 'too many control planes would be replaced at once',
     got: `${staying} of ${before} control planes would stay`,
     want: `at least ${quorum(before)}, the quorum of etcd`,
-    fix: 'change constraints.control_plane_count by 2 at a time; where machines are lost, bring one back or restore etcd: docs/backups.md',
+    fix: 'change constraints.control_plane_count by 2 at a time; if machines are lost, bring one back or restore etcd: docs/backups.md',
   };
 }
 
@@ -163,8 +168,8 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
   const { machines, nodes, template } = facts;
   const byAddress = new Map(machines.map((machine) => [machine.address, machine]));
   const inForce = new Set(nodes.map(({ address }) => address));
-  // A former control plane becomes a worker, if the template has a node template for its role.
-  const standing = nodes.filter(
+  // A former control plane becomes a worker if there is a worker template for its machine's role.
+  const currentWorkers = nodes.filter(
     ({ address, control_plane }) =>
       !controlPlanes.has(address) &&
       (control_plane !== true || workerTemplate(byAddress.get(address), template) !== undefined),
@@ -174,13 +179,13 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
     .toSorted((a, b) => (a.serial < b.serial ? -1 : 1))
     .flatMap((machine) => workerOf(machine, template) ?? []);
 
-  const leaving = leavingWorkers(standing, byAddress, template);
+  const leaving = leavingWorkers(currentWorkers, byAddress, template);
   const because = exceededLimits(facts, {
     leaving: leaving.size,
-    left: standing.length + joining.length - leaving.size,
+    left: currentWorkers.length + joining.length - leaving.size,
   });
   const isAllowed = because.length === 0 || [...leaving.keys()].every((address) => approved.includes(address));
-  const staying = isAllowed ? standing.filter(({ address }) => !leaving.has(address)) : standing;
+  const staying = isAllowed ? currentWorkers.filter(({ address }) => !leaving.has(address)) : currentWorkers;
   return {
     nodes: [...staying.map((node) => workerOf(byAddress.get(node.address), template) ?? node), ...joining],
     reasons: [
@@ -191,11 +196,11 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
   };
 }
 
-/** The node template for a machine; undefined when the inventory does not list it, or when no template has its role. */
+/** The worker template for a machine; undefined when the inventory does not list the machine, or when no template matches its role. */
 const workerTemplate = (machine: Machine | undefined, { workers }: FleetTemplate): NodeTemplate | undefined =>
   machine && workers.find((one) => isFor(one, machine));
 
-/** Cached, because one run asks several times for the nodes of thousands of machines. */
+/** Cached, because one run needs the node entries of thousands of machines several times. */
 const workersOf = memoByIdentity((template: NodeTemplate) =>
   memoByIdentity((machine: Machine) => nodeOfMachine(machine, template, 'worker')),
 );
@@ -205,7 +210,10 @@ function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry
   return machine && template && workersOf(template)(machine);
 }
 
-/** The workers to remove, with the reasons, by address. Only the first retired machine is included: the next run removes the next one. */
+/**
+ * Maps the address of each worker to remove to the reason. At most one worker per run is removed because its machine is retired. Later
+ * runs remove the other retired workers.
+ */
 function leavingWorkers(
   workers: readonly NodeEntry[],
   byAddress: ReadonlyMap<string, Machine>,
@@ -224,7 +232,7 @@ function leavingWorkers(
   return leaving;
 }
 
-/** `left` is the number of workers after the change. */
+/** Describes each removal limit that the change exceeds. `left` is the number of workers after the change. */
 function exceededLimits(
   { machines, nodes, template, limits }: FleetFacts,
   { leaving, left }: { leaving: number; left: number },

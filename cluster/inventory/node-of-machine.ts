@@ -17,7 +17,10 @@ const stateTaints: Partial<Record<MachineState, Taint[]>> = {
   retired: [{ key: stateTaintKey, value: 'retired', effect: 'NoExecute' }],
 };
 
-/** The node of a machine, with CKE's labels, annotations and taints, which users' schedulers and scripts rely on. */
+/**
+ * Builds the node entry for a machine. The entry has the same labels, annotations and taints as in CKE, because users' schedulers and
+ * scripts rely on them.
+ */
 export function nodeOfMachine(machine: Machine, template: NodeTemplate, role: 'control plane' | 'worker'): NodeEntry {
   const { address, hostname, state } = machine;
   const { user, labels, annotations, taints, pool, ssh } = template;
@@ -63,6 +66,6 @@ function annotationsOf({ serial, registeredAt, retiresAt }: Machine): Record<str
   };
 }
 
-/** `2026-01-31T00:00:00Z`: without fractions of a second, as CKE writes it. */
+/** Formats a time as CKE does, without fractions of a second: `2026-01-31T00:00:00Z`. */
 const utc = (time: string | undefined): string | undefined =>
   time === undefined ? undefined : `${new Date(time).toISOString().slice(0, -5)}Z`;

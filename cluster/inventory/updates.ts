@@ -19,7 +19,7 @@ const kinds: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
 };
 
 interface Update {
-  /** Such as `add label`. */
+  /** The action and the kind of field, such as `add label`. */
   deed: string;
   key: string;
   /** The new value; empty for a removal. */
@@ -27,19 +27,20 @@ interface Update {
 }
 
 /**
- * Describes how a change affects the settings and the nodes that stay, in one sentence per setting or node. Nodes with the same changes
- * share a sentence. Changes of role are not reported here.
+ * Describes the differences between two declarations, in one sentence per changed setting or node. Only nodes that are in both
+ * declarations are covered. Nodes with the same changes share a sentence. Changes of a node's role are not reported here.
  */
 export function updatesBetween(before: Declaration, after: Declaration): string[] {
-  const standing = new Map(before.nodes.map((node) => [node.address, node]));
+  const oldNodes = new Map(before.nodes.map((node) => [node.address, node]));
   const updated = after.nodes.flatMap((node) => {
-    const old = standing.get(node.address);
+    const old = oldNodes.get(node.address);
     const updates = old === undefined ? [] : updatesOf(old, node);
     return updates.length === 0 ? [] : [{ name: node.name, updates }];
   });
   const alike = Map.groupBy(updated, ({ updates }) => updates.map(({ deed, key }) => `${deed} ${key}`).join());
   const sentences = [...alike.values()].map(
-    (nodes) => `update ${list(nodes.map(({ name }) => name))}: ${sayUpdates(nodes.flatMap(({ updates }) => updates))}`,
+    (nodes) =>
+      `update ${list(nodes.map(({ name }) => name))}: ${describeUpdates(nodes.flatMap(({ updates }) => updates))}`,
   );
   return [...sentences, ...settingDifferences(before, after)];
 }
@@ -58,17 +59,19 @@ function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
   });
 }
 
-function sayUpdates(updates: readonly Update[]): string {
+function describeUpdates(updates: readonly Update[]): string {
   return [...Map.groupBy(updates, ({ deed }) => deed)]
     .map(([deed, same]) => {
-      const keys = [...Map.groupBy(same, ({ key }) => key)].map(([key, ones]) => sayField(key, ones));
+      const keys = [...Map.groupBy(same, ({ key }) => key)].map(([key, ones]) => describeField(key, ones));
       return `${deed}${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
     })
     .join('; ');
 }
 
-/** Names a changed field with its value, unless each node has a value of its own, such as a serial number. */
-function sayField(key: string, updates: readonly Update[]): string {
+/**
+ * Formats a changed field as `key=value`. Returns only the key if the value is empty or differs between nodes, as a serial number does.
+ */
+function describeField(key: string, updates: readonly Update[]): string {
   const [value = '', ...others] = new Set(updates.map((update) => update.value));
   return value === '' || others.length > 0 ? key : `${key}=${quoted(value)}`;
 }

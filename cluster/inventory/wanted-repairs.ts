@@ -13,9 +13,9 @@ interface RepairFacts {
 }
 
 /**
- * The machines that the inventory reports as unhealthy or unreachable and that can be repaired by `repair.repair_procedures`. A machine
- * that may only be booting gets time to boot first. This applies to a node that is being rebooted, and to a machine that is not a node
- * yet.
+ * Returns repair requests for the machines that the inventory reports as unhealthy or unreachable, if `repair.repair_procedures` has a
+ * matching procedure. An unreachable machine may just be booting if it is being rebooted or is not a node yet. Its repair is requested
+ * only after the boot time limit has passed.
  */
 export function wantedRepairs({
   machines,

@@ -15,7 +15,7 @@ export interface AttributeChanges {
   labels: Record<string, string | null>;
   annotations: Record<string, string | null>;
   taints?: Taint[];
-  /** The attributes that are ours after the change. */
+  /** The attributes that we own after the change. We own the attributes that we set, and may remove them later. */
   owned: OwnedAttributes;
 }
 
@@ -27,8 +27,9 @@ interface AttributeInput {
 }
 
 /**
- * Changes that give a Node object the declared labels, annotations and taints, and remove those that are not declared any more. Attributes
- * that others have set stay. Undefined when neither the object nor the record has to change.
+ * Computes the changes that give a Node object its declared labels, annotations and taints. Attributes that we own and that are no longer
+ * declared are removed. Attributes that others have set are kept. Returns undefined when neither the Node object nor our record of owned
+ * attributes has to change.
  */
 export function attributeChanges({ declaration, node, live, owned }: AttributeInput): AttributeChanges | undefined {
   const wanted = wantedAttributes(declaration, node);

@@ -14,8 +14,9 @@ export function taintId({ key, effect }: Pick<Taint, 'key' | 'effect'>): string 
 }
 
 /**
- * Whether a key is ours by its name, whoever set it. Such keys are removed when they are not declared, even if we have no record of
- * setting them (for example on clusters that CKE built). `cke.cybozu.com/reboot` marks a reboot in progress, and stays.
+ * Whether a key is reserved for this program, regardless of who set it. A reserved key is removed when it is not declared, even if we have
+ * no record of setting it (for example on clusters that CKE built). `cke.cybozu.com/reboot` is not removed, because it marks a reboot in
+ * progress.
  */
 export function isReserved(key: string, node: NodeDeclaration): boolean {
   if (key === 'cke.cybozu.com/reboot') return false;
@@ -24,7 +25,10 @@ export function isReserved(key: string, node: NodeDeclaration): boolean {
   return key.startsWith('node-role.kubernetes.io/') && Object.hasOwn(node.labels, key);
 }
 
-/** Union of the old and the new record. It is written before the change, so that a crash in between loses no ownership. */
+/**
+ * Union of the old and the new record of owned attributes. The union is stored before the Node object is changed, so that we still know
+ * all our attributes after a crash during the change.
+ */
 export function ownedTogether(a: OwnedAttributes, b: OwnedAttributes): OwnedAttributes {
   return {
     labels: union(a.labels, b.labels),

@@ -8,7 +8,7 @@ import { rulesOf, type Minor } from '../declaration/minors.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import type { KubeletOptions } from '../declaration/service-options.ts';
 
-/** Requirements of Kubernetes on a node. */
+/** What Kubernetes requires of a node. */
 export interface Demands {
   settings: KernelSetting[];
   cgroup: 'any version' | 'only version 2';
@@ -22,17 +22,18 @@ export interface Demands {
   cni: { file: string; programs: string[] } | undefined;
   /** Paths whose mounts the kubelet shares with the host. */
   sharedPaths: string[];
-  /** Addresses that may reach every port: nodes and pods. */
+  /** Addresses that must be able to reach every port: the addresses of all nodes, and the pod subnet. */
   peers: string[];
   /** Ports that the manager and users of the cluster connect to. */
   publicPorts: number[];
   /**
-   * Ports at which the manager checks components that have just started. The manager waits a minute for each port that does not answer.
+   * Ports on which the manager checks the health of components that have just started. If a port does not answer, the manager waits a
+   * minute for it.
    */
   healthPorts: number[];
 }
 
-/** A kernel setting that must exist, and have this value if one is given. */
+/** A kernel setting that must exist. If `wanted` is set, the setting must have that value. */
 export interface KernelSetting {
   /** Path below /proc/sys. */
   name: string;
@@ -50,7 +51,7 @@ const bridgeNetfilter: KernelSetting = {
   module: 'br_netfilter',
 };
 
-/** The requirements on a node, which follow from its components and its kubelet's settings. */
+/** Derives a node's requirements from its components and its kubelet's settings. */
 export function demandsOf(declaration: Declaration, node: NodeDeclaration): Demands {
   const { kubelet } = optionsOf(declaration, node);
   const components = componentsOf(declaration, node);
@@ -81,8 +82,9 @@ export function demandsOf(declaration: Declaration, node: NodeDeclaration): Dema
 }
 
 /**
- * Requirements for `nodes prepare`. Network add-ons may put pods on a bridge: Flannel does not start without br_netfilter, and Docker 27.3
- * and later don't load that module. `apply` does not require the module, since other add-ons work without it.
+ * The requirements that `nodes prepare` uses. If no CNI configuration is declared, they include the br_netfilter module, because a network
+ * add-on may put pods on a bridge. For example, Flannel does not start without the module, and Docker 27.3 and later don't load it.
+ * `apply` does not require the module, because other add-ons work without it.
  */
 export function demandsWithAddons(declaration: Declaration, node: NodeDeclaration): Demands {
   const demands = demandsOf(declaration, node);

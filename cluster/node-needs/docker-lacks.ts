@@ -34,16 +34,16 @@ export function dockerLacks({ docker, system, programs }: NodeFacts): Lack[] {
   }
 }
 
-/** With SELinux, sshd forwards to Docker's socket only for users other than root. */
+/** Advice for when sshd does not forward to Docker's socket. With SELinux, sshd forwards to that socket only for users other than root. */
 export function forwardingCure(user: string): string {
   const inSshd =
     'set AllowStreamLocalForwarding yes and no DisableForwarding in /etc/ssh/sshd_config, then: systemctl reload ssh (on RHEL: sshd)';
   return user === 'root' ? `where getenforce says Enforcing, declare another user than root; else ${inSshd}` : inSshd;
 }
 
-type Answering = Extract<NodeFacts['docker'], { state: 'answers' }>;
+type RespondingDocker = Extract<NodeFacts['docker'], { state: 'answers' }>;
 
-function engineLacks(docker: Answering, system: NodeFacts['system']): Lack[] {
+function engineLacks(docker: RespondingDocker, system: NodeFacts['system']): Lack[] {
   const install = cureText(installDocker(system));
   if (docker.engine === 'Podman')
     return [

@@ -2,7 +2,7 @@
 export interface NodeFacts {
   system: System;
   docker: DockerState;
-  /** The node's clock minus ours, in milliseconds, with the precision of that measurement. */
+  /** The node's clock minus our clock, and the uncertainty of that measurement. Both are in milliseconds. */
   clockOffset: { milliseconds: number; uncertainty: number };
   memoryKilobytes: number | undefined;
   /** Free disk space below /var/lib. */
@@ -12,7 +12,7 @@ export interface NodeFacts {
   swaps: string[];
   /** TCP ports in use. */
   listening: number[];
-  /** Components of this cluster that already run here, and use their own ports. */
+  /** Components of this cluster that already run on the node. Their ports are expected to be in use. */
   running: string[];
   filesystems: string[];
   /** Kernel settings by their path below /proc/sys. */
@@ -22,7 +22,7 @@ export interface NodeFacts {
   programs: string[];
   /** Unix sockets below /run. */
   sockets: string[];
-  /** Names in /etc/cni/net.d. */
+  /** File names in /etc/cni/net.d. */
   cniFiles: string[];
   containerd: ContainerdFacts;
   /** Addresses in firewalld's zone `trusted`, and ports that are open in any zone. */
@@ -52,7 +52,7 @@ export type DockerState =
 
 /** Settings of containerd that matter to pods. */
 export interface ContainerdFacts {
-  /** The list as it is written in /etc/containerd/config.toml, on one line: `["cri"]`. */
+  /** The `disabled_plugins` list as written in /etc/containerd/config.toml, on one line, e.g. `["cri"]`. */
   disabledPlugins: string;
   /** Directory in which containerd looks for CNI plug-ins; undefined if it uses its default. */
   cniDirectory: string | undefined;

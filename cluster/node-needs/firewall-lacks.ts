@@ -4,20 +4,20 @@ import type { NodeFacts } from './facts.ts';
 import { commands, shellWord, type Lack } from './lack.ts';
 
 /**
- * RHEL and its relatives enable firewalld, which lets in nothing but SSH: etcd members could not reach each other. Closed health ports
- * alone are not reported.
+ * Reports cluster traffic that firewalld blocks. RHEL and its derivatives enable firewalld, which by default admits only SSH, so etcd
+ * members could not reach each other. Nothing is reported if only health check ports are closed.
  */
 export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: Demands): Lack[] {
   if (firewalld === 'off') return [];
   const isClosed = (port: number) => !firewalld.open.includes(port);
-  const strangers = peers.filter((peer) => !firewalld.trusted.some((source) => covers(source, peer)));
-  if (strangers.length === 0 && !publicPorts.some(isClosed)) return [];
+  const untrustedPeers = peers.filter((peer) => !firewalld.trusted.some((source) => covers(source, peer)));
+  if (untrustedPeers.length === 0 && !publicPorts.some(isClosed)) return [];
   const closed = [...publicPorts, ...healthPorts].filter(isClosed);
-  const shut = [...strangers, ...closed.map((port) => `port ${port}`)];
-  const sources = strangers.map((address) => `--add-source=${shellWord(address)}`);
+  const blocked = [...untrustedPeers, ...closed.map((port) => `port ${port}`)];
+  const sources = untrustedPeers.map((address) => `--add-source=${shellWord(address)}`);
   return [
     {
-      what: `firewalld keeps out what belongs to the cluster: ${shut.slice(0, 5).join(', ')}${shut.length > 5 ? ', …' : ''}`,
+      what: `firewalld keeps out what belongs to the cluster: ${blocked.slice(0, 5).join(', ')}${blocked.length > 5 ? ', …' : ''}`,
       cure: commands(
         ...(sources.length > 0 ? [`firewall-cmd --permanent --zone=trusted ${sources.join(' ')}`] : []),
         ...(closed.length > 0
@@ -29,7 +29,7 @@ export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, he
   ];
 }
 
-/** Whether all addresses of `peer` are in `source`; both are an address or a CIDR. */
+/** Whether all addresses of `peer` are in `source`. Each argument is an address or a CIDR. */
 function covers(source: string, peer: string): boolean {
   const [outer, inner] = [rangeOf(source), rangeOf(peer)];
   return outer !== undefined && inner !== undefined && outer.prefix <= inner.prefix && subnetsOverlap(outer, inner);

@@ -57,7 +57,10 @@ function loadModule(module: string): string[] {
   return [`modprobe ${module}`, `echo ${module} >/etc/modules-load.d/cke-${module}.conf`];
 }
 
-/** Docker refuses the kubelet's container when these mounts are not shared. systemd shares all mounts; other init systems don't. */
+/**
+ * Docker refuses to start the kubelet's container unless the mounts that hold `sharedPaths` have shared propagation. systemd makes all
+ * mounts shared; other init systems don't.
+ */
 function mountLacks({ mounts }: NodeFacts, { sharedPaths }: Demands): Lack[] {
   const around = sharedPaths.flatMap((path) => mountOf(path, mounts) ?? []);
   return [...new Set(around)]
@@ -78,7 +81,7 @@ function mountLacks({ mounts }: NodeFacts, { sharedPaths }: Demands): Lack[] {
     });
 }
 
-/** The mount that a path lies on. */
+/** The mount that contains a path. */
 function mountOf(path: string, mounts: NodeFacts['mounts']): NodeFacts['mounts'][number] | undefined {
   const above = mounts.filter((mount) => mount.path === '/' || `${path}/`.startsWith(`${mount.path}/`));
   // When two mounts have the same path, the later one hides the earlier one.

@@ -16,7 +16,7 @@ export function lacksOf(facts: NodeFacts, demands: Demands): Lack[] {
   return [
     ...clockLacks(facts),
     ...sizeLacks(facts),
-    // The runtime comes before Docker, which runs its containers through containerd.
+    // The container runtime is fixed before Docker, because Docker runs its containers through containerd.
     ...runtimeLacks(facts, demands),
     ...dockerLacks(facts),
     ...kernelLacks(facts, demands),

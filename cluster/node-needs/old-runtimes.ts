@@ -5,21 +5,24 @@ import type { Observation } from '../observation.ts';
 import { advice, cureLines, type Cure } from './lack.ts';
 import { systemCalled, upgradeContainerd } from './packages.ts';
 
-/** What a node's kubelet reports about its machine: `containerd://1.7.24`, `Debian GNU/Linux 13 (trixie)`. */
+/**
+ * A node's container runtime and operating system as its kubelet reports them, e.g. `containerd://1.7.24` and `Debian GNU/Linux 13
+ * (trixie)`.
+ */
 export interface TellingNode {
   name: string;
   runtime?: string;
   system?: string;
 }
 
-/** Nodes with old versions of the same container runtime on the same system. */
+/** A group of nodes that have the same operating system and old versions of the same container runtime. */
 export interface OldRuntime {
   nodes: string[];
   /** Such as `containerd 1.7.24, 1.7.27`. */
   runtime: string;
   /** Such as `Debian GNU/Linux 13 (trixie)`. */
   system: string;
-  /** Upgrades the runtime of one node. */
+  /** How to upgrade the runtime on one node. */
   cure: Cure;
 }
 
@@ -50,28 +53,30 @@ export function oldRuntimes(nodes: readonly TellingNode[]): OldRuntime[] {
   });
 }
 
-const upgradeCriO = advice('install CRI-O of the minor of Kubernetes that the node runs');
+const upgradeCriO = advice('install the CRI-O release that matches the node’s Kubernetes minor version');
 
-/** The declared nodes' old runtimes, if the declared version of Kubernetes does not fully support old runtimes. */
-export function losingSupport({ declaration, observation }: Look): OldRuntime[] {
+/** The old runtimes on the declared nodes. Empty if the declared version of Kubernetes still fully supports old runtimes. */
+export function losingSupport({ declaration, observation }: ObservedCluster): OldRuntime[] {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed' || rulesOf(declaration.kubernetes_version).oldRuntime === 'works') return [];
   const declared = new Set(declaration.nodes.map(({ name }) => name));
   return oldRuntimes(kubernetes.nodes.filter(({ name }) => declared.has(name)));
 }
 
-interface Look {
+interface ObservedCluster {
   declaration: Declaration;
   observation: Pick<Observation, 'kubernetes'>;
 }
 
-/** Heading for old runtimes that still work. */
+/** Heading of the warning about old runtimes that still work, but that a later Kubernetes version refuses. */
 export const losingSupportTitle = `Container runtimes that Kubernetes ${endOfOldRuntimes} refuses`;
 
-/** Upgrades all old runtimes: drains the nodes one at a time, and runs the commands there. */
+/** The command that upgrades all old runtimes. It drains one node at a time and runs the upgrade commands on that node. */
 export const upgradeCommand = 'cke-client nodes prepare cluster.yaml --upgrade-runtime';
 
-/** Lists the nodes by runtime with the commands for each group, and the command that upgrades all of them. */
+/**
+ * Describes each group of nodes with its upgrade commands. If any group can be upgraded automatically, `upgradeCommand` is listed last.
+ */
 export function oldRuntimeTexts(old: readonly OldRuntime[]): string[] {
   const isKnown = old.some(({ cure }) => cure.by !== 'person');
   return [

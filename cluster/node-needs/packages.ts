@@ -22,8 +22,8 @@ export function isKnown(system: System): boolean {
 const aptInstall = 'apt-get install --yes --option DPkg::Lock::Timeout=600';
 
 /**
- * Installs Docker with its containerd: from the distribution's packages on Debian and Ubuntu, and from Docker's own packages elsewhere,
- * since RHEL has none.
+ * Installs Docker with its containerd. Debian and Ubuntu use the distribution's packages. RHEL has no Docker package, so RHEL and its
+ * derivatives use Docker's own repository.
  */
 export function installDocker(system: System): Cure {
   switch (familyOf(system)) {
@@ -47,7 +47,7 @@ function dockerByDnf({ id }: System): string[] {
     `gpgkey=${url}/gpg`,
   ];
   return [
-    // Skipped when a mirror already provides docker-ce. dnf downloads everything itself, because it knows the proxy.
+    // Add the repository unless a mirror already provides docker-ce. All downloads are left to dnf, because dnf has the proxy settings.
     `dnf list docker-ce >/dev/null 2>&1 || printf '%s\\n' ${lines.map(shellWord).join(' ')} >/etc/yum.repos.d/docker-ce.repo`,
     'dnf install --assumeyes docker-ce docker-ce-cli containerd.io',
   ];
@@ -64,7 +64,7 @@ export function upgradeContainerd(system: System): Cure {
       return commands(
         `apt-get update && ${aptInstall} ca-certificates`,
         dockerRepositoryForApt(system),
-        // dpkg would ask about /etc/containerd/config.toml, which was changed.
+        // Without --force-confold, dpkg would prompt about the modified /etc/containerd/config.toml.
         `apt-get update && ${aptInstall} --option Dpkg::Options::=--force-confold docker-ce docker-ce-cli containerd.io`,
       );
     case 'dnf':
@@ -75,8 +75,8 @@ export function upgradeContainerd(system: System): Cure {
 }
 
 /**
- * The command that adds Docker's apt repository. It does nothing if a repository already provides containerd 2, because apt refuses a
- * repository that is listed with two keys. apt-helper downloads through apt's proxy.
+ * The command that adds Docker's apt repository. The command does nothing if a repository already provides containerd 2, because apt
+ * refuses a repository that is listed twice with different keys. The key is downloaded with apt-helper, which uses apt's proxy settings.
  */
 function dockerRepositoryForApt({ id, like }: System): string {
   const url = `https://download.docker.com/linux/${[id, ...like].includes('ubuntu') ? 'ubuntu' : 'debian'}`;

@@ -24,16 +24,16 @@ function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: De
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
   const cure = upgradeContainerd(system);
-  const serves = running.length > 0 && cure.by === 'commands';
+  const needsDrain = running.length > 0 && cure.by === 'commands';
   const what = `its containerd is ${version}, want 2 or newer`;
-  return [{ what, cure: serves ? { ...cure, by: 'commands on a drained node' } : cure }];
+  return [{ what, cure: needsDrain ? { ...cure, by: 'commands on a drained node' } : cure }];
 }
 
 function missingSocket({ programs, docker }: NodeFacts, socket: string, runtime: string | undefined): Lack[] {
   const what = `there is no CRI socket at ${socket}`;
   if (runtime !== undefined && programs.includes(runtime))
     return [{ what, cure: commands(`systemctl enable --now ${runtime}`) }];
-  // containerd comes with Docker, which is missing, too.
+  // Docker is missing too, which is reported separately. Installing Docker also installs containerd.
   if (runtime === 'containerd' && docker.state === 'silent' && !programs.includes('dockerd')) return [];
   return [{ what, cure: advice('install and start the runtime, or correct cri_endpoint of the kubelet in the YAML') }];
 }
@@ -51,7 +51,7 @@ function pluginLacks(disabled: string): Lack[] {
   const names = [...disabled.matchAll(/["']([^"']+)["']/g)].map(([, name = '']) => name);
   const cri = names.filter((name) => criPlugins.test(name));
   if (cri.length === 0) return [];
-  const edit = disabled === '["cri"]' ? editOfShipped : editOfList(cri);
+  const edit = disabled === '["cri"]' ? sedForDefaultConfig : sedForPluginList(cri);
   return [
     {
       what: 'containerd runs without its CRI plugin',
@@ -61,19 +61,19 @@ function pluginLacks(disabled: string): Lack[] {
 }
 
 /** Docker's package containerd.io is installed with the CRI plugin disabled. */
-const editOfShipped = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/'`;
+const sedForDefaultConfig = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/'`;
 
-function editOfList(names: string[]): string {
+function sedForPluginList(names: string[]): string {
   const either = names.map((name) => name.replaceAll('.', String.raw`\.`)).join('|');
-  // Matches the entry in a list on one line, or as a line of a longer list; \x27 is the single quote.
+  // Matches the entry in a single-line list, or on its own line in a multi-line list; \x27 is the single quote.
   const entry = String.raw`["\x27](${either})["\x27],?\s*`;
   return `-E -i.before-cke 's/^(\\s*disabled_plugins\\s*=.*)${entry}/\\1/; s/^\\s*${entry}$//'`;
 }
 
 /**
- * Debian's containerd looks for CNI plug-ins in a directory of its own. That is acceptable only if the directory has all plug-ins that the
- * declared network needs. The fix is a symlink, which works with every version of containerd's configuration, and with packages that
- * install plug-ins into that directory.
+ * Debian's containerd looks for CNI plug-ins in a non-standard directory. This is acceptable only if that directory has all plug-ins that
+ * the declared network needs. The fix replaces the directory with a symlink to /opt/cni/bin. A symlink works with every version of
+ * containerd's configuration format, and with packages that install plug-ins into Debian's directory.
  */
 function directoryLacks({ cniDirectory: seen, cniPrograms }: NodeFacts['containerd'], cni: Demands['cni']): Lack[] {
   if (seen === undefined || seen === cniDirectory) return [];

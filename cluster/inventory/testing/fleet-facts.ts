@@ -4,7 +4,7 @@ import type { FleetFacts } from '../next-nodes.ts';
 
 export const now = new Date('2026-06-01T00:00:00Z');
 
-/** A healthy machine; its serial, address and rack follow from `number`. */
+/** A healthy machine; its serial, address and rack are derived from `number`. */
 export function machine(number: number, fields: Partial<Machine> = {}): Machine {
   return {
     serial: `S${String(number).padStart(5, '0')}`,

@@ -11,7 +11,7 @@ const docker: Extract<NodeFacts['docker'], { state: 'answers' }> = {
   securityOptions: ['seccomp'],
 };
 
-/** A node that lacks nothing. */
+/** A node that meets all requirements. */
 export const readyNode: NodeFacts & { docker: typeof docker } = {
   system: { id: 'debian', like: [] },
   docker,
