@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.ts';
 export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdict {
   const corrupt = members.filter(({ alarms }) => alarms.includes('CORRUPT'));
   if (corrupt.length === 0) return allowed;
-  return refused('I-15', `etcd reports that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`);
+  return refused('I-15', `etcd says that the data of ${corrupt.map(memberLabel).join(', ')} are corrupt`);
 }
 
 /**

@@ -56,7 +56,7 @@ interface AtLeast {
 export function atLeast({ rule, voters, needed, when, otherwise }: AtLeast): Verdict {
   const { synced, total, unobserved } = voters;
   if (synced >= needed) return allowed;
-  const numbers = `${when}, ${synced} of ${total} voters are known to be in sync and ${needed} are needed; otherwise ${otherwise}`;
+  const numbers = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
   if (synced + unobserved.length >= needed) return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${numbers}`);
   return refusedForNow(rule, numbers);
 }

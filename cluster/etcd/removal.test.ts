@@ -61,7 +61,7 @@ describe('may a healthy voter be removed', () => {
     const verdict = removeHealthy({ etcd: etcdWith({ synced: 4, down: 1 }) });
     expect(verdict).toMatchObject({
       because:
-        'after removing cp-2, 3 of 4 voters are known to be in sync and 4 are needed; otherwise one more failure would stop writes',
+        'after removing cp-2 3 of 4 voters are known to be in sync and 4 are needed, else one more failure would stop writes',
     });
   });
 });

@@ -39,7 +39,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
   if (voters.length <= 2)
     return refused(
       'A-06',
-      `restarting ${label}, one of ${voters.length} voters, is an outage: the outage must be accepted first`,
+      `restarting ${label}, one of ${voters.length} voters, is an outage: it needs to be accepted first`,
     );
   return allOf(
     noCorruption(etcd),
