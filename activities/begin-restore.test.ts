@@ -146,7 +146,7 @@ describe('onto new machines, while the old ones don’t answer', () => {
   const scene = () => sceneWith({ own: [], silent: old, memberships });
 
   test('not before a person says that they are gone: they may have the quorum', async () => {
-    await expect(scene().order(place, ['old-1'])).rejects.toThrow("etcd runs on old-2, old-3, and can't be asked");
+    await expect(scene().order(place, ['old-1'])).rejects.toThrow("etcd runs on old-2, old-3, but can't be queried");
   });
 
   const seen = { state: 'unreachable', code: 'NodeUnreachable', because: 'silent' } as const;

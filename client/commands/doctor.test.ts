@@ -31,7 +31,10 @@ test('support has ended: a warning with the edit that helps, and nothing bad', (
 
 test.each([
   ['v1.37.3', 'ok   kubernetes          1.37.3: support ends in 314 days'],
-  ['v1.38.0', '!    kubernetes          Kubernetes 1.38.0 is newer than this release was tested with (1.37.3)'],
+  [
+    'v1.38.0',
+    '!    kubernetes          Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
+  ],
 ])('API servers run %s', (version, line) => {
   expect(checkLine(supportCheck(running(version), now), plain)).toBe(line);
 });

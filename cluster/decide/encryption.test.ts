@@ -99,12 +99,12 @@ describe('a stage is complete', () => {
     [
       'one has those of the stage before',
       () => cluster(at('leading'), [at('leading'), at('adding'), at('leading')]),
-      'the API server on cp-2 is replaced',
+      'the API server on cp-2 needs other keys',
     ],
     [
       'one does not serve',
       () => unhealthy('kube-apiserver', 'cp-3')(cluster(at('leading'))),
-      'the API server on cp-3 does not serve yet',
+      'the API server on cp-3 is not healthy yet',
     ],
     ['one can’t be observed', () => unreachable('cp-2')(cluster(at('leading'))), "cp-2 can't be observed"],
   ])('not when %s', (_, facts, because) => {

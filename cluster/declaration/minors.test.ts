@@ -20,7 +20,7 @@ describe('a minor that came out after this release', () => {
     expect(parsing).toMatchObject({
       outcome: 'accepted',
       declaration: { kubernetes_version: '1.38.0', images: { etcd: defaultImages('1.37.3').etcd } },
-      warnings: [{ code: 'untested-version', hint: expect.stringContaining('the rules of 1.37') }],
+      warnings: [{ code: 'untested-version', hint: expect.stringContaining('treats that version like 1.37') }],
     });
   });
 

@@ -218,7 +218,7 @@ test('is a healthy voter of three kept, and one of four let go once it does not 
     .toBe(4);
   await clusters.moveLeader({ ...grown, to: memberId });
   await expect(clusters.removeHealthyVoter({ ...removal, ...grown, memberId })).rejects.toThrow(
-    'leadership is moved away first',
+    'leadership must be moved to another member first',
   );
   await clusters.moveLeader({ ...grown, to: follower?.id ?? '' });
   await clusters.removeHealthyVoter({ ...removal, ...grown, memberId });

@@ -84,7 +84,7 @@ describe(
     test('a restore wants to hear that the old machines are gone, and then happens', async () => {
       const refused = await restore();
       expect(refused.code, refused.stderr).toBe(1);
-      expect(refused.stderr).toContain("can't be asked");
+      expect(refused.stderr).toContain("can't be queried");
       const shown = await restore('--lost', ...before, '--dry-run');
       expect(shown.code, shown.stderr).toBe(0);
       expect(shown.stdout).toContain(`etcd starts again on ${after.join(', ')}, with the snapshot ${place}`);

@@ -68,7 +68,7 @@ export const rotationGuards: Mutant[] = inRotations([
     'a stage waits for API servers that have other keys',
     gone({
       file: serving,
-      find: 'if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} is replaced` };',
+      find: 'if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };',
     }),
   ],
   [
