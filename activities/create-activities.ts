@@ -64,13 +64,14 @@ export interface Ports {
   /** Signals a cluster's workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
   takeLooks: WatchPorts['takeLooks'];
+  stopping: WatchPorts['stopping'];
   /** Deletes the schedules of a destroyed cluster; succeeds if there are none. */
   endUpkeep: (cluster: string) => Promise<void>;
 }
 
 /** Creates all activities that a worker registers with Temporal. */
 export function createActivities(ports: Ports): Activities {
-  const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, endUpkeep } = ports;
+  const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, stopping, endUpkeep } = ports;
   const declarations = acceptedDeclarations(store.declarations);
   const credentials = ownCredentials(vault);
   const fence = createFence(store.epochs);
@@ -142,7 +143,7 @@ export function createActivities(ports: Ports): Activities {
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),
     ...asActivities(inventoryActivities({ store, look: judgingUpgrades }), { attempts: 3 }),
     ...asActivities(steps),
-    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, takeLooks, wake }), {
+    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, takeLooks, stopping, wake }), {
       attempts: Infinity,
     }),
   };

@@ -1,12 +1,9 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import type { Alarms } from './alarms.ts';
-import { watchActivities } from './watch.ts';
+import { watchActivities, type WatchPorts } from './watch.ts';
 
-test('a CertificateSigningRequest that awaits its certificate wakes the cluster', async () => {
+function startWatch(ports: Partial<WatchPorts>) {
   const environment = new MockActivityEnvironment();
-  const woken = Promise.withResolvers<string[]>();
-  const because = 'CertificateSigningRequest alice awaits its certificate';
   const activities = watchActivities({
     store: {
       records: {} as never,
@@ -15,12 +12,30 @@ test('a CertificateSigningRequest that awaits its certificate wakes the cluster'
     declarations: { get: () => Promise.reject(new Error('nothing is declared yet')) },
     nodes: {} as never,
     quiet: {} as never,
-    followRequests: async ({ alarms }: { alarms: Alarms }) => alarms.raise({ key: because, because }),
+    followRequests: async () => undefined,
     takeLooks: async () => undefined,
-    wake: async (...told) => woken.resolve(told),
+    stopping: new AbortController().signal,
+    wake: async () => undefined,
+    ...ports,
   });
-  const over = environment.run(() => activities.watchCluster({ cluster: 'prod', begun: 'at first' }));
+  return { environment, ended: environment.run(() => activities.watchCluster({ cluster: 'prod', begun: 'at first' })) };
+}
+
+test('a CertificateSigningRequest that awaits its certificate wakes the cluster', async () => {
+  const woken = Promise.withResolvers<string[]>();
+  const because = 'CertificateSigningRequest alice awaits its certificate';
+  const { environment, ended } = startWatch({
+    followRequests: async ({ alarms }) => alarms.raise({ key: because, because }),
+    wake: async (...args) => woken.resolve(args),
+  });
   expect(await woken.promise).toEqual(['prod', because]);
   environment.cancel();
-  await over;
+  await ended;
 });
+
+test('the watch ends when its worker begins to shut down, without waiting to be cancelled', async () => {
+  const shutdown = new AbortController();
+  const { ended } = startWatch({ stopping: shutdown.signal });
+  setImmediate(() => shutdown.abort());
+  await expect(ended).resolves.toBeUndefined();
+}, 30_000);

@@ -21,6 +21,8 @@ export interface WatchPorts {
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
   /** Makes this worker poll the cluster's own task queue and run the cluster's observations, until the signal aborts. Never throws. */
   takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
+  /** Aborts when this worker shuts down. The watch then ends, so that the shutdown need not wait for it and another worker takes over. */
+  stopping: AbortSignal;
   /** Signals the cluster's long-running workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
 }
@@ -36,11 +38,13 @@ export function watchActivities({
   quiet,
   followRequests,
   takeLooks,
+  stopping,
   wake,
 }: WatchPorts): WatchActivities {
   return {
     async watchCluster({ cluster, begun }) {
-      const { cancellationSignal: signal, info } = Context.current();
+      const { cancellationSignal, info } = Context.current();
+      const signal = AbortSignal.any([cancellationSignal, stopping]);
       const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
       const follow = followNodes({ nodes, quiet, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
       let pollingQueue: Promise<void> | undefined;

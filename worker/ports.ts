@@ -17,7 +17,7 @@ export function openPorts({
   etcd,
   vault,
   credentials_directory,
-}: Settings): Omit<Ports, 'wake' | 'takeLooks' | 'endUpkeep'> {
+}: Settings): Omit<Ports, 'wake' | 'takeLooks' | 'stopping' | 'endUpkeep'> {
   const store = createStore({
     endpoints: etcd.endpoints,
     files: etcd,

@@ -51,7 +51,7 @@ async function main(): Promise<void> {
   const client = new Client({ connection, namespace, dataConverter });
   const registry = createRegistry();
   const [showCertificates, showDrains] = [certificateGauges(registry), drainGauges(registry)];
-  const renewed = new AbortController();
+  const stopping = new AbortController();
   const real = createActivities({
     ...ports,
     seen: (look) => {
@@ -59,8 +59,8 @@ async function main(): Promise<void> {
       showDrains(look);
     },
     wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
-    takeLooks: (cluster, signal) =>
-      serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, AbortSignal.any([signal, renewed.signal])),
+    takeLooks: (cluster, signal) => serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, signal),
+    stopping: stopping.signal,
     endUpkeep: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
@@ -80,11 +80,15 @@ async function main(): Promise<void> {
   const callers = address === undefined ? undefined : { address, ui, token, login };
   const codecServer = callers && (await serveCodec({ keyring, callers }));
   managerCertificateGauge(registry, settings);
+  const stop = () => {
+    if (worker.getState() === 'RUNNING') worker.shutdown();
+    stopping.abort();
+  };
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
   onRenewal(ownCertificates(settings), (file) => {
     console.error(`worker: ${renewedText(file)}`);
     process.exitCode = 1;
-    renewed.abort();
-    if (worker.getState() === 'RUNNING') worker.shutdown();
+    stop();
   });
   console.log(`worker: polling ${settings.temporal.address}, namespace ${namespace}`);
   try {

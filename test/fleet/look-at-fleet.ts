@@ -87,6 +87,7 @@ export function reachFleet(
     declarations,
     store: { ...ports.store, watch: forever },
     followRequests: forever,
+    stopping: new AbortController().signal,
     takeLooks: async () => undefined,
     wake: async () => undefined,
   });
