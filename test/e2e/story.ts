@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { RunResult } from '../../lab/command.ts';
 import { openLab } from '../../lab/lab.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { Progress } from '../../lab/progress.ts';
@@ -6,6 +7,7 @@ import type { Plan, OperationReport } from '../../cluster/plan.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
 import type { ClusterSituation } from '../../client/commands/status.ts';
 import { fromJson } from './json.ts';
+import { inReusedClient } from './reused-client.ts';
 
 /** The lab of all stories, and the cluster that stands in it. */
 export const labName = process.env['CKE_E2E_LAB'] ?? 'e2e';
@@ -13,20 +15,17 @@ export const cluster = 'story';
 
 export const lab: Lab = openLab({ name: labName, progress: new Progress() });
 
-interface Said {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** `cke-client …` as a user types it, with whatever exit code. */
-export function cke(...args: string[]): Promise<Said> {
+/** Runs `cke-client` in a new process, as a user does. Returns its exit code and output. */
+export function cke(...args: string[]): Promise<RunResult> {
   return lab.run('cke-client', args);
 }
 
-/** The same, and its `--output json`. Throws with what it printed when that is no JSON. */
+/** Runs a command for the stories' cluster with `--output json`, and parses the output. Throws if the output is not JSON. */
 async function ask<T>(...args: string[]): Promise<T> {
-  const said = await cke(...args, '--cluster', cluster, '--output', 'json');
+  const said = await inReusedClient({
+    args: [...args, '--cluster', cluster, '--output', 'json'],
+    env: lab.environment(),
+  });
   try {
     return fromJson<T>(said.stdout);
   } catch {
@@ -101,7 +100,7 @@ export async function memberNames(): Promise<string[]> {
 
 /** Waits until the last operation found the cluster as declared, asked for by nobody. */
 export async function untilConverged(seconds: number): Promise<void> {
-  await until('a converged cluster', converged, { seconds, everyMilliseconds: 2000 });
+  await until('a converged cluster', converged, { seconds, everyMilliseconds: 1000 });
 }
 
 async function converged(): Promise<true | undefined> {
