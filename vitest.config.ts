@@ -9,6 +9,9 @@ const report = env['CKE_TEST_REPORT'];
 /** Unless told, vitest leaves one processor out: half of a small machine. */
 const maxWorkers = '100%';
 
+/** Milliseconds for a test that `npm test` runs at a low priority, with the CPU time that the stories leave. */
+const lowPriorityTimeout = 1_200_000;
+
 /** Tests beside the code they test are unit tests; everything that needs servers lives under test/. */
 export default defineConfig({
   test: {
@@ -23,14 +26,21 @@ export default defineConfig({
             '{cluster,workflows,activities,worker,client,lab}/**/*.test.ts',
             'test/{unit,workload}/**/*.test.ts',
           ],
-          testTimeout: 300_000,
+          testTimeout: lowPriorityTimeout,
           // To load the modules anew for each of 250 files takes longer than the tests.
           isolate: false,
           maxWorkers,
           setupFiles: ['test/run-all/fresh-modules.ts'],
         },
       },
-      { test: { name: 'simulation', include: ['test/simulation/**/*.test.ts'], testTimeout: 300_000, maxWorkers } },
+      {
+        test: {
+          name: 'simulation',
+          include: ['test/simulation/**/*.test.ts'],
+          testTimeout: lowPriorityTimeout,
+          maxWorkers,
+        },
+      },
       {
         test: {
           name: 'workflow',
@@ -97,6 +107,8 @@ export default defineConfig({
           hookTimeout: 1_200_000,
           retry: 1,
           fileParallelism: false,
+          // All files share the loaded modules and the processes of reused-client.ts.
+          isolate: false,
           // The checks of conformance.test.ts wait for pods most of the time.
           maxConcurrency: 12,
         },

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from './command.ts';
 import { copyStore } from './image-store.ts';
+import { linkableStore } from './linkable-store.ts';
 import { connectNode, deleteLink, linkExists, setLink } from './network.ts';
 import { nodeFiles } from './node/files.ts';
 import { bootMachine, forgetMachine, initPid, killMachine, waitForServices } from './node/machine.ts';
@@ -46,7 +47,7 @@ export async function prepareDisk({ paths, node }: NodeContext, { lower, store }
   if (existsSync(complete)) return;
   rmSync(paths.node(node.name), { recursive: true, force: true });
   const disk = join(paths.node(node.name), 'disk');
-  await copyStore(store, disk);
+  await copyStore(await linkableStore(store, paths), disk);
   // The disk hides the root's own /var/lib, which holds apt's package database.
   if (kindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
   writeAtomically(complete, randomBytes(16).toString('hex'));

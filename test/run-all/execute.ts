@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import process, { stdout } from 'node:process';
 import type { Ending } from './count.ts';
 
@@ -9,6 +11,8 @@ export interface Execution {
   readonly env: NodeJS.ProcessEnv;
   readonly limitMilliseconds: number;
   readonly signal: AbortSignal;
+  /** From 0 to 19, as for nice(1). */
+  readonly niceness?: number | undefined;
 }
 
 const tickMilliseconds = 60_000;
@@ -16,13 +20,14 @@ const tickMilliseconds = 60_000;
 const graceMilliseconds = 10_000;
 
 /** Runs a program in a process group of its own, its output on ours; nothing of the group outlives it. */
-export function execute({ title, argv, env, limitMilliseconds, signal }: Execution): Promise<Ending> {
+export function execute({ title, argv, env, limitMilliseconds, signal, niceness }: Execution): Promise<Ending> {
   const begun = performance.now();
   const elapsed = () => performance.now() - begun;
   const [command = '', ...args] = argv;
   return new Promise((resolve) => {
     let kind: Ending['kind'] = 'exited';
     const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'inherit', 'inherit'] });
+    if (niceness !== undefined && child.pid !== undefined) renice(child.pid, niceness);
     const end = (why: Ending['kind']) => {
       kind = why;
       signalGroup(child.pid, 'SIGTERM');
@@ -46,6 +51,16 @@ export function execute({ title, argv, env, limitMilliseconds, signal }: Executi
     child.on('error', () => finished(127));
     child.on('exit', (code) => finished(code ?? 128));
   });
+}
+
+/** A kernel with autogroups shares the CPU between sessions, and ignores the niceness of a process outside its own session. */
+function renice(pid: number, niceness: number): void {
+  try {
+    setPriority(pid, niceness);
+    writeFileSync(`/proc/${pid}/autogroup`, String(niceness));
+  } catch {
+    // The kernel has no autogroups, or the process has ended already.
+  }
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {

@@ -14,6 +14,7 @@ import process, { env } from 'node:process';
 import { attempt } from '../../lab/command.ts';
 import { startTimeOf } from '../../lab/processes.ts';
 import { repository } from '../../lab/state.ts';
+import { keepInMemory, releaseMemory } from './memory.ts';
 
 /** Where one run of `npm test` keeps its labs, reports and temporary files, so that nothing of it can stay behind. */
 export interface Place {
@@ -48,6 +49,7 @@ export async function openPlace(): Promise<Place> {
   const directory = join(parent, `${prefix}${process.pid}-${startTimeOf(process.pid)}`);
   mkdirSync(directory);
   const temporary = mkdtempSync(join(tmpdir(), 'cke-test-'));
+  for (const path of [directory, temporary]) await keepInMemory(path);
   symlinkSync(temporary, join(directory, temporaryLink));
   return {
     directory,
@@ -77,16 +79,21 @@ function isAlive(name: string): boolean {
 async function clear(directory: string): Promise<string[]> {
   const left: string[] = [];
   for (const lab of readdirSync(directory, { withFileTypes: true })) {
-    if (!lab.isDirectory()) continue;
+    if (!lab.isDirectory() || lab.name.startsWith('.')) continue;
     const argv = [join(repository, 'lab', 'main.ts'), 'down', '--name', lab.name];
     const { code, stderr } = await attempt(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
     if (code !== 0) left.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
   }
   for (const pid of processesMarked(basename(directory))) process.kill(pid, 'SIGKILL');
   const temporary = join(directory, temporaryLink);
-  if (existsSync(temporary)) rmSync(realpathSync(temporary), { recursive: true, force: true });
-  if (left.length === 0) rmSync(directory, { recursive: true, force: true });
+  if (existsSync(temporary)) await remove(realpathSync(temporary));
+  if (left.length === 0) await remove(directory);
   return left;
+}
+
+async function remove(directory: string): Promise<void> {
+  await releaseMemory(directory);
+  rmSync(directory, { recursive: true, force: true });
 }
 
 function processesMarked(run: string): number[] {

@@ -7,36 +7,50 @@ import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
 
-/** One project of vitest.config.ts. */
+/** One run of vitest. */
 export interface Suite {
   readonly name: string;
-  /** A hang ends here. */
-  readonly limitMinutes: number;
+  /** The project of vitest.config.ts; by default, the project of the same name. */
+  readonly project?: string;
+  /** Arguments that select some of the project's files. */
+  readonly selection?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  readonly niceness?: number;
 }
 
-/** They want the processors. */
-export const busySuites: readonly Suite[] = [
-  { name: 'unit', limitMinutes: 20 },
-  { name: 'simulation', limitMinutes: 20 },
-  { name: 'workflow', limitMinutes: 20 },
+/** These stories begin with bare machines, so they need not wait for the cluster of the other stories. */
+const interruptedBuilds = ['test/e2e/worker-killed.test.ts', 'test/e2e/servers-away.test.ts'];
+
+/** The stories take longest, and leave a third of the CPU time unused. All other suites run beside them. */
+export const storySuites: readonly Suite[] = [
+  { name: 'e2e', selection: interruptedBuilds.flatMap((file) => ['--exclude', file]) },
 ];
 
-/** It waits for servers and deadlines most of the time. */
-export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
+/** These suites wait for servers and deadlines most of the time. */
+export const serverSuites: readonly Suite[] = [
+  { name: 'integration' },
+  { name: 'workflow' },
+  { name: 'e2e, second lab', project: 'e2e', selection: interruptedBuilds, env: { CKE_E2E_LAB: 'bare' } },
+];
 
-/** One cluster of six machines, which wants the processors for itself. */
-export const stories: Suite = { name: 'e2e', limitMinutes: 75 };
+/** These suites only compute, so they yield the CPUs to suites with deadlines. */
+export const computingSuites: readonly Suite[] = [
+  { name: 'unit', niceness: 8 },
+  { name: 'simulation', niceness: 8 },
+];
 
-/** Runs one project within its limit and what is left of the whole, and counts its tests. */
-export async function runSuite({ name, limitMinutes }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
+/** Runs a suite, at most until the deadline of the whole run, and counts its tests. */
+export async function runSuite(suite: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
+  const { name, project = name, selection = [], env, niceness } = suite;
   const json = join(place.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);
   const ending = await execute({
     title: name,
-    argv: [execPath, vitest, 'run', '--project', name, '--root', repository],
-    env: { ...place.environment, CKE_TEST_REPORT: json },
-    limitMilliseconds: Math.max(1000, Math.min(limitMinutes * 60_000, end - Date.now())),
+    argv: [execPath, vitest, 'run', '--project', project, '--root', repository, ...selection],
+    env: { ...place.environment, ...env, CKE_TEST_REPORT: json },
+    limitMilliseconds: Math.max(1000, end - Date.now()),
+    niceness,
     signal,
   });
   return count({ suite: name, ending, json: existsSync(json) ? readFileSync(json, 'utf8') : undefined });

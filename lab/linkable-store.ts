@@ -1,0 +1,24 @@
+import { existsSync, mkdirSync, renameSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { run } from './command.ts';
+import { withLock } from './lock.ts';
+import { silentProgress } from './progress.ts';
+import { partialOf } from './state.ts';
+import type { LabPaths } from './state.ts';
+
+/**
+ * Returns the path of the image store on the lab's own file system, because the nodes share its layers through hard links. A store on
+ * another file system is copied once, to `.images` beside the labs.
+ */
+export async function linkableStore(store: string, { directory }: LabPaths): Promise<string> {
+  if (statSync(store).dev === statSync(directory).dev) return store;
+  const copy = join(dirname(directory), '.images', basename(store));
+  mkdirSync(dirname(copy), { recursive: true });
+  await withLock(`${copy}.lock`, silentProgress(), async () => {
+    if (existsSync(copy)) return;
+    const partial = partialOf(copy);
+    await run('cp', ['-a', store, partial]);
+    renameSync(partial, copy);
+  });
+  return copy;
+}

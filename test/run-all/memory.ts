@@ -1,0 +1,22 @@
+import { freemem } from 'node:os';
+import { attempt } from '../../lab/command.ts';
+
+const gibibyte = 2 ** 30;
+
+/** The files of a run take up to 5 GiB, and its processes about as much. */
+const neededBytes = 12 * gibibyte;
+
+/**
+ * Mounts a tmpfs on an empty directory. Docker, etcd and Vault flush every write, and deleting a used lab takes a minute on some disks. A
+ * lab simulates a power failure by killing processes, so no test depends on the flushes. Without enough memory, or without the right to
+ * mount, the directory stays on the disk.
+ */
+export async function keepInMemory(directory: string): Promise<void> {
+  if (freemem() < neededBytes) return;
+  await attempt('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
+}
+
+/** Unmounts the tmpfs of `keepInMemory`, if there is one. */
+export async function releaseMemory(directory: string): Promise<void> {
+  await attempt('umount', ['--lazy', directory]);
+}
