@@ -1,7 +1,7 @@
 import { installLinks, installWithAlternatives } from './iptables-wrapper.ts';
 import type { ImageFacts } from './published-images.ts';
 
-/** The archive beside the Dockerfile with the image's own files. `ADD` keeps file capabilities. */
+/** The tar archive, next to the Dockerfile, that holds the image's own files. `ADD` preserves file capabilities. */
 export const ownFiles = 'root.tar';
 
 interface DockerfileOptions {
@@ -14,7 +14,7 @@ interface DockerfileOptions {
   readonly arrange?: readonly string[];
 }
 
-/** How the lab makes an image that has these facts. */
+/** Returns the Dockerfile from which the lab builds an image with the given properties. */
 export function dockerfile(options: DockerfileOptions): string {
   return [...rootLines(options), ...configuration(options.facts), ''].join('\n');
 }

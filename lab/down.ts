@@ -11,7 +11,10 @@ import { readRecord } from './state.ts';
 import type { LabPaths } from './state.ts';
 import { endWorkers } from './workers.ts';
 
-/** Removes everything that the lab made, whatever state it is in; does nothing when there is no lab. Throws LabError when something stays. */
+/**
+ * Removes everything that the lab created, whatever state the lab is in. Does nothing if there is no lab. Throws LabError if something
+ * cannot be removed.
+ */
 export async function tearDown(paths: LabPaths, progress: Progress): Promise<void> {
   const lab = readRecord(paths.directory);
   if (lab === undefined) {
@@ -33,9 +36,9 @@ export async function tearDown(paths: LabPaths, progress: Progress): Promise<voi
   });
   if (left.length > 0) {
     throw new LabError({
-      what: 'not everything of the lab could be removed',
+      what: 'some parts of the lab could not be removed',
       why: `still in use: ${left.join(', ')}`,
-      cure: 'see who uses it (fuser, cat cgroup.procs), then run down again',
+      cure: 'find out which process uses them (fuser, cat cgroup.procs), then run down again',
     });
   }
   rmSync(paths.directory, { recursive: true, force: true });

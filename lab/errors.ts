@@ -1,4 +1,4 @@
-/** What went wrong in the lab, in the order a person asks: what, why, cure. */
+/** A lab error in three parts: what went wrong, why, and how to fix it (`cure`). */
 export class LabError extends Error {
   readonly why: string;
   readonly cure: string;

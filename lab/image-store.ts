@@ -30,12 +30,12 @@ import type { ToolName } from './versions.ts';
 
 const recipeVersion = 4;
 
-/** Which images a lab's nodes hold: the present ones, or those and some more. */
+/** Which images a lab's nodes hold: only the default images (`present`), or the default images plus a set from `moreImages`. */
 export type ImageChoice = 'present' | keyof typeof moreImages;
 
 /**
- * A disk (what lies under /var/lib) whose Docker and containerd hold every image; nodes get copies that share the layers' files. Stores
- * with additional images are built on a copy of the basic store.
+ * Returns the path of the image store, building it if needed. A store is a /var/lib directory in which Docker and containerd already hold
+ * every image. Each node gets a copy that shares the layers' files. Stores with additional images are built on a copy of the basic store.
  */
 export async function ensureImageStore(
   roots: Roots,
@@ -51,7 +51,7 @@ interface StoreOptions {
   readonly roots: Roots;
   readonly progress: Progress;
   readonly recipes: readonly ImageRecipe[];
-  /** An existing store to start from; the new store has its images, too. */
+  /** An existing store to start from; the new store inherits its images. */
   readonly from?: string;
 }
 
@@ -94,7 +94,7 @@ interface BuildOptions {
   readonly detail: (text: string) => void;
 }
 
-/** Runs a machine without a network, makes the images with its Docker, and keeps its disk. */
+/** Boots a machine without a network, builds the images with its Docker, and keeps its disk as the store. */
 async function build({ store, roots, toolchain, recipes, from, detail }: BuildOptions): Promise<void> {
   const work = `${store}.partial`;
   rmSync(work, { recursive: true, force: true });
@@ -248,7 +248,7 @@ function linkOrCopy(from: string, to: string): void {
 }
 
 /**
- * Gives a node its own disk from the store. What Docker and containerd may write to is copied; the files of image layers,
+ * Gives a node its own disk from the store. Files that Docker and containerd may write to are copied. The files of image layers,
  * which overlayfs never writes to, are hard links where the file system allows.
  */
 export async function copyStore(store: string, disk: string): Promise<void> {

@@ -3,17 +3,17 @@ import { publishedImages, type ImageFacts } from './published-images.ts';
 import { olderKubernetes, present, previous } from './versions.ts';
 import type { KubernetesProgram, ToolName } from './versions.ts';
 
-/** An image that the lab makes itself, under the name that the project's declaration uses by default. */
+/** An image that the lab builds itself, under the name that a declaration uses by default. */
 export interface ImageRecipe {
   readonly name: string;
   readonly facts: ImageFacts;
   /** Programs that the lab builds, by their absolute path in the image. */
   readonly programs: Readonly<Record<string, ToolName>>;
-  /** Directories of a node's Debian that the image has, by their absolute path there. */
+  /** Directories to copy from a node's Debian root. Key: absolute path in the image. Value: path on the node. */
   readonly packaged?: Readonly<Record<string, string>>;
   /** Shell commands that put Debian's packaged files where the published image has them. */
   readonly arrange?: readonly string[];
-  /** Whether pods run the image; then containerd needs it as well. */
+  /** Whether pods run the image. If so, it is also imported into containerd. */
   readonly forPods: 'yes' | 'no';
 }
 
@@ -39,7 +39,7 @@ const own = (name: string, program: string, tool: ToolName): ImageRecipe => ({
   forPods: 'yes',
 });
 
-/** The images of Kubernetes at one version, made from its programs: `programOf` tells what the lab calls them. */
+/** The images of one Kubernetes version. `programOf` maps a Kubernetes program to the lab's tool name for that version. */
 const kubernetesImages = (version: string, programOf: (name: KubernetesProgram) => ToolName): ImageRecipe[] => [
   ...(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'] as const).map((name) =>
     published(name, { name: `registry.k8s.io/${name}:v${version}`, tool: programOf(name) }),
@@ -56,7 +56,7 @@ const etcdImage = (version: string, programs: Record<'etcd' | 'etcdctl' | 'etcdu
   },
 });
 
-/** Every image of a lab but the two plain roots above. */
+/** The images that every lab has, except the plain Debian and BusyBox base images. */
 export const imageRecipes: readonly ImageRecipe[] = [
   ...kubernetesImages(present.kubernetes, (name) => name),
   etcdImage(present.etcd, { etcd: 'etcd', etcdctl: 'etcdctl', etcdutl: 'etcdutl' }),
@@ -113,8 +113,8 @@ const metricsServer: ImageRecipe = own(
 );
 
 /**
- * For labs whose Secrets are encrypted by Vault. The image holds our own plugin with the flags of the published one, whose Go module is
- * not available.
+ * For labs whose Secrets are encrypted by Vault. The image holds our own plugin, which takes the same flags as the published plugin,
+ * because the published plugin's Go module is not available.
  */
 const vaultKms: ImageRecipe = published('vault-kms', {
   name: 'ghcr.io/falcosuessgott/vault-kubernetes-kms:v1.4.0',
@@ -123,10 +123,10 @@ const vaultKms: ImageRecipe = published('vault-kms', {
 
 /** Additional images for the nodes of some labs; built only when a lab asks for them. */
 export const moreImages = {
-  /** What an upgrade starts from. */
+  /** The versions from which an upgrade starts. */
   'older too': olderImages([previous.kubernetes]),
   'all older too': olderImages(olderKubernetes),
-  /** What clusters of release 0.1.0 run. */
+  /** The versions that clusters built by release 0.1.0 run. */
   'first release too': olderImages(['1.34.4']),
   'metrics-server too': [metricsServer],
   'kms too': [vaultKms],

@@ -1,11 +1,12 @@
-/** Where the wrapper lies in an image that has one. */
+/** Path of the iptables wrapper in the images that use it. */
 export const iptablesWrapper = '/usr/sbin/iptables-wrapper';
 
 const commands = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
 
 /**
  * Behaves like the wrapper of the published images. Its first call chooses nft or legacy: the variant that the kubelet uses, or else the
- * one with more rules. It then points all iptables commands to that variant, and calls it. If the links can't be replaced, the call fails.
+ * variant with more rules. The wrapper then points all iptables commands to that variant, and calls it. If the links can't be replaced,
+ * the call fails.
  */
 export const wrapperScript = `#!/bin/sh
 saved() { for family in ip ip6; do "\${family}tables-$1-save" 2>/dev/null; done; }
@@ -31,7 +32,7 @@ echo "iptables-wrapper: the links to it can't be replaced" >&2
 exec "/usr/sbin/xtables-$variant-multi" "$0" "$@"
 `;
 
-/** Puts the wrapper in the place of each command of a Debian root. */
+/** Shell command that points every iptables command of a Debian root to the wrapper. */
 export const installWithAlternatives = ['iptables', 'ip6tables']
   .map((name) =>
     [
@@ -41,6 +42,6 @@ export const installWithAlternatives = ['iptables', 'ip6tables']
   )
   .join(' && ');
 
-/** Puts the wrapper in the place of each command below a directory. */
+/** Returns a shell command that links every iptables command below `root` to the wrapper. */
 export const installLinks = (root: string): string =>
   `for command in ${commands.join(' ')}; do ln -sf ${iptablesWrapper} "${root}/usr/sbin/$command"; done`;

@@ -8,7 +8,7 @@ const minimumLimits: Readonly<Record<string, number>> = {
   'fs/inotify/max_user_watches': 524_288,
 };
 
-/** Raises kernel limits that are too low for several nodes, until the next boot. Throws LabError when this process may not. */
+/** Raises kernel limits that are too low for several nodes, until the next boot. Throws LabError if a limit cannot be raised. */
 export function ensureKernelLimits(progress: Progress): void {
   for (const [name, least] of Object.entries(minimumLimits)) {
     const file = `/proc/sys/${name}`;

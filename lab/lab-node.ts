@@ -17,38 +17,38 @@ export interface LabNode {
   readonly name: string;
   readonly address: string;
   readonly link: string;
-  /** Where /var/lib of the node lies on the host. */
+  /** Host path of the node's /var/lib. */
   readonly disk: string;
-  /** PID of its init on the host, or undefined when it is off. */
+  /** Host PID of the node's init process, or undefined if the node is off. */
   pid(): number | undefined;
-  /** Its Docker socket on the host. Throws LabError when it is off. */
+  /** Host path of the node's Docker socket. Throws LabError if the node is off. */
   dockerSocket(): string;
-  /** Runs a command that has to succeed, as root in the node, and returns its output. Throws LabError. */
+  /** Runs a command as root in the node and returns its output. Throws LabError if the command fails. */
   exec(argv: readonly string[], input?: string): Promise<string>;
-  /** The same, with the exit code for the caller to judge. */
+  /** Like `exec`, but returns the exit code instead of throwing when the command fails. */
   attempt(argv: readonly string[], input?: string): Promise<RunResult>;
-  /** Fetches `url` from this node's network. Undefined unless it answers with success within two seconds. */
+  /** Fetches `url` from this node's network. Returns undefined unless a successful response arrives within two seconds. */
   fetch(url: string): Promise<string | undefined>;
   powerOff(): Promise<void>;
   /** Returns when Docker, containerd and sshd answer. */
   powerOn(): Promise<void>;
   /** Takes the node's network link down. */
   partition(): Promise<void>;
-  /** Drops what comes from or goes to these addresses, and nothing else. */
+  /** Drops all packets from and to these addresses; other traffic is not affected. */
   cutFrom(addresses: readonly string[]): Promise<void>;
   /** Brings the link up again, and removes the rules of `cutFrom`. */
   heal(): Promise<void>;
   state(): Promise<'on' | 'off' | 'partitioned'>;
-  /** Ends sshd, dockerd or containerd and keeps it down until startService. */
+  /** Stops sshd, dockerd or containerd and keeps it down until startService. */
   stopService(name: NodeService): Promise<void>;
   startService(name: NodeService): Promise<void>;
-  /** Processor time of everything in it since power-on, in milliseconds. */
+  /** CPU time used by all of the node's processes since power-on, in milliseconds. */
   processorMilliseconds(): number | undefined;
 }
 
 export type NodeService = 'sshd' | 'dockerd' | 'containerd';
 
-/** Opens one node of a lab. */
+/** Returns the controls for one node of a lab. */
 export function openNode(context: NodeContext, progress: Progress): LabNode {
   const { lab, paths, node } = context;
   const pid = () => nodePid(context);

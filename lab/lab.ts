@@ -31,7 +31,7 @@ export interface OpenLabOptions {
   readonly progress?: Progress;
 }
 
-/** One lab: real servers and real nodes on this machine. Every method can be repeated. All throw LabError. */
+/** One lab: real servers and real nodes on this machine. Every method is safe to call again, and throws LabError on failure. */
 export interface Lab {
   readonly name: string;
   readonly paths: LabPaths;
@@ -39,7 +39,7 @@ export interface Lab {
   record(): LabRecord;
   up(options?: UpOptions): Promise<LabRecord>;
   down(): Promise<void>;
-  /** The variables of `lab env`. */
+  /** The environment variables that `lab env` prints. */
   environment(): Record<string, string>;
   nodes(): LabNode[];
   node(name: string): LabNode;
@@ -59,7 +59,7 @@ export interface Lab {
   run(command: string, args: readonly string[], input?: string): ReturnType<typeof attempt>;
 }
 
-/** Opens a lab by name; it need not be up. Throws LabError for an invalid name. */
+/** Opens a lab by name; the lab need not be up. Throws LabError for an invalid name. */
 export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabOptions = {}): Lab {
   const paths = pathsOf(stateDirectoryOf(name));
   const locked = async <T>(work: () => Promise<T>): Promise<T> => {
@@ -129,7 +129,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   if (!/^[a-z0-9]([a-z0-9-]{0,60}[a-z0-9])?$/.test(name)) {
     throw new LabError({
       what: `"${name}" cannot be a node's name`,
-      why: 'it is its host name',
+      why: 'the name is also used as the host name',
       cure: 'e.g. worker-3',
     });
   }

@@ -5,8 +5,8 @@ import { startTimeOf } from './processes.ts';
 import type { Progress } from './progress.ts';
 
 /**
- * Runs `work` while holding a lock that other processes of this machine respect. A lock whose holder has died is taken over.
- * The lock is a symbolic link whose target names its holder: made in one step, it is never seen half-written.
+ * Runs `work` while holding a lock that other processes of this machine respect. A lock whose holder has died is taken over. The lock is a
+ * symbolic link whose target names the holder. A link is created atomically, so no process sees a half-written lock.
  */
 export async function withLock<T>(file: string, progress: Progress, work: () => Promise<T>): Promise<T> {
   mkdirSync(dirname(file), { recursive: true });

@@ -24,12 +24,12 @@ function lab(): Lab {
 }
 
 function count(text: string): number {
-  if (!/^\d{1,2}$/.test(text)) throw new InvalidArgumentError('a number from 0 to 99 is wanted');
+  if (!/^\d{1,2}$/.test(text)) throw new InvalidArgumentError('expected a number from 0 to 99');
   return Number(text);
 }
 
 function setupOption(): Option {
-  return new Option('--setup <how>', 'ready for Kubernetes, or as Docker’s installation pages leave a server').choices(
+  return new Option('--setup <how>', 'ready for Kubernetes, or with only a default Docker installation').choices(
     setups,
   );
 }
@@ -40,8 +40,12 @@ program
   .option('--control-planes <n>', 'nodes cp-1 …', count, 3)
   .option('--workers <n>', 'nodes worker-1 …', count, 2)
   .option('--spares <n>', 'nodes spare-1 …', count, 0)
-  .addOption(new Option('--images <which>', 'what its nodes hold').choices(['present', ...Object.keys(moreImages)]))
-  .addOption(new Option('--systems <release...>', 'Debian releases of its nodes, in turn').choices(systems))
+  .addOption(
+    new Option('--images <which>', 'which images the nodes hold').choices(['present', ...Object.keys(moreImages)]),
+  )
+  .addOption(
+    new Option('--systems <release...>', 'Debian releases, assigned to the nodes round-robin').choices(systems),
+  )
   .addOption(setupOption())
   .option('--subnet <cidr>', 'a /24 instead of the derived one')
   .option('--port-base <port>', 'the first of 20 ports instead of the derived one', Number)
@@ -54,15 +58,15 @@ program
 
 program
   .command('down')
-  .description('remove everything that up made')
+  .description('remove everything that up created')
   .action(() => lab().down());
 program
   .command('status')
-  .description('what runs, and where')
+  .description('show what is running, and where')
   .action(async () => void stdout.write(await statusText(lab())));
 program
   .command('env')
-  .description('export lines for a shell: PATH, addresses, credentials')
+  .description('print export lines for a shell: PATH, addresses, credentials')
   .action(() => void stdout.write(asExports(lab().environment())));
 program
   .command('routes [pairs...]')
@@ -84,7 +88,7 @@ node.command('power-off <node>').action((name: string) => lab().node(name).power
 node.command('power-on <node>').action((name: string) => lab().node(name).powerOn());
 node
   .command('partition <node>')
-  .description('unplug its cable, or drop only what is between it and --from nodes')
+  .description('disconnect the node, or drop only its traffic with the --from nodes')
   .option('--from <nodes...>', 'names of other nodes')
   .action(async (name: string, { from }: { from?: string[] }) => {
     const opened = lab();
@@ -116,7 +120,11 @@ for (const verb of ['start', 'stop', 'restart', 'kill'] as const) {
 function serverName(text: string): ServerName {
   const name = serverNames.find((candidate) => candidate === text);
   if (name !== undefined) return name;
-  throw new LabError({ what: `there is no server ${text}`, why: 'a lab has three', cure: serverNames.join(', ') });
+  throw new LabError({
+    what: `there is no server ${text}`,
+    why: 'a lab has three servers',
+    cure: serverNames.join(', '),
+  });
 }
 
 const vault = program.command('vault').description('seal or unseal Vault');
@@ -126,7 +134,7 @@ vault.command('unseal').action(() => lab().unsealVault());
 const worker = program.command('worker').description('start, stop or kill workers');
 worker
   .command('start')
-  .option('--count <n>', 'how many there shall be', count, 1)
+  .option('--count <n>', 'how many workers should run', count, 1)
   .action(async (options: { count: number }) => void (await lab().startWorkers(options)));
 worker.command('stop').action(() => lab().endWorkers('stop'));
 worker.command('kill').action(() => lab().endWorkers('kill'));

@@ -15,7 +15,7 @@ export async function networkInUse(network: string, except: string): Promise<boo
     .some(({ addr_info }) => addr_info.some(({ local }) => local?.startsWith(`${network}.`)));
 }
 
-/** Makes the lab's bridge, or leaves the one that is there. */
+/** Creates the lab's bridge unless it exists, sets its address and brings it up. */
 export async function ensureBridge({ bridge, gateway, prefixLength }: LabRecord): Promise<void> {
   if (!(await linkExists(bridge))) await run('ip', ['link', 'add', bridge, 'type', 'bridge', 'forward_delay', '0']);
   await run('ip', ['addr', 'replace', `${gateway}/${prefixLength}`, 'dev', bridge]);
@@ -46,7 +46,7 @@ export async function linkExists(link: string): Promise<boolean> {
   return (await linkState(link)) !== 'absent';
 }
 
-/** Removes a link if it is there. */
+/** Removes a link if it exists. */
 export async function deleteLink(link: string): Promise<void> {
   await attempt('ip', ['link', 'del', link]);
 }

@@ -30,17 +30,17 @@ function machineOf({ lab, paths, node }: NodeContext, lower: string): Machine {
   };
 }
 
-/** What a node is made of. */
+/** The directories from which a node is created. */
 export interface NodeMaterial {
-  /** Its root file system, which is only read. */
+  /** The node's read-only root file system. */
   readonly lower: string;
-  /** Where its first images come from. */
+  /** The image store that provides the node's initial images. */
   readonly store: string;
 }
 
 /**
- * Fills the disk of a new node, unless it has one. The marker file `machine-id` is written last, so that a half-filled disk is filled
- * again.
+ * Fills a node's disk, unless the disk is already complete. The marker file `machine-id` is written last, so that a half-filled disk is
+ * filled again.
  */
 export async function prepareDisk({ paths, node }: NodeContext, { lower, store }: NodeMaterial): Promise<void> {
   const complete = join(paths.node(node.name), 'machine-id');
@@ -53,7 +53,7 @@ export async function prepareDisk({ paths, node }: NodeContext, { lower, store }
   writeAtomically(complete, randomBytes(16).toString('hex'));
 }
 
-/** Switches a node on and returns when its Docker, containerd and sshd answer. Does nothing when it is on. */
+/** Switches a node on and returns when its Docker, containerd and sshd answer. A node that is already on is not rebooted. */
 export async function powerOn(context: NodeContext, lower: string): Promise<void> {
   const { lab, paths, node } = context;
   const machine = machineOf(context, lower);
@@ -86,7 +86,7 @@ export async function powerOff(context: NodeContext): Promise<void> {
   await deleteLink(context.node.link);
 }
 
-/** Removes everything of a node: processes, link, cgroups and disk. Returns what could not be removed. */
+/** Removes a node completely: processes, link, cgroups and disk. Returns the paths that could not be removed. */
 export async function destroyNode(context: NodeContext): Promise<string[]> {
   const machine = machineOf(context, '');
   await killMachine(machine);

@@ -9,10 +9,10 @@ import { repository } from './state.ts';
 import { modules, present } from './versions.ts';
 
 interface Pin {
-  /** What is pinned, as its file names it. */
+  /** The name of the pinned module or image, as written in the file that pins it. */
   readonly name: string;
   readonly version: string;
-  /** The Go module with the same version numbers; undefined where none is published. */
+  /** The Go module with the same version numbers; undefined if no such module is published. */
   readonly module: string | undefined;
 }
 
@@ -46,7 +46,7 @@ function imagePins(): Pin[] {
     });
 }
 
-/** What a new cluster runs, without Kubernetes itself, which is a module of the lab. */
+/** The images that a new cluster runs, except the Kubernetes images: Kubernetes is already listed as a Go module. */
 function imagesOfNodes(): string[] {
   return imageRecipes
     .map(({ name }) => name)
@@ -63,7 +63,7 @@ async function row({ name, version, module }: Pin): Promise<string[]> {
   const released = module === undefined ? [] : await releases(module);
   const newest = (range: string) => maxSatisfying(released, range)?.slice(1) ?? '?';
   const patch = newest(`~${version}`);
-  // A module that has its version in its name is old on purpose: upgrades start there.
+  // A module that has its version in its name is old on purpose: upgrades start from that version.
   return [name, version, patch, name.endsWith(version) ? patch : newest('*')];
 }
 
@@ -72,7 +72,7 @@ try {
   const table = new Table({ head: ['pinned', 'version', 'newest patch', 'newest'], style: { head: [], border: [] } });
   table.push(...rows.filter(([, version, , newest]) => version !== newest));
   console.log(
-    `Go modules of lab/versions.ts and images of docker-compose.yml and of new clusters ("?": no Go module tells)\n${table.toString()}`,
+    `Go modules of lab/versions.ts and images of docker-compose.yml and of new clusters ("?": unknown, no Go module)\n${table.toString()}`,
   );
 } catch (error) {
   console.error(explain(error));

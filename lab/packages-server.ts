@@ -9,7 +9,7 @@ import { mirror } from './roots.ts';
 /** `packages-server.ts ADDRESS PORT`: proxies the archives that this machine's own apt uses, for nodes without internet access. */
 const [, , address, port] = argv;
 
-/** URLs of the two Debian archives, by name. Read once, so that a node that boots later gets the same ones. */
+/** URLs of the two Debian archives, by name. Read once, so that a node that boots later uses the same archives. */
 const archives = {
   debian: `${mirror}/debian`,
   'debian-security': `${mirror}/debian-security`,

@@ -4,10 +4,10 @@ import { ensureProcess } from './processes.ts';
 import { kindOf } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 
-/** Where nodes reach Debian's packages, at their gateway. */
+/** The port on the gateway from which nodes download Debian packages. */
 export const packagePort = 3142;
 
-/** Serves Debian's packages to nodes on which somebody may install some; does nothing when the lab has no such node. */
+/** Starts the Debian package proxy for `as-installed` nodes, where packages may be installed. Does nothing if the lab has no such node. */
 export async function ensurePackages(lab: LabRecord, paths: LabPaths): Promise<void> {
   if (lab.nodes.every((node) => kindOf(node).setup === 'prepared')) return;
   const argv = [execPath, join(import.meta.dirname, 'packages-server.ts'), lab.gateway, String(packagePort)];

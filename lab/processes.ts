@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError } from './errors.ts';
 
-/** A process as its record in the state directory names it: the start time tells a recycled pid apart. */
+/** Identifies a process in the state directory. The start time distinguishes it from a later process that reuses the PID. */
 export interface ProcessRecord {
   readonly pid: number;
   /** Clock ticks after boot, field 22 of /proc/PID/stat. */
@@ -11,7 +11,7 @@ export interface ProcessRecord {
   readonly bootId: string;
 }
 
-/** Writes the record before the program proper starts, so that no kill of the lab in between can lose a process. */
+/** Writes the record before the actual program starts, so that killing the lab at any moment leaves no unrecorded process. */
 const recordThenExec = `
 printf '%s %s %s\\n' $$ "$(cut -d' ' -f22 /proc/$$/stat)" "$(cat /proc/sys/kernel/random/boot_id)" > "$0.new"
 mv "$0.new" "$0"
@@ -43,7 +43,7 @@ export function runningProcess(file: string): ProcessRecord | undefined {
 }
 
 export interface StartOptions {
-  /** Where the record goes. */
+  /** Path of the file to which the process record is written. */
   readonly record: string;
   readonly log: string;
   readonly env?: NodeJS.ProcessEnv;
@@ -79,12 +79,12 @@ export async function startProcess(argv: readonly string[], options: StartOption
   });
 }
 
-/** Starts a program unless its recorded process runs: the process of an interrupted start is adopted. */
+/** Starts a program unless its recorded process is still running. A process left by an interrupted start is therefore reused. */
 export async function ensureProcess(argv: readonly string[], options: StartOptions): Promise<ProcessRecord> {
   return runningProcess(options.record) ?? (await startProcess(argv, options));
 }
 
-/** Stops the recorded process: the signal, then SIGKILL after `graceMilliseconds`. Does nothing when it is gone already. */
+/** Stops the recorded process: sends `signal`, then SIGKILL after `graceMilliseconds`. Sends nothing if the process has already exited. */
 export async function stopProcess(
   file: string,
   { signal = 'SIGTERM', graceMilliseconds = 10_000 }: { signal?: NodeJS.Signals; graceMilliseconds?: number } = {},
@@ -108,7 +108,7 @@ function signalIfThere(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-/** Whether the recorded process ends within that time. */
+/** Whether the recorded process exits within `milliseconds`. */
 export async function goneWithin(file: string, milliseconds: number): Promise<boolean> {
   for (let waited = 0; waited < milliseconds; waited += 20) {
     if (runningProcess(file) === undefined) return true;
@@ -126,7 +126,7 @@ export function lastLines(file: string, count = 6): string {
   }
 }
 
-/** Waits until `probe` gives a value. Throws LabError, with the log's last lines, when the process ends or the time is over. */
+/** Waits until `probe` returns a value. Throws LabError, with the log's last lines, if the process exits or the timeout expires. */
 export async function waitUntil<T>(
   what: string,
   probe: () => Promise<T | undefined>,

@@ -21,7 +21,7 @@ export class Progress {
     this.#write(`[${seconds} s] ${line}`);
   }
 
-  /** Runs one phase. Work that lasts says every 15 s that it goes on; `detail` tells how far it is. */
+  /** Runs one phase. While it runs, a line is printed every 15 s, with the latest text that `work` passed to `detail`. */
   async phase<T>(phase: string, work: (detail: (text: string) => void) => Promise<T>): Promise<T> {
     const begun = performance.now();
     let detail = '';
@@ -35,13 +35,13 @@ export class Progress {
     }
   }
 
-  /** Milliseconds since this progress began. */
+  /** Milliseconds since this object was created. */
   elapsed(): number {
     return performance.now() - this.#started;
   }
 }
 
-/** A progress that says nothing, for tests and for commands whose output is data. */
+/** A Progress that prints nothing, for tests and for commands whose output is data. */
 export function silentProgress(): Progress {
   return new Progress(() => undefined);
 }

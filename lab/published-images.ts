@@ -8,11 +8,11 @@ export interface ImageFacts {
   readonly root: 'empty' | 'distroless' | 'iptables' | 'busybox' | 'debian';
   /** Absolute path of the main program. */
   readonly program: string;
-  /** File capabilities of the main program. The kernel refuses to execute it in a container that may not have them. */
+  /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */
   readonly capabilities?: 'cap_net_bind_service=+ep';
   /** `wrapper`: the links `iptables`, `iptables-save` … lead to a script that replaces them at its first call. */
   readonly iptables?: 'wrapper';
-  /** PATH; left out, the container runtime sets its own. */
+  /** The image's PATH. If omitted, the container runtime sets its default PATH. */
   readonly path?: string;
   readonly user: string;
   readonly directory: string;
@@ -22,7 +22,7 @@ export interface ImageFacts {
 }
 
 export interface PublishedImage extends ImageFacts {
-  /** Build files, the image's own first, then those of its base images. */
+  /** URLs of the build files: first for the image itself, then for its base images. */
   readonly sources: readonly [string, ...string[]];
 }
 
@@ -32,7 +32,7 @@ const kubernetesRepository = 'https://github.com/kubernetes/kubernetes/blob/mast
 const releaseRepository = 'https://github.com/kubernetes/release/blob/master/images/build';
 const distroless = 'https://github.com/GoogleContainerTools/distroless/blob/main/static/static.bzl';
 
-/** An image of the control plane. `go-runner` writes logs to files for those who ask for it; the lab's images lack it. */
+/** A control plane image. Its entrypoint `go-runner` can redirect logs to files; the lab's images don't contain `go-runner`. */
 const controlPlane = (name: string): PublishedImage => ({
   root: 'distroless',
   program: `/usr/local/bin/${name}`,
@@ -48,8 +48,8 @@ const controlPlane = (name: string): PublishedImage => ({
 });
 
 /**
- * Facts about each default image as it is published, by its name in a declaration. The lab makes its images from these rows: what fails
- * with a published image fails in the lab, too.
+ * Facts about each default image as it is published, by its name in a declaration. The lab builds its images from these entries, so that
+ * anything that fails with a published image also fails in the lab.
  */
 export const publishedImages = {
   etcd: {

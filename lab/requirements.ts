@@ -4,10 +4,10 @@ import { attempt, run } from './command.ts';
 import { LabError } from './errors.ts';
 import type { Progress } from './progress.ts';
 
-/** The keys of Debian's archives, which other distributions don't trust by themselves. */
+/** The keys of Debian's archives, which other distributions don't trust by default. */
 export const debianKeyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** Programs and files that the machine itself has to have, and the package of each. Everything else is inside the nodes' own root. */
+/** Programs and files that the host needs, each with its Debian package. Everything else is in the nodes' own root file system. */
 const programs: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   unshare: 'util-linux',
@@ -38,7 +38,7 @@ export function ensureRoot(): void {
   }
 }
 
-/** Installs what the machine lacks to carry a lab. Throws LabError that names the package when it cannot. */
+/** Installs the missing packages that the host needs to run a lab. If that fails, throws a LabError that names the packages. */
 export async function ensureProgramsInstalled(progress: Progress): Promise<void> {
   const isThere = (name: string) => (name.startsWith('/') ? existsSync(name) : onPath(name) !== undefined);
   const missing = [...new Set(Object.entries(programs).flatMap(([name, pkg]) => (isThere(name) ? [] : [pkg])))];

@@ -10,7 +10,7 @@ import type { MachineKind, System } from './systems.ts';
 
 const recipe = 1;
 const suite = 'bookworm';
-/** Debian's archives, for roots. */
+/** The Debian mirror from which the root file systems are built. */
 export const mirror = process.env.CKE_LAB_DEBIAN_MIRROR ?? 'http://deb.debian.org';
 
 const sourcesOf = (system: System): string[] => [
@@ -20,14 +20,15 @@ const sourcesOf = (system: System): string[] => [
 ];
 
 /**
- * Packages of the base root for the images of kubelet, kube-proxy, HAProxy and Unbound: their dependencies, or the programs themselves.
+ * Packages of the root file system on which the kubelet, kube-proxy, HAProxy and Unbound images are based: the dependencies of these
+ * programs, and HAProxy and Unbound themselves.
  */
 const basePackages = (
   'iptables nftables conntrack socat ethtool ipset ebtables iproute2 mount kmod ' +
   'haproxy unbound procps busybox-static openssl ca-certificates'
 ).split(' ');
 
-/** Additional packages of a node: those that an operator installs on a server before Kubernetes. */
+/** Additional packages for a node, which an operator would install on a server before Kubernetes. */
 const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'containernetworking-plugins', 'tini'];
 
 /** All packages of a node on later Debian releases, whose docker.io only recommends docker-cli. */
@@ -39,7 +40,7 @@ const installedPackages =
     ' ',
   );
 
-/** Root file systems in the cache, only ever read once they are made. */
+/** Root file systems in the cache, never modified after they are built. */
 export interface Roots {
   /** Cache key of both roots; it changes with the recipe and the package lists. */
   readonly key: string;
@@ -47,7 +48,7 @@ export interface Roots {
   readonly node: string;
 }
 
-/** The Debian roots of nodes and images: from the cache, else made with mmdebstrap in about a minute and a half. */
+/** Returns the Debian root file systems for nodes and images. If they are not cached, mmdebstrap builds them in about 90 seconds. */
 export async function ensureRoots(progress: Progress): Promise<Roots> {
   const key = createHash('sha256')
     .update(JSON.stringify({ recipe, suite, basePackages, nodePackages }))
@@ -65,7 +66,7 @@ export async function ensureRoots(progress: Progress): Promise<Roots> {
   return roots;
 }
 
-/** The root of nodes of this kind, made when a lab first asks for it. */
+/** Returns the root file system for nodes of this kind. It is built when a lab first needs it. */
 export async function ensureNodeRoot({ system, setup }: MachineKind, progress: Progress): Promise<string> {
   if (system === 'bookworm' && setup === 'prepared') return (await ensureRoots(progress)).node;
   const wanted = { system, packages: packagesOf({ system, setup }), finish: finishing[setup] };
@@ -93,7 +94,7 @@ function packagesOf({ system, setup }: MachineKind): readonly string[] {
 
 const addUser = "useradd --create-home --shell /bin/bash --groups docker --password '*' cke";
 
-/** The last commands inside a new root. */
+/** Commands that run inside a new root file system as the last step of its build. */
 const finishing: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
   prepared: [
     addUser,
@@ -104,7 +105,7 @@ const finishing: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
   'as-installed': [
     addUser,
     "echo 'cke ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/cke",
-    // Packages that are installed later leave starting their services to the lab's systemctl.
+    // Keep packages that are installed later from starting their services; the lab's systemctl starts them.
     "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d",
     'rm -f /etc/ssh/ssh_host_*',
   ],
@@ -139,7 +140,10 @@ async function debootstrap({ system, packages, directory, detail }: DebootstrapO
   });
 }
 
-/** Release files of a suite that is not released yet are valid for a week, which a mirror may lag behind. Signatures are checked all the same. */
+/**
+ * The Release files of an unreleased suite expire after a week, and a mirror may lag by more than that. So the expiry check is turned off;
+ * signatures are still checked.
+ */
 function aptOptionsOf(system: System): string[] {
   return system === 'forky' ? ['--aptopt=Acquire::Check-Valid-Until "false"'] : [];
 }
@@ -165,7 +169,10 @@ async function makeNode({ base, node }: Roots, detail: (text: string) => void): 
   renameSync(partial, node);
 }
 
-/** The caller's TMPDIR need not exist below the root, and installing openssh-server fails if TMPDIR names a missing directory. */
+/**
+ * Runs commands in a chroot, with TMPDIR unset. The caller's TMPDIR may not exist inside the chroot, and installing openssh-server fails
+ * if TMPDIR names a missing directory.
+ */
 async function runInRoot(root: string, commands: readonly string[], detail: (text: string) => void): Promise<void> {
   await run('chroot', [root, '/bin/sh', '-ec', ['unset TMPDIR', ...commands].join('\n')], { onErrorLine: detail });
 }

@@ -21,8 +21,8 @@ export interface SetRoutesOptions {
 }
 
 /**
- * Sets the routes that a data centre's network would provide: the host and every node reach each node's pod CIDR through that node, after
- * a power cycle too. Returns the routes that were set. Throws LabError when Kubernetes cannot be asked.
+ * Sets the routes that a data centre's network would provide: the host and every node reach each node's pod CIDR through that node, even
+ * after a power cycle. Returns the routes that were set. Throws LabError when Kubernetes cannot be queried.
  */
 export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
   const wanted = podCidrs ?? (await podCidrsOf(environment));
@@ -46,7 +46,7 @@ export async function applyHostRoutes(lab: LabRecord, podCidrs: PodCidrs): Promi
   }
 }
 
-/** Sets one node's routes to the pods of the others; does nothing when it is off. */
+/** Sets one node's routes to the pods of the other nodes. Does nothing if the node is off. */
 export async function applyRoutes({ lab, paths, node }: NodeContext, podCidrs: PodCidrs): Promise<void> {
   const pid = nodePid({ paths, node });
   const lines = lab.nodes
@@ -55,7 +55,7 @@ export async function applyRoutes({ lab, paths, node }: NodeContext, podCidrs: P
   if (pid !== undefined && lines.length > 0) await runInside(pid, ['ip', '-batch', '-'], lines.join(''));
 }
 
-/** The routes set last. */
+/** Returns the routes that `setRoutes` last saved. */
 export function readRoutes(paths: LabPaths): PodCidrs {
   try {
     return podCidrsByNode.parse(JSON.parse(readFileSync(fileOf(paths), 'utf8')));

@@ -8,7 +8,7 @@ import { pathsOf } from './state.ts';
 const lab = addressesOf({ slot: 7 });
 const paths = pathsOf('/s/demo');
 
-test('what do client and worker read?', () => {
+test('the settings for client and worker contain the lab’s addresses and file paths', () => {
   expect(parse(settingsText(lab, paths))).toEqual({
     temporal: {
       address: '127.0.0.1:21140',
@@ -28,19 +28,19 @@ test('what do client and worker read?', () => {
   });
 });
 
-test('does a second worker get ports of its own?', () => {
+test('a second worker gets its own ports', () => {
   expect(parse(settingsText(lab, paths, 2))).toMatchObject({
     temporal: { codec_server: '127.0.0.1:21156' },
     metrics: { address: '127.0.0.1:21151' },
   });
 });
 
-test('can a shell evaluate the exports, whatever is in them?', () => {
+test('a shell evaluates the exports correctly even if a value contains quotes or $', () => {
   const script = `${asExports({ ODD: `it's "$HOME"` })}printf %s "$ODD"`;
   expect(execFileSync('/bin/sh', ['-c', script], { encoding: 'utf8' })).toBe(`it's "$HOME"`);
 });
 
-test('is the lab’s bin directory first on PATH, and only once?', () => {
+test('the lab’s bin directory is first on PATH and appears only once', () => {
   const { PATH } = environment({ lab, paths, vaultToken: 't', path: `/usr/bin:${paths.bin}:/bin` });
   expect(PATH).toBe(`${paths.bin}:/usr/bin:/bin`);
 });

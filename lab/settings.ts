@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { LabPaths, LabRecord } from './state.ts';
 
-/** The text of cke.yaml, which client and worker read. Worker n has its own ports. */
+/** The text of cke.yaml, which client and worker read. Each worker gets its own ports. */
 export function settingsText(lab: Pick<LabRecord, 'ports'>, paths: LabPaths, worker = 1): string {
   const { ports } = lab;
   return stringify({
@@ -31,7 +31,7 @@ export interface EnvironmentOptions {
   readonly path: string;
 }
 
-/** The environment variables with which a shell uses a running lab. */
+/** The environment variables that a shell needs to use a running lab. */
 export function environment({ lab, paths, vaultToken, path }: EnvironmentOptions): Record<string, string> {
   return {
     CKE_CONFIG: paths.settings,

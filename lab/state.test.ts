@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { addressesOf } from './addresses.ts';
 import { kindOf, readRecord } from './state.ts';
 
-test('nodes of a lab that was recorded before there were other systems run bookworm, prepared', () => {
+test('a node in an old lab record without system and setup defaults to bookworm and prepared', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lab-'));
   try {
     const nodes = [{ name: 'cp-1', address: '10.88.7.11', link: 'ckvabc' }];

@@ -10,7 +10,7 @@ import type { MachineKind } from './systems.ts';
 const nodeRecord = z.object({
   name: z.string(),
   address: z.string(),
-  /** The host's end of its link. */
+  /** Name of the host's end of the node's veth pair. */
   link: z.string(),
   /** Bookworm when absent. */
   system: z.enum(systems).optional(),
@@ -37,17 +37,17 @@ const labRecord = z.object({
     codecServer: z.number(),
   }),
   bridge: z.string(),
-  /** The group under which its nodes' cgroups are, in every hierarchy. */
+  /** The parent of the nodes' cgroups, in every hierarchy. */
   cgroup: z.string(),
-  /** Which images its nodes hold; the present ones when absent. */
+  /** Which additional images the nodes hold. If absent, they hold only the default images. */
   images: z.enum(['older too', 'all older too', 'first release too', 'metrics-server too', 'kms too']).optional(),
   nodes: z.array(nodeRecord),
 });
 
-/** One node as the lab remembers it. */
+/** One node's entry in the lab record. */
 export type NodeRecord = Readonly<z.infer<typeof nodeRecord>>;
 
-/** What a node runs and how it is set up. */
+/** A node's Debian release and setup, with the defaults applied. */
 export function kindOf({ system = 'bookworm', setup = 'prepared' }: NodeRecord): MachineKind {
   return { system, setup };
 }
@@ -58,7 +58,7 @@ export type LabRecord = Readonly<z.infer<typeof labRecord>> & LabAddresses;
 /** The repository's root. */
 export const repository = dirname(import.meta.dirname);
 
-/** Where everything of a lab lies. `name` is a short label of letters, digits and dashes; throws LabError otherwise. */
+/** The directory that holds all of a lab's state. Throws LabError unless `name` is a short label of letters, digits and dashes. */
 export function stateDirectoryOf(name: string): string {
   if (!/^[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?$/.test(name)) {
     throw new LabError({
@@ -90,7 +90,7 @@ export function writeRecord(stateDirectory: string, record: LabRecord): void {
   writeAtomically(join(stateDirectory, 'lab.json'), `${JSON.stringify(record, null, 2)}\n`);
 }
 
-/** Writes a file whole or not at all. */
+/** Writes a file either completely or not at all. */
 export function writeAtomically(file: string, text: string, mode = 0o644): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(`${file}.new`, text, { mode });
@@ -141,7 +141,7 @@ export interface NodeContext {
   readonly node: NodeRecord;
 }
 
-/** Makes the directories that processes write to from their first moment on. */
+/** Creates the directories that the lab's processes write to as soon as they start. */
 export function makeDirectories(paths: LabPaths): void {
   for (const directory of ['run', 'log', 'bin', 'pki', 'ssh', 'nodes', 'temporal', 'vault', 'etcd']) {
     mkdirSync(join(paths.directory, directory), { recursive: true, mode: 0o755 });

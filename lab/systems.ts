@@ -4,9 +4,9 @@ export const systems = ['bookworm', 'trixie', 'forky'] as const;
 export type System = (typeof systems)[number];
 
 /**
- * How much an operator has done to a machine: everything that Kubernetes needs, or no more than Docker's installation pages say. With
- * `as-installed`, containerd's CRI is off, CNI programs are missing, systemd-resolved answers on 127.0.0.53, and Docker and sshd have
- * their default settings.
+ * How far a machine is set up. `prepared`: it has everything that Kubernetes needs. `as-installed`: only Docker's installation guide was
+ * followed. With `as-installed`, containerd's CRI is off, CNI programs are missing, systemd-resolved answers on 127.0.0.53, and Docker and
+ * sshd have their default settings.
  */
 export const setups = ['prepared', 'as-installed'] as const;
 

@@ -13,7 +13,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-/** Lists one package for each program, and builds programs that know every version. */
+/** A fake `go`: `list` prints one package, and `build` writes scripts that print both the etcd and the Kubernetes version. */
 const go = `#!/bin/sh
 echo "$PWD $*" >>"${directory}/calls"
 [ "$1" = list ] && exec echo example.com/package v1
@@ -27,7 +27,7 @@ for package; do
 done
 `;
 
-test('programs that are missing are built once, those of one module together', async () => {
+test('missing programs are built only once, with one go build per module', async () => {
   writeFileSync(join(directory, 'go'), go);
   chmodSync(join(directory, 'go'), 0o755);
   vi.stubEnv('PATH', `${directory}:/usr/bin:/bin`);

@@ -9,7 +9,7 @@ import { cacheDirectory, partialOf, repository, writeAtomically } from './state.
 import { isPinned, modules, tools } from './versions.ts';
 import type { ModuleName, ToolName } from './versions.ts';
 
-/** Tells the absolute path of each program that was asked for. */
+/** Returns the absolute path of one of the requested programs. */
 export type Toolchain<T extends ToolName> = (name: T) => string;
 
 /**
@@ -36,7 +36,7 @@ async function findTools(names: readonly ToolName[]): Promise<ReadonlyMap<ToolNa
 
 function notBuilt(name: ToolName): never {
   throw new LabError({
-    what: `${name} is not there at version ${modules[tools[name].module].version}`,
+    what: `${name} is not available at version ${modules[tools[name].module].version}`,
     why: `lab/toolchain/${tools[name].module}/go.mod pins another version`,
     cure: 'make lab/versions.ts and that go.mod agree',
   });
@@ -50,7 +50,7 @@ async function findTool(name: ToolName): Promise<string | undefined> {
   return undefined;
 }
 
-/** Asking a 100 MB program for its version takes a while: the answer is kept with the file's size and time of change. */
+/** Running a 100 MB program to get its version is slow, so the output is cached, keyed by the file's size and modification time. */
 async function hasVersion(name: ToolName, path: string): Promise<boolean> {
   const { size, mtimeMs } = statSync(path);
   const memo = join(cacheDirectory(), 'versions', `${path.replaceAll('/', '_')}.txt`);
@@ -70,11 +70,11 @@ async function askVersion(name: ToolName, path: string): Promise<string> {
   }
 }
 
-/** The path of Go. Throws LabError when there is none; `what` is the error's message. */
+/** Returns the path of the `go` binary. If Go is not installed, throws LabError with `what` as the message. */
 export function findGo(what: string): string {
   const go = onPath('go') ?? (existsSync('/usr/local/go/bin/go') ? '/usr/local/go/bin/go' : undefined);
   if (go !== undefined) return go;
-  throw new LabError({ what, why: 'there is no Go', cure: 'install Go 1.26 (https://go.dev/dl) and try again' });
+  throw new LabError({ what, why: 'Go is not installed', cure: 'install Go 1.26 (https://go.dev/dl) and try again' });
 }
 
 async function build(names: readonly ToolName[], progress: Progress): Promise<void> {
@@ -92,7 +92,7 @@ async function build(names: readonly ToolName[], progress: Progress): Promise<vo
   });
 }
 
-/** What one `go build` makes: programs of one module, by the name that Go gives them. */
+/** The programs of one module that a single `go build` produces, keyed by the file name that Go gives them. */
 interface Batch {
   readonly module: ModuleName;
   readonly programs: ReadonlyMap<string, ToolName>;
@@ -114,10 +114,12 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
 /** The linker's `-w` would discard the debug information anyway. */
 const noDebugInformation = '-gcflags=all=-dwarf=false';
 
-/** The compiler spends much of its time collecting garbage. With this limit two compilers still fit into the demo's 6 GiB. */
+/**
+ * Collect garbage less often, since that takes much of the compiler's time. With this limit, two compilers still fit in the demo's 6 GiB.
+ */
 const fewCollections = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 
-/** How Go is called for a batch: flags and packages, and where. */
+/** The flags, packages, working directory and environment with which Go is called for a batch. */
 function callOf({ module, programs }: Batch) {
   const { stamp, tags } = modules[module];
   return {
@@ -130,7 +132,9 @@ function callOf({ module, programs }: Batch) {
   };
 }
 
-/** What Go has to compile for a batch. Modules share a package of the same version. */
+/**
+ * The packages that Go has to compile for a batch, each with its version: modules that use the same version share the compiled package.
+ */
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
   const { settings, packages, options } = callOf(batch);
   const format = '{{if .Stale}}{{.ImportPath}} {{with .Module}}{{.Version}}{{end}}{{end}}';

@@ -6,7 +6,7 @@ import { addressesOf } from './addresses.ts';
 import { pathsOf } from './state.ts';
 import { linkPrograms, withNode } from './up.ts';
 
-test('a node that is added keeps the system and the setup that were asked for', () => {
+test('an added node is recorded with the requested system and setup', () => {
   const place = { ...addressesOf({ slot: 7 }), name: 'mixed', slot: 7, bridge: 'ckbabc', cgroup: 'cke-lab-abc' };
   const lab = withNode({ ...place, nodes: [] }, 'cp-1');
   const wider = withNode(lab, 'cp-2', { system: 'forky', setup: 'as-installed' });
@@ -16,7 +16,7 @@ test('a node that is added keeps the system and the setup that were asked for', 
   ]);
 });
 
-test('a lab brought up again from a shell that has its programs on PATH keeps them', () => {
+test('the lab’s program links stay valid when up runs again with those links on PATH', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lab-'));
   try {
     const paths = pathsOf(directory);

@@ -32,9 +32,9 @@ export interface UpOptions {
   readonly controlPlanes?: number;
   readonly workers?: number;
   readonly spares?: number;
-  /** Which images the nodes hold, e.g. also those of the older versions from which an upgrade starts. */
+  /** Which images the nodes hold, e.g. additional images of the older versions from which an upgrade starts. */
   readonly images?: ImageChoice;
-  /** Debian releases of its nodes, in turn; all bookworm when absent. */
+  /** Debian releases, assigned to the nodes round-robin. If absent, all nodes run bookworm. */
   readonly systems?: readonly System[];
   readonly setup?: Setup;
   /** A /24 such as "10.88.7.0/24" instead of the derived one. */
@@ -45,7 +45,7 @@ export interface UpOptions {
 
 export const servers: Readonly<Record<ServerName, Server>> = { temporal, vault, etcd };
 
-/** Builds what is missing of a lab and starts what is off. A lab that is there keeps its nodes and addresses. Throws LabError. */
+/** Builds the missing parts of a lab and starts the stopped parts. An existing lab keeps its nodes and addresses. Throws LabError. */
 export async function bringUp(
   name: string,
   paths: LabPaths,
@@ -78,7 +78,7 @@ export async function bringUp(
   return lab;
 }
 
-/** The roots of the images, and that of each node by its name. */
+/** Returns the root file systems for the images (`roots`) and each node's root file system by node name (`lowers`). */
 async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   const roots = await ensureRoots(progress);
   const lowers = new Map<string, string>();
@@ -86,7 +86,7 @@ async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   return { roots, lowers };
 }
 
-/** Chooses the addresses of a new lab: the first slot, starting at its preferred one, whose subnet and ports are free. */
+/** Chooses the addresses of a new lab: the first slot whose subnet and ports are free. The search starts at the lab's preferred slot. */
 async function planLab(name: string, paths: LabPaths, options: UpOptions): Promise<LabRecord> {
   const id = labId(paths.directory);
   const network = options.subnet === undefined ? undefined : (networkOf(options.subnet) ?? badSubnet(options.subnet));
@@ -122,7 +122,7 @@ async function planLab(name: string, paths: LabPaths, options: UpOptions): Promi
 function badSubnet(subnet: string): never {
   throw new LabError({
     what: `"${subnet}" cannot be the lab's subnet`,
-    why: 'it is no /24',
+    why: 'it is not a /24 network',
     cure: 'e.g. 10.88.7.0/24',
   });
 }
@@ -134,7 +134,7 @@ export interface NodeKindOptions {
   readonly setup?: Setup | undefined;
 }
 
-/** The lab with one more node, whose address is the next free one. */
+/** Returns the lab record with one more node, which gets the next free address. */
 export function withNode(lab: LabRecord, name: string, { system, setup }: NodeKindOptions = {}): LabRecord {
   const address = nextNodeAddress(
     lab.subnet,

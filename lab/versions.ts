@@ -1,10 +1,13 @@
-/** The versions that every lab has: those of a new cluster. */
+/** The versions that a new cluster runs. Every lab has them. */
 export const present = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
 
-/** The minors before, from which an upgrade starts. */
+/** The previous minor versions, from which an upgrade starts. */
 export const previous = { kubernetes: '1.36.8', etcd: '3.6.16' } as const;
 
-/** All minors before, the oldest first; they share one etcd. Only labs that ask for them have them built: each takes ten minutes. */
+/**
+ * All older Kubernetes minor versions, oldest first. They all use the same etcd version. Each takes ten minutes to build, so they are
+ * built only for labs that request them.
+ */
 export const olderKubernetes = ['1.33.13', '1.34.4', '1.35.12', previous.kubernetes] as const;
 
 type OlderKubernetes = (typeof olderKubernetes)[number];
@@ -54,10 +57,10 @@ const presentModules = {
   'vault-kms': { version: '1.4.0', tags: '', stamp: [] },
 } as const satisfies Record<string, Module>;
 
-/** The name of a module is that of its directory below lab/toolchain. */
+/** A module is named after its directory in lab/toolchain. */
 export type ModuleName = keyof typeof presentModules | `kubernetes-${OlderKubernetes}` | `etcd-${OlderEtcd}`;
 
-/** The pinned versions of everything that the lab runs; each module's go.mod and go.sum vouch for the sources. */
+/** The pinned versions of everything that the lab runs; each module's go.mod and go.sum pin the exact sources. */
 export const modules = Object.fromEntries<Module>([
   ...Object.entries(presentModules),
   ...olderKubernetes.map((version) => [`kubernetes-${version}`, kubernetesModule(version)] as const),
@@ -67,9 +70,9 @@ export const modules = Object.fromEntries<Module>([
 interface Tool {
   readonly module: ModuleName;
   readonly package: string;
-  /** Arguments that make it print its version. */
+  /** Arguments that make the program print its version. */
   readonly askVersion: readonly string[];
-  /** What the answer contains at the pinned version, where that is not the version itself. */
+  /** Text that identifies the pinned version in the output of `askVersion`. Defaults to the module's version number. */
   readonly knownBy?: string;
 }
 
@@ -103,7 +106,7 @@ const presentTools = {
     askVersion: ['--version'],
     knownBy: 'Server 1.29.1, UI 2.42.1',
   },
-  // What docker-compose.yml runs, at the newest patches that Go 1.26.8 compiles.
+  // The programs that docker-compose.yml runs, at the newest patch releases that Go 1.26.8 compiles.
   'temporal-server': {
     module: 'temporal-server',
     package: 'go.temporal.io/server/cmd/server',
@@ -144,7 +147,7 @@ const presentTools = {
   'cke-lab-echo': { module: 'pods', package: './echo', askVersion: ['-version'] },
 } as const satisfies Record<string, Tool>;
 
-/** An older program has its version in its name, here and in the cache. */
+/** The name of an older program includes its version, both here and in the cache. */
 type OlderToolName = `${KubernetesProgram}-${OlderKubernetes}` | `${keyof typeof etcdPrograms}-${OlderEtcd}`;
 
 export type ToolName = keyof typeof presentTools | OlderToolName;
@@ -162,7 +165,7 @@ export const tools = Object.fromEntries<Tool>([
   ...atVersion(previous.etcd, etcdPrograms),
 ]) as Readonly<Record<ToolName, Tool>>;
 
-/** Whether a program's answer to `askVersion` is that of the pinned version. */
+/** Whether `answer`, the program's output when run with `askVersion`, shows the pinned version. */
 export function isPinned(name: ToolName, answer: string): boolean {
   const { module, knownBy = modules[module].version } = tools[name];
   return answer.includes(knownBy);

@@ -11,13 +11,13 @@ import { repository } from '../state.ts';
 import { findGo, resolveTools } from '../toolchain.ts';
 import type { ToolName } from '../versions.ts';
 
-/** A folder beside this file with a Dockerfile, and what is added to its build context. */
+/** An image recipe: a folder with a Dockerfile next to this file, plus the files to add to the build context. */
 interface ManagerImage {
   readonly folder: string;
   readonly tools?: readonly ToolName[];
-  /** Files of Go modules, by the name that they get: module, and path in it. */
+  /** Files to copy from Go modules. Key: name in the build context. Value: the module and the path inside it. */
   readonly sources?: Readonly<Record<string, readonly [module: string, path: string]>>;
-  /** Shell commands on the node that make the base image. */
+  /** Shell commands that run on the node to create the base image. */
   readonly below?: string;
 }
 
@@ -27,10 +27,13 @@ apt-get update -qq
 apt-get install -y -qq --no-install-recommends postgresql >/dev/null
 tar --one-file-system -C / -c bin sbin lib lib64 usr etc | docker import - cke.lab/postgresql`;
 
-/** The node's own Debian, to which apt can add packages. */
+/** Imports the node's own Debian system as an image in which apt can install packages. */
 const importSystem = 'tar -C / -c bin sbin lib lib64 usr etc var/lib/dpkg | docker import - cke.lab/system';
 
-/** Recipes that imitate the published images of the manager (on one machine or three), except those that cluster nodes have anyway. */
+/**
+ * Recipes that imitate the published images that the manager runs, whether on one machine or on three. Images that cluster nodes already
+ * have are left out.
+ */
 export const managerImages: Readonly<Record<string, ManagerImage>> = {
   'temporalio/server:1.32.2': { folder: 'temporal-server', tools: ['temporal-server'] },
   'temporalio/admin-tools:1.32.2': {
@@ -50,8 +53,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
 };
 
 /**
- * Builds on an `as-installed` node the manager's images that `files` of the repository name, unless the node has them. Returns the names
- * of all images that `files` name. Throws LabError.
+ * Builds the manager's images on an `as-installed` node. Only images that are mentioned in the repository's `files` and missing on the
+ * node are built. Returns the names of all mentioned images. Throws LabError.
  */
 export async function makeManagerImages(
   node: LabNode,
@@ -60,7 +63,11 @@ export async function makeManagerImages(
 ): Promise<string[]> {
   const pid = node.pid();
   if (pid === undefined)
-    throw new LabError({ what: `${node.name} is off`, why: 'its Docker makes the images', cure: 'power it on' });
+    throw new LabError({
+      what: `${node.name} is off`,
+      why: 'its Docker is needed to build the images',
+      cure: 'power it on',
+    });
   const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
   const named = Object.entries(managerImages).filter(([name]) => naming.includes(name));
   const tools = await resolveTools(
@@ -90,7 +97,7 @@ export async function makeManagerImages(
 }
 
 async function moduleDirectory(module: string): Promise<string> {
-  const go = findGo(`files of ${module} cannot be had`);
+  const go = findGo(`files of ${module} cannot be downloaded`);
   const options = { cwd: join(repository, 'lab', 'toolchain', 'temporal-server') };
   await run(go, ['mod', 'download', module], options);
   return (await run(go, ['list', '-m', '-f', '{{.Dir}}', module], options)).trim();

@@ -8,9 +8,9 @@ interface InstalledOptions {
 }
 
 /**
- * The files of an `as-installed` node, by path; such a node is as Docker's installation pages leave it. sshd and Docker have no settings
- * of ours. The gateway is the node's DNS server, which answers only when a test listens there. The gateway also serves the host's own
- * Debian packages.
+ * The files of an `as-installed` node, by path. Such a node resembles a server on which only Docker's installation guide was followed:
+ * sshd and Docker keep their default settings. The node uses the gateway as its DNS server, so DNS works only while a test listens there.
+ * The gateway also proxies the Debian archives that the host uses.
  */
 export function installedFiles({ system, gateway, authorizedKey }: InstalledOptions): Readonly<Record<string, string>> {
   const site = `http://${gateway}:${packagePort}`;

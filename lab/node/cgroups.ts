@@ -21,7 +21,7 @@ function hierarchies(): string[] {
     .filter((directory) => existsSync(directory));
 }
 
-/** Makes a group such as "cke-lab-1a2b3c/cp-1" in every hierarchy and returns its directories. */
+/** Creates a cgroup such as "cke-lab-1a2b3c/cp-1" in every hierarchy and returns its directories. */
 export function makeCgroup(path: string): string[] {
   return hierarchies().map((hierarchy) => {
     let parent = hierarchy;
@@ -36,14 +36,14 @@ export function makeCgroup(path: string): string[] {
   });
 }
 
-/** On v2, moves the process that started a node's init out of the node's group, which may then pass its controllers on. */
+/** On v2, moves the process that started a node's init out of the node's cgroup, so that the cgroup can delegate its controllers. */
 export function moveStarterOut(path: string, pid: number): void {
   if (cgroupVersion() === 1) return;
   for (const group of makeCgroup(join(dirname(path), 'outside')))
     writeFileSync(join(group, 'cgroup.procs'), String(pid));
 }
 
-/** On v2 a controller exists in a group only if its parent passes it on. */
+/** On v2 a controller is available in a cgroup only if the parent cgroup delegates it. */
 function passControllersOn(directory: string): void {
   const file = join(directory, 'cgroup.subtree_control');
   if (!existsSync(file)) return;
@@ -51,12 +51,12 @@ function passControllersOn(directory: string): void {
     try {
       writeFileSync(file, `+${controller}`);
     } catch {
-      // A controller that the machine keeps for itself: the node does without.
+      // The host does not delegate this controller, so the node runs without it.
     }
   }
 }
 
-/** On v1 a new cpuset has no processors, and no process may join it before it has some. */
+/** On v1 a new cpuset has no CPUs, and no process can join it until CPUs are assigned. */
 function inheritCpuset(parent: string, directory: string): void {
   for (const name of ['cpuset.cpus', 'cpuset.mems']) {
     const file = join(directory, name);

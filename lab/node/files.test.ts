@@ -16,8 +16,8 @@ function fileOf(path: string, runtime: NodeFilesOptions['runtime']): string | un
   return files.find((file) => file.path === path)?.text;
 }
 
-describe('what is particular to a node?', () => {
-  test('it knows itself and the others', () => {
+describe('node-specific files', () => {
+  test('a node gets its own address, the other nodes’ addresses and the SSH key', () => {
     expect(fileOf('etc/hosts', 'runc')).toContain('10.88.7.12 worker-1\n10.88.7.11 cp-1\n');
     expect(fileOf('etc/lab-node.env', 'runc')).toBe(
       'NODE_ADDRESS=10.88.7.11\nNODE_PREFIX=24\nNODE_GATEWAY=10.88.7.1\nNODE_SETUP=prepared\n',
@@ -25,13 +25,13 @@ describe('what is particular to a node?', () => {
     expect(fileOf('etc/ssh/authorized_keys/cke', 'runc')).toBe('ssh-ed25519 AAAA lab\n');
   });
 
-  test('where every capability is there, runc is left alone', () => {
+  test('runc is not wrapped if every capability is available', () => {
     expect(fileOf('usr/local/sbin/runc-lab', 'runc')).toBeUndefined();
     expect(fileOf('etc/docker/daemon.json', 'runc')).not.toContain('runtimes');
     expect(fileOf('etc/containerd/config.toml', 'runc')).toContain('restrict_oom_score_adj = false');
   });
 
-  test('where CAP_SYS_RESOURCE is missing, Docker and containerd use the wrapper', () => {
+  test('Docker and containerd use the runc wrapper if CAP_SYS_RESOURCE is missing', () => {
     expect(JSON.parse(fileOf('etc/docker/daemon.json', 'wrapped-runc') ?? '')).toMatchObject({
       'default-runtime': 'lab',
     });
@@ -39,7 +39,7 @@ describe('what is particular to a node?', () => {
   });
 });
 
-test('a node as Docker’s pages leave it has no setting of ours for Docker, sshd and the resolver', () => {
+test('an as-installed node gets no daemon.json, sshd_config or resolv.conf from the lab', () => {
   const installed = { ...node, system: 'trixie', setup: 'as-installed' } as const;
   const files = nodeFiles({ lab, node: installed, machineId: '', authorizedKey: 'ssh-ed25519 AAAA', runtime: 'runc' });
   const text = (path: string) => files.find((file) => file.path === path)?.text;
@@ -54,7 +54,7 @@ test.each([
   ['create --bundle DIR id', 'config.json'],
   ['--log x create -b DIR id', 'config.json'],
   ['exec --process DIR/process.json id', 'process.json'],
-])('does the wrapper take the capability out for `runc %s`?', (commandLine, file) => {
+])('the wrapper removes CAP_SYS_RESOURCE for `runc %s`', (commandLine, file) => {
   const directory = mkdtempSync(join(tmpdir(), 'runc-'));
   try {
     const wrapper = join(directory, 'runc-lab');
@@ -77,6 +77,6 @@ test.each([
 test.each([
   ['000001ffffffffff', true],
   ['000001fffeffffff', false],
-])('is CAP_SYS_RESOURCE in a bounding set of %s?', (set, there) => {
+])('hasSysResource reports whether the bounding set %s contains CAP_SYS_RESOURCE', (set, there) => {
   expect(hasSysResource(`Name:\tnode\nCapBnd:\t${set}\nCapAmb:\t0\n`)).toBe(there);
 });

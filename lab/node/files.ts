@@ -2,7 +2,7 @@ import { kindOf } from '../state.ts';
 import type { LabRecord, NodeRecord } from '../state.ts';
 import { installedFiles } from './as-installed.ts';
 
-/** One file that is laid over a node's root at each boot. */
+/** A file that is copied into a node's root file system at each boot. */
 export interface NodeFile {
   readonly path: string;
   readonly text: string;
@@ -15,7 +15,7 @@ export interface NodeFilesOptions {
   /** 32 hexadecimal digits, the same at each boot. */
   readonly machineId: string;
   readonly authorizedKey: string;
-  /** The kernel refuses CAP_SYS_RESOURCE, so that runc needs a wrapper that doesn't ask for it. */
+  /** `wrapped-runc` if the kernel refuses CAP_SYS_RESOURCE: a wrapper then keeps runc from requesting that capability. */
   readonly runtime: 'runc' | 'wrapped-runc';
 }
 
@@ -23,11 +23,11 @@ export interface NodeFilesOptions {
 export const pauseImage = 'registry.k8s.io/pause:3.10';
 const wrapper = '/usr/local/sbin/runc-lab';
 
-/** Path of the runc, or its wrapper, that a node's container runtimes call. */
+/** Path of the program that a node's container runtimes call: runc or its wrapper. */
 export const runcPath = (runtime: NodeFilesOptions['runtime']): string =>
   runtime === 'runc' ? '/usr/sbin/runc' : wrapper;
 
-/** Everything that is particular to one node, as files. */
+/** Returns all files that are specific to one node. */
 export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
   const { lab, node, machineId } = options;
   const { system, setup } = kindOf(node);
@@ -46,7 +46,7 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
           ...Object.entries(installedFiles({ system, gateway: lab.gateway, authorizedKey })).map(([path, text]) =>
             plain(path, text),
           ),
-          // Docker and containerd look for runc on PATH, and have no setting of ours.
+          // Docker and containerd keep their default settings here, so the wrapper is put on PATH under the name runc.
           ...(options.runtime === 'wrapped-runc' ? [plain('usr/local/sbin/runc', runcWrapper, 0o755)] : []),
         ]),
   ];
@@ -115,7 +115,8 @@ ${runtime === 'wrapped-runc' ? `      BinaryName = "${wrapper}"\n` : ''}`;
 }
 
 /**
- * Removes from the bundle's config, or from the process spec of an `exec`, what a kernel without CAP_SYS_RESOURCE refuses; then runs runc.
+ * Edits the bundle's config (or the process spec of an `exec`), then runs runc. The edit removes CAP_SYS_RESOURCE and resets a negative
+ * oomScoreAdj to 0, because the kernel refuses both if that capability is not available.
  */
 const runcWrapper = `#!/bin/sh
 verb=

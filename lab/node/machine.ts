@@ -15,15 +15,15 @@ export interface Machine {
   readonly directory: string;
   /** The read-only lower layer of the machine's root overlay. */
   readonly lower: string;
-  /** A path of two parts: the lab's group and the node's. */
+  /** A path of two parts: the lab's cgroup, then the node's cgroup. */
   readonly cgroup: string;
   readonly record: string;
   readonly log: string;
-  /** Whether it ends with the process that booted it, or only by killMachine. */
+  /** Whether the machine runs until killMachine is called (`its own`), or dies with the process that booted it (`its starter’s`). */
   readonly life: 'its own' | 'its starter’s';
 }
 
-/** Starts the machine's init and returns its PID as the host sees it. Its network is empty until somebody adds eth0. */
+/** Starts the machine's init and returns its PID as the host sees it. The machine has no network until the caller adds eth0. */
 export async function bootMachine(machine: Machine): Promise<number> {
   const groups = makeCgroup(machine.cgroup);
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--cgroup', '--propagation', 'private'];
@@ -91,7 +91,7 @@ function pings(socketPath: string): Promise<boolean> {
   });
 }
 
-/** Whether something accepts TCP connections there. */
+/** Whether `host` accepts TCP connections on `port`. */
 export function accepts(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 });
@@ -117,13 +117,13 @@ export function enter(pid: number, argv: readonly string[]): string[] {
   return ['nsenter', '--target', String(pid), ...namespaces, '--', ...argv];
 }
 
-/** Runs a command that has to succeed inside the machine, as root, and returns its output. Throws LabError. */
+/** Runs a command as root inside the machine and returns its output. Throws LabError if the command fails. */
 export function runInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<string> {
   const [command = 'nsenter', ...rest] = enter(pid, argv);
   return run(command, rest, withInput(input));
 }
 
-/** Like runInside, but the exit code is for the caller to judge. */
+/** Like runInside, but returns the exit code instead of throwing when the command fails. */
 export function attemptInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<RunResult> {
   const [command = 'nsenter', ...rest] = enter(pid, argv);
   return attempt(command, rest, withInput(input));
@@ -133,14 +133,14 @@ function withInput(input: string | Readable | undefined): RunOptions {
   return input === undefined ? { env: environment } : { env: environment, input };
 }
 
-/** Ends every process of the machine at once, as when its power fails, and returns when they are gone. */
+/** Kills every process of the machine at once, like a power failure, and returns when all have exited. */
 export async function killMachine(machine: Machine): Promise<void> {
   const pid = initPid(machine);
   if (pid !== undefined) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It died in between.
+      // The init process has exited in the meantime.
     }
   }
   // The init's parent must live long enough to reap it; otherwise a zombie stays with whichever process adopts the init.
@@ -148,7 +148,7 @@ export async function killMachine(machine: Machine): Promise<void> {
   await stopProcess(machine.record, { signal: 'SIGKILL' });
 }
 
-/** Removes what a dead machine leaves behind on the host besides its directory. Returns the cgroups that are still busy. */
+/** Removes a dead machine's cgroups from the host, but not its directory. Returns the cgroups that are still busy. */
 export function forgetMachine(machine: Machine): Promise<string[]> {
   return removeCgroup(machine.cgroup);
 }

@@ -6,7 +6,7 @@ import { ensureProcess, waitUntil } from '../processes.ts';
 import type { LabPaths } from '../state.ts';
 import type { Server } from './server.ts';
 
-/** The management etcd: one member; clients show a certificate of the lab's CA. */
+/** The management etcd: a single member. Clients authenticate with a certificate from the lab's CA. */
 export const etcd: Server = {
   async start({ lab, paths, tools }) {
     const client = `https://127.0.0.1:${lab.ports.etcdClient}`;

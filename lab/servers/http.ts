@@ -1,4 +1,4 @@
-/** Whether a GET of `url` is answered with success within two seconds. */
+/** Whether a GET of `url` gets a successful response within two seconds. */
 export async function answersOk(url: string): Promise<boolean> {
   try {
     const answer = await fetch(url, { signal: AbortSignal.timeout(2000) });

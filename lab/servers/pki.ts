@@ -6,7 +6,7 @@ import type { LabPaths, LabRecord } from '../state.ts';
 const days = '825';
 const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
 
-/** Makes the lab's small CA and the certificates of its Vault, its etcd and their clients, unless they are there. */
+/** Creates the lab's small CA and the certificates for Vault, etcd and their clients, unless they already exist. */
 export async function ensurePki({ gateway }: Pick<LabRecord, 'gateway'>, paths: LabPaths): Promise<void> {
   if (!existsSync(paths.pki('ca.crt'))) {
     const ca = ['req', '-x509', ...newKey, '-days', days, '-subj', '/CN=cke lab CA'];

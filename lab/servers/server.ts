@@ -12,7 +12,7 @@ export interface ServerContext {
 
 /** One of the lab's three servers. */
 export interface Server {
-  /** Starts it unless it runs, and returns when it serves. Throws LabError with its last log lines when it does not. */
+  /** Starts the server unless it is running, and waits until it is ready. On failure, throws LabError with the last log lines. */
   readonly start: (context: ServerContext) => Promise<void>;
 }
 

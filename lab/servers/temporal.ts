@@ -7,13 +7,13 @@ import type { Server } from './server.ts';
 
 const searchAttributes = ['Cluster=Keyword', 'Phase=Keyword', 'Outcome=Keyword'];
 
-/** By default SQLite waits for the disk three times in each transaction. With these a killed server still loses nothing. */
+/** By default SQLite syncs to disk three times per transaction. These pragmas avoid that, and a killed server still loses no data. */
 const pragmas = ['journal_mode=WAL', 'synchronous=NORMAL'].map((pragma) => `--sqlite-pragma=${pragma}`);
 
-/** About 150 MB more memory for less CPU time, which the lab's nodes need. */
+/** Collecting garbage less often costs about 150 MB of memory, but saves CPU time that the lab's nodes need. */
 const fewCollections = { GOGC: '300' };
 
-/** Temporal's dev server with its Web UI; the history is a file, so that it outlives the process. */
+/** Temporal's dev server with its Web UI. The history is stored in a file, so that it survives a restart. */
 export const temporal: Server = {
   async start({ lab, paths, tools }) {
     const { ports } = lab;

@@ -13,7 +13,7 @@ type VaultKeys = Readonly<z.infer<typeof vaultKeys>>;
 
 const initialised = z.object({ keys_base64: z.tuple([z.string()]), root_token: z.string() });
 
-/** A real Vault (not the dev mode) with raft storage and TLS; initialised at the first start, unsealed at each. */
+/** A real Vault (not the dev mode) with raft storage and TLS; initialised at the first start and unsealed at every start. */
 export const vault: Server = {
   async start({ lab, paths, tools }) {
     const [record, log, configuration] = [
@@ -22,7 +22,7 @@ export const vault: Server = {
       join(paths.server('vault'), 'vault.hcl'),
     ];
     writeAtomically(configuration, configurationText(lab, paths));
-    // Without the keys Vault's data are unreadable: an earlier start was killed after initialising Vault and before saving them.
+    // An earlier start may have been killed after initialising Vault but before saving the keys. Such data is unreadable: delete it.
     if (!existsSync(paths.vaultKeys)) {
       await stopProcess(record, { signal: 'SIGKILL' });
       rmSync(join(paths.server('vault'), 'data'), { recursive: true, force: true });
@@ -80,21 +80,21 @@ async function initialise(lab: LabRecord, paths: LabPaths): Promise<void> {
   writeAtomically(paths.vaultKeys, JSON.stringify(keys), 0o600);
 }
 
-/** Unseals the lab's Vault with the key in the state directory, and returns when it is active. */
+/** Unseals the lab's Vault with the key in the state directory, and returns when Vault is active. */
 export async function unseal(lab: LabRecord, paths: LabPaths): Promise<void> {
   await call({ lab, paths, path: 'sys/unseal', body: { key: readVaultKeys(paths).unsealKey } });
   const active = async () => (await call({ lab, paths, path: 'sys/health' })).code === 200 || undefined;
   await waitUntil('Vault, unsealed', active, { log: paths.log('vault'), record: paths.record('vault') });
 }
 
-/** Seals the lab's Vault: it answers 503 to everything until it is unsealed. Throws LabError when it is still open. */
+/** Seals the lab's Vault, which then answers requests with 503 until it is unsealed. Throws LabError if Vault stays unsealed. */
 export async function seal(lab: LabRecord, paths: LabPaths): Promise<void> {
   await call({ lab, paths, path: 'sys/seal', body: {}, token: readVaultKeys(paths).rootToken });
   const sealed = async () => (await call({ lab, paths, path: 'sys/health' })).code === 503 || undefined;
   await waitUntil('Vault, sealed', sealed, { log: paths.log('vault') });
 }
 
-/** The root token and the unseal key of the lab's Vault. Throws LabError when it has never run. */
+/** The root token and the unseal key of the lab's Vault. Throws LabError if Vault has never run. */
 export function readVaultKeys(paths: LabPaths): VaultKeys {
   try {
     return vaultKeys.parse(JSON.parse(readFileSync(paths.vaultKeys, 'utf8')));
@@ -111,7 +111,7 @@ interface Call {
   readonly lab: LabRecord;
   readonly paths: LabPaths;
   readonly path: string;
-  /** With a body it is a PUT, without one a GET. */
+  /** The request is a PUT if a body is given, otherwise a GET. */
   readonly body?: object;
   readonly token?: string;
 }

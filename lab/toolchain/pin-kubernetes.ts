@@ -6,8 +6,8 @@ import { run } from '../command.ts';
 import { explain } from '../errors.ts';
 
 /**
- * Pins the sources of a Kubernetes version: `node lab/toolchain/pin-kubernetes.ts 1.37.3 kubernetes` writes lab/toolchain/kubernetes with its go.mod
- * and go.sum. Needs Go and a module proxy; compiles nothing.
+ * Pins the sources of a Kubernetes version. For example, `node lab/toolchain/pin-kubernetes.ts 1.37.3 kubernetes` writes
+ * lab/toolchain/kubernetes with its go.mod and go.sum. Needs Go and a module proxy; compiles nothing.
  */
 const [version = '', directory = `kubernetes-${version}`] = process.argv.slice(2);
 
@@ -17,7 +17,8 @@ async function pin(): Promise<void> {
   const downloaded = await run('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${version}`]);
   const { GoMod: file } = z.object({ GoMod: z.string() }).parse(JSON.parse(downloaded));
   const upstream = readFileSync(file, 'utf8');
-  // Go reads these lines in the main module only. What upstream takes from a folder of its repository is published as v0.MINOR.PATCH, too.
+  // Go honours `go`, `godebug` and `replace` lines only in the main module, so they are repeated here. The modules that upstream takes
+  // from its staging folder are also published, as v0.MINOR.PATCH.
   const language = upstream.match(/^(go|godebug) .*$/gm) ?? [];
   const staging = [...upstream.matchAll(/^\t(\S+) => \.\/staging/gm)].map(
     ([, path]) => `\t${path} => ${path} v${version.replace(/^1/, '0')}\n`,
