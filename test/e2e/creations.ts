@@ -3,7 +3,7 @@ import { lab } from './story.ts';
 import { components } from '../../cluster/components/component.ts';
 
 export interface Creations {
-  /** How often each `node/component` was created since; ends the recording. */
+  /** Ends the recording, and returns how often each `node/component` was created during it. */
   end(): Promise<Record<string, number>>;
 }
 
@@ -11,7 +11,7 @@ interface DockerEvent {
   Actor: { Attributes: { name?: string } };
 }
 
-/** Counts, by Docker's own events, how often each component's container is created: a step that is done twice shows here. */
+/** Counts from Docker's events how often each component's container is created. This reveals a step that runs twice. */
 export async function recordCreations(): Promise<Creations> {
   const counts: Record<string, number> = {};
   const streams = await Promise.all(
@@ -34,7 +34,7 @@ export async function recordCreations(): Promise<Creations> {
   );
   return {
     end: async () => {
-      // A listing answers later than the events before it.
+      // List the containers first, so that all earlier events have arrived before the streams are closed.
       await allContainers();
       for (const stream of streams) if ('destroy' in stream && typeof stream.destroy === 'function') stream.destroy();
       return counts;

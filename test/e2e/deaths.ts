@@ -5,19 +5,19 @@ import { runningProcess } from '../../lab/processes.ts';
 import { acceptedDeclaration } from './servers.ts';
 import { lab, replaceNode } from './story.ts';
 
-/** Where a worker dies: at a call of that activity, before anything was done or when all was done and nobody knows yet. */
+/** A point where a worker dies: just before an activity starts, or after it has finished but before its result is reported. */
 export interface Boundary {
   readonly activity: string;
   readonly when: 'before' | 'after';
-  /** The worker's first call of the activity, unless told. */
+  /** Which of the worker's calls of the activity is meant. Defaults to the first. */
   readonly nth?: number;
 }
 
 export const boundaryText = ({ activity, when }: Boundary): string => `${when} ${activity}`;
 
 /**
- * Has one worker after the other die while `act` goes on, each at the next of these boundaries, and lets the last one live. Returns
- * when `act` has ended. Throws when a boundary was not reached: a crash that did not happen proves nothing.
+ * Runs `act` while successive workers die, each at the next of `boundaries`. The worker after the last boundary survives. Returns when
+ * `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
  */
 export async function withDeaths<T>(boundaries: readonly Boundary[], act: () => Promise<T>): Promise<T> {
   let died = 0;
@@ -32,8 +32,8 @@ export async function withDeaths<T>(boundaries: readonly Boundary[], act: () => 
 }
 
 /**
- * Has a worker die once at every boundary of every activity that `act` leads to, but for those that are spared; returns them, in the
- * order of the deaths.
+ * Kills a worker once at every boundary of every activity that `act` triggers, except the `spared` boundaries. Returns the boundaries at
+ * which workers died, in order.
  */
 export async function withDeathAtEach(act: () => Promise<void>, spared: readonly string[] = []): Promise<string[]> {
   const file = join(lab.paths.directory, 'deaths');
@@ -42,7 +42,10 @@ export async function withDeathAtEach(act: () => Promise<void>, spared: readonly
   return readFileSync(file, 'utf8').trim().split('\n').slice(spared.length);
 }
 
-/** Starts a worker whenever there is none; `killAt` says where the one after so many deaths is to die, or that it is to live. */
+/**
+ * Runs `act`, and starts a new worker whenever the current one dies. `killAt` gets the number of deaths so far and returns where the
+ * next worker must die, or undefined to let it live.
+ */
 async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number) => string | undefined): Promise<T> {
   await lab.endWorkers();
   let deaths = 0;
@@ -64,7 +67,7 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
 
 const isDead = (): boolean => runningProcess(lab.paths.record('worker-1')) === undefined;
 
-/** One that dies on its way up has died all the same. */
+/** Starts a worker that will die at `killAt`. A death during startup is not an error. */
 async function startDoomed(killAt: string | undefined): Promise<void> {
   try {
     await lab.startWorkers({ environment: killAt === undefined ? {} : { CKE_TEST_KILL_AT: killAt } });
@@ -73,13 +76,13 @@ async function startDoomed(killAt: string | undefined): Promise<void> {
   }
 }
 
-/** A replacement that is under way in spite of workers that keep dying. */
+/** Gets the replacement of a node accepted although workers keep dying. */
 export const replaceThroughDeaths = (goes: string, free: string): Promise<void> =>
   insist(() => replaceNode(goes, free), { come: [free], go: [goes] });
 
 /**
- * Gives a command as a person does while workers keep dying: again and again, until these nodes are accepted as declared and as gone.
- * What was begun goes on by itself.
+ * Repeats a command, as a person would while workers keep dying, until the accepted declaration contains all nodes in `come` and none in
+ * `go`. The work then continues automatically.
  */
 export async function insist(
   command: () => Promise<unknown>,

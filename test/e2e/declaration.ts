@@ -5,7 +5,7 @@ import { exampleDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { cluster, lab } from './story.ts';
 
-/** Long enough that nothing in a story happens by it: what is repaired is repaired because of an event. */
+/** So long that no periodic reconciliation runs during a test. Every repair is therefore triggered by an event. */
 const intervalSeconds = 900;
 
 interface NodeEntry {
@@ -21,7 +21,7 @@ export const workerNames = ['worker-1', 'worker-2'];
 export const declaredNames = [...controlPlaneNames, ...workerNames];
 export const spare = 'spare-1';
 
-/** Exact version of Kubernetes that stories run on; that of a new cluster unless it is set. */
+/** The exact Kubernetes version for the e2e tests. If unset, they use the default version of a new cluster. */
 export const olderVersion = env['CKE_E2E_KUBERNETES'];
 
 export function nodeEntry(name: string): NodeEntry {
@@ -29,7 +29,7 @@ export function nodeEntry(name: string): NodeEntry {
   return { address, hostname: name, user: 'cke', control_plane: name.startsWith('cp-') };
 }
 
-/** Writes the example for this machine, with nodes of this lab and a change of the story's own, and returns the file's path. */
+/** Writes the example declaration with the lab's nodes and the test's `change` applied. Returns the file's path. */
 export function writeDeclaration(
   change: (document: Document) => void = () => undefined,
   names = declaredNames,

@@ -13,18 +13,18 @@ import { expectWhole } from './whole.ts';
 
 const ours = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d'];
 
-/** Files of ours on a node, and what lies in the volume of etcd but the trash. */
+/** Lists the files that CKE installed on a node, and the contents of the etcd volume except for the trash directory. */
 async function filesOn(node: LabNode): Promise<string[]> {
   const volume = 'find /var/lib/etcd-cke -mindepth 1 -maxdepth 1 ! -name trash 2>/dev/null';
   const said = await node.exec(['sh', '-c', `find ${ours.join(' ')} ! -type d 2>/dev/null; ${volume}; true`]);
   return said.split('\n').filter((line) => line !== '');
 }
 
-describe('a cluster that is given up', () => {
+describe('destroying a cluster', () => {
   const away = 'worker-2';
   beforeAll(standingCluster);
 
-  test('is only destroyed by its name', async () => {
+  test('nothing is destroyed unless the cluster’s name is given as confirmation', async () => {
     const before = await allContainers();
     const unnamed = await cke('destroy', '--cluster', cluster);
     expect(unnamed).toMatchObject({ code: 1 });
@@ -33,10 +33,10 @@ describe('a cluster that is given up', () => {
     expect((await allContainers()).map(({ id }) => id).sort()).toEqual(before.map(({ id }) => id).sort());
   });
 
-  test('is removed from every node that answers, though the worker is killed half-way; a silent node is named', async () => {
+  test('every reachable node is cleaned although the worker is killed halfway; an unreachable node is reported', async () => {
     await lab.node(away).powerOff();
     const begun = performance.now();
-    // The first call is about the worker, the second about one of the control planes.
+    // The first call is for the worker node, the second for one of the control planes.
     const { code, stdout, stderr } = await withDeaths(
       [{ activity: 'stopCondemnedMember', when: 'after', nth: 2 }],
       () => cke('destroy', '--cluster', cluster, '--confirm', cluster, '--output', 'json'),
@@ -52,7 +52,7 @@ describe('a cluster that is given up', () => {
     expect(trash).toContain('wal');
   });
 
-  test('status and history say so, and nothing is reconciled any more', async () => {
+  test('status and history report the destruction, and the cluster is no longer reconciled', async () => {
     expect(await status()).toMatchObject({ destruction: { left: [{ node: away }] } });
     expect(await hasSchedule(vaultWorkflowId(cluster))).toBe(true);
     expect((await history()).at(-1)?.report).toMatchObject({
@@ -64,7 +64,7 @@ describe('a cluster that is given up', () => {
     expect(asked.stderr).toContain('was destroyed by');
   });
 
-  test('the node that was away is cleaned by the same command, once it is back', async () => {
+  test('repeating the command cleans the unreachable node once it is back', async () => {
     await lab.node(away).powerOn();
     const again = await cke('destroy', '--cluster', cluster, '--confirm', cluster);
     expect(again.code, again.stderr).toBe(0);

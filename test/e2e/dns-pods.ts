@@ -22,7 +22,7 @@ export const everywhere = () => pods('app=everywhere');
 export const within = ({ metadata }: Pod, ...argv: string[]) =>
   kubectl('exec', metadata.name, '--container', 'ask', '--', ...argv);
 
-/** The IPv4 addresses of a name as a pod learns them, and whom it asked; undefined when it learns none. */
+/** Resolves a name in a pod. Returns the IPv4 addresses and the DNS server used, or undefined if the lookup fails. */
 export async function lookUp(pod: Pod, name: string): Promise<{ server: string; addresses: string[] } | undefined> {
   const asking = `kubectl exec ${pod.metadata.name} --container ask -- nslookup -type=a ${name}`;
   const { code, stdout } = await lab.run('sh', ['-c', asking]);
@@ -32,7 +32,7 @@ export async function lookUp(pod: Pod, name: string): Promise<{ server: string; 
   return { server: server.replace(/:53$/, ''), addresses: addresses.sort() };
 }
 
-/** The same, by a pod that has a moment: what has just been started is not known everywhere at once. */
+/** Retries `lookUp` until it succeeds, because a new name takes a moment to resolve on every node. */
 export const learn = (pod: Pod, name: string) =>
   until(`${name} in ${pod.metadata.name}`, () => lookUp(pod, name), { seconds: 120, everyMilliseconds: 1000 });
 
@@ -42,7 +42,7 @@ export const somePod = async (): Promise<Pod> => {
   return pod;
 };
 
-/** The cluster with a pod on each node that can ask for names, once DNS serves. */
+/** Brings up the cluster with a pod for DNS lookups on each node, and waits until DNS is ready. */
 export async function startPods(): Promise<void> {
   await standingCluster();
   await kubectl('apply', '-f', workload);

@@ -8,8 +8,8 @@ import { apply, kubectl, lab, status, until } from './story.ts';
 beforeAll(startPods);
 afterAll(deletePods);
 
-describe('names and ways inside of a cluster', () => {
-  test('a pod on each node asks the cache of its own node, and learns names of Services', async () => {
+describe('DNS and networking inside a cluster', () => {
+  test('on every node, a pod resolves Service names through that node’s DNS cache', async () => {
     const all = await everywhere();
     expect(all.map(({ spec }) => spec.nodeName).sort()).toEqual([...declaredNames].sort());
     for (const pod of all) {
@@ -18,7 +18,7 @@ describe('names and ways inside of a cluster', () => {
     }
   });
 
-  test('a headless Service is all of its pods', async () => {
+  test('a headless Service resolves to the addresses of all its pods', async () => {
     const addresses = (await everywhere()).map(({ status: { podIP } }) => podIP).sort();
     const pod = await somePod();
     await until(
@@ -31,7 +31,7 @@ describe('names and ways inside of a cluster', () => {
     );
   });
 
-  test('pods of all nodes reach each other, and the Service by its name and on the port of every node', async () => {
+  test('pods on all nodes reach each other, and reach the Service by name and through every node’s NodePort', async () => {
     const all = await everywhere();
     const urls = [
       ...all.map(({ status: { podIP } }) => `http://${podIP}:8080/`),
@@ -46,14 +46,14 @@ describe('names and ways inside of a cluster', () => {
         answers = (await within(pod, 'sh', '-c', asking, 'ask', ...urls)).trim().split('\n');
         return answers.filter((answer) => !possible.includes(answer));
       };
-      // Each node learns of a new Service in its own time.
+      // A new Service starts working on each node at a different time.
       await expect.poll(wrong, { timeout: 120_000, interval: 1_000 }).toEqual([]);
       expect(answers).toHaveLength(urls.length);
       expect(answers.slice(0, all.length)).toEqual(possible);
     }
   });
 
-  test('status says how much of DNS serves', async () => {
+  test('status reports how many DNS pods are ready', async () => {
     const whole = { cluster: { ready: 2, wanted: 2 }, nodes: { ready: 5, wanted: 5 } };
     await until(
       'DNS that serves',
@@ -67,7 +67,7 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
   const applyMode = (mode: string) =>
     apply(writeDeclaration((document) => document.setIn(['options', 'kube-proxy', 'config', 'mode'], mode)));
 
-  /** Asks a Service by its name, from a pod of each node. */
+  /** Expects the Service to respond when a pod on each node calls it by name. */
   async function expectAnswers(service: string): Promise<void> {
     for (const pod of await everywhere()) {
       const asking = `${service}, asked from ${pod.spec.nodeName}`;
@@ -79,10 +79,10 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
 
   test.each(['nftables', 'iptables'])('%s', async (mode) => {
     expect(await applyMode(mode)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    // A kube-proxy that is started again finds the rules that it has made before.
+    // Restart one kube-proxy, so that it starts with its earlier rules already in place.
     await dockerOf(lab.node('worker-1')).getContainer('kube-proxy').restart();
     await kubectl('delete', 'service', `by-${mode}`, '--ignore-not-found');
-    // It is made now: rules that another mode has left can't answer for it.
+    // Create the Service only now, so that rules left over from another mode can't route to it.
     await kubectl('create', 'service', 'clusterip', `by-${mode}`, '--tcp=80:8080');
     await kubectl('set', 'selector', 'service', `by-${mode}`, 'app=everywhere');
     await expectAnswers(`by-${mode}`);
@@ -90,8 +90,9 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
     await kubectl('delete', 'service', `by-${mode}`);
   });
 
-  test('ipvs; a kernel without it refuses it on one node, and Services go on everywhere', async () => {
-    // From nftables, kube-proxy would remove its rules before it finds that the kernel has no IPVS; those of iptables it leaves.
+  test('ipvs: if the kernel lacks IPVS, the rollout stops at one node and Services keep working everywhere', async () => {
+    // Start from iptables mode, whose rules kube-proxy leaves in place. Coming from nftables mode, it would remove the old rules before
+    // noticing that the kernel has no IPVS.
     expect(await applyMode('iptables')).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     const before = await containerIds();
     const report = await applyMode('ipvs');

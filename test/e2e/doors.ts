@@ -6,17 +6,17 @@ import { fromJson } from './json.ts';
 import { cluster, kubectl, lab } from './story.ts';
 import { identityOf, knock, onBehalf, sampling, type TalkSampler } from './talks.ts';
 
-/** Something that a CA or a key has signed, and whether it is believed at the moment by whoever has to. */
+/** A certificate or token, with a check of whether the component that verifies it currently accepts it. */
 export interface Showing {
   readonly what: string;
-  /** `yes`, or what was answered. */
+  /** Returns `yes` if it is accepted, otherwise the response or error. */
   readonly isBelieved: () => Promise<string>;
 }
 
 const pki = '/etc/kubernetes/pki';
 const plugin = '/etc/kubernetes/vault-kms';
 
-/** What is signed by an authority now, and the doors at which it will be shown again. */
+/** Captures certificates or tokens that the authority currently signs, so that their acceptance can be checked again later. */
 export async function showings(of: Rotatable): Promise<Showing[]> {
   const there = lab.node('cp-2');
   const now = (pair: string, ca: string) => identityOf({ node: 'cp-1', files: { ca, pair } });
@@ -58,7 +58,7 @@ const asked: Knock = async (url, identity) => {
   return answer === 200 ? 'yes' : String(answer);
 };
 
-/** A client's certificate: the server is believed by what is trusted at that time, so that only the client can be refused. */
+/** Captures a client certificate. Each check verifies the server with the current CAs, so only the client can be rejected. */
 async function client(url: string, identity: () => Promise<Identity>, door: Knock): Promise<Showing> {
   const { cert, key } = await identity();
   return {
@@ -72,13 +72,13 @@ function kmsLogin(): string {
   return `https://${gateway}:${ports.vault}/v1/auth/cke/${cluster}/vault-kms/login`;
 }
 
-/** From the bridge of the lab, which is in the network that may. */
+/** Logs in to Vault from the lab's bridge, whose address is in the network that is allowed to log in. */
 const logIn: Knock = async (url, identity) => {
   const answer = await ask(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
   return answer === 200 ? 'yes' : String(answer);
 };
 
-/** From cp-1: a member lets in only who comes from an address in the certificate. */
+/** Connects from cp-1, because an etcd member only accepts a peer whose address is in the peer's certificate. */
 async function knockFromMember(url: string, { ca, cert, key }: Identity): Promise<string> {
   const { host, pathname } = new URL(url);
   const script = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT
@@ -89,7 +89,7 @@ async function knockFromMember(url: string, { ca, cert, key }: Identity): Promis
   return stdout.includes(' 200 OK') ? 'yes' : stdout.slice(-200);
 }
 
-/** A server's certificate: its clients on the same node have the CAs that decide. */
+/** Captures a server certificate. Each check verifies it against the CAs that clients on the same node trust. */
 async function servedBy(certificate: string, authorities: string): Promise<Showing> {
   const leaf = await lab.node('cp-1').exec(['cat', certificate]);
   const isBelieved = async () => verdict(leaf, await lab.node('cp-1').exec(['cat', authorities]));
@@ -124,7 +124,7 @@ async function webhookCertificate(): Promise<Showing> {
   };
 }
 
-/** A token of a service account, at each API server in turn. */
+/** Creates a service account token. Each check has every API server review the token. */
 async function token(): Promise<Showing> {
   const signed = (await kubectl('create', 'token', 'default')).trim();
   return {
@@ -148,7 +148,10 @@ async function reviewed(node: string, review: object): Promise<string> {
   return stdout + stderr;
 }
 
-/** Has what is signed at the moment be judged at once, again and again: where programs of our own have no certificates of the authority. */
+/**
+ * Repeatedly checks that the currently signed certificates or tokens are accepted. Use this for an authority whose certificates are not
+ * held by CKE's own components.
+ */
 export function sampleShowings(of: Rotatable): TalkSampler {
   return sampling(async (note) => {
     try {

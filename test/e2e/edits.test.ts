@@ -10,11 +10,11 @@ import { apply, figure, kubectl, lab, planOf, reconcile, seconds } from './story
 interface Edit {
   readonly what: string;
   readonly change: (document: Document) => void;
-  /** `kind component` of every step that plan may name. */
+  /** The `kind component` that every planned step must have. */
   readonly planned: string;
-  /** `node/container` of what is recreated; nothing else may be. */
+  /** The `node/container` of each container that must be recreated. No other container may be recreated. */
   readonly renewed: readonly string[];
-  /** What the cluster itself says of it afterwards. */
+  /** Checks in the cluster that the edit has taken effect. */
   readonly inForce?: () => Promise<void>;
 }
 
@@ -45,7 +45,7 @@ const edits: Edit[] = [
   },
 ];
 
-describe('an edit of the declaration changes only what it has to, as plan has shown before', () => {
+describe('an edit of the declaration changes only what is necessary, as plan predicted', () => {
   beforeAll(standingCluster);
   afterAll(standingCluster);
 
@@ -66,13 +66,13 @@ describe('an edit of the declaration changes only what it has to, as plan has sh
     await inForce?.();
   });
 
-  test('a label that is taken out of the declaration goes from the Node', async () => {
+  test('a label removed from the declaration is removed from the Node', async () => {
     await apply(writeDeclaration(edits[0]?.change));
     await apply(writeDeclaration());
     expect(await rack()).toBeUndefined();
   });
 
-  test('the kubelets of a pool run with its settings, and no other is touched', async () => {
+  test('the kubelets in a pool run with the pool’s settings, and no other node is touched', async () => {
     const [member = '', other = ''] = workerNames;
     await apply(writeDeclaration());
     const before = await mostPods(other);
@@ -107,7 +107,7 @@ describe('a worker is added to the declaration', () => {
   });
 
   test('no other node is touched', async () => {
-    // After a first try the worker may be there already.
+    // If the test is retried, the worker node may have been added already.
     await apply(writeDeclaration());
     const before = await containerIds();
     const file = writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(spare))));

@@ -1,7 +1,7 @@
 import { dockerOf } from './containers.ts';
 import { lab } from './story.ts';
 
-/** Where the membership of a node's etcd container has its data, on the node. */
+/** The path on the node of the etcd container's data directory. */
 export async function dataDirectory(name: string): Promise<string> {
   const mounts = (await dockerOf(lab.node(name)).getContainer('etcd').inspect()).HostConfig.Mounts ?? [];
   const data = mounts.find(({ Source }) => Source.startsWith('/var/lib/'));
@@ -9,14 +9,14 @@ export async function dataDirectory(name: string): Promise<string> {
   return data.Source;
 }
 
-/** The member's death and the loss of its data in one go: whoever restarts the container finds nothing. Returns the directory. */
+/** Kills the etcd member and deletes its data in one command, so that a restart finds no data. Returns the data directory. */
 export async function loseData(name: string): Promise<string> {
   const directory = await dataDirectory(name);
   await killAnd(name, `rm -rf ${directory}/member && ls -A ${directory}`);
   return directory;
 }
 
-/** The same, its data being put aside where they can be fetched again. */
+/** Like `loseData`, but moves the data to `aside`, from where it can be restored. */
 export async function putDataAside(name: string, aside: string): Promise<string> {
   const directory = await dataDirectory(name);
   await killAnd(name, `mkdir -p ${aside} && mv ${directory}/member ${aside}/ && ls -A ${directory}`);

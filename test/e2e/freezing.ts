@@ -4,7 +4,7 @@ import { runningProcess } from '../../lab/processes.ts';
 import { lab } from './story.ts';
 import { activitiesUnderWay, withTemporal } from './temporal-server.ts';
 
-/** Has frozen processes go on. */
+/** Resumes frozen processes. */
 export function wake(pids: readonly number[]): void {
   for (const pid of pids) process.kill(pid, 'SIGCONT');
 }
@@ -16,9 +16,9 @@ export function isFrozen(pid: number): boolean {
 }
 
 /**
- * Has one worker after the other freeze while `act` goes on, each at its next call of one of these activities, before it has done
- * anything, and lets the last one do the rest. Returns the frozen ones, in their order, when `act` has ended.
- * Throws when an activity was not called: a worker that was not frozen proves nothing.
+ * Runs `act` while successive workers freeze, each just before it runs the next of `activities`. One more worker does the remaining
+ * work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity was not called, because the test
+ * would then prove nothing.
  */
 export async function withFrozen(
   activities: readonly string[],
@@ -30,7 +30,7 @@ export async function withFrozen(
     const activity = activities[frozen.length];
     const environment = activity ? { CKE_TEST_KILL_AT: `${activity}:before:1:frozen` } : {};
     const starting = lab.startWorkers({ from: frozen.length + 1, environment });
-    // One that freezes on its way up never says that it is ready.
+    // A worker that freezes during startup never reports that it is ready.
     starting.catch(() => undefined);
     await Promise.race([starting, untilFrozen(frozen.length + 1)]);
   };
@@ -57,16 +57,14 @@ async function untilFrozen(number: number): Promise<void> {
   for (let pid: number | undefined; pid === undefined || !isFrozen(pid); pid = workerPid(number)) await sleep(100);
 }
 
-/**
- * Freezes the only worker in the middle of one of these activities of the running operation; false when `over` says so first.
- */
+/** Freezes the only worker while it runs one of these activities of the current operation. Returns false if `over` returns true first. */
 export function freezeAmid(activities: readonly string[], pid: number, over: () => boolean): Promise<boolean> {
   return withTemporal(async (client) => {
     const isAmid = async () => (await activitiesUnderWay(client)).some((name) => activities.includes(name));
     while (!over()) {
       if (await isAmid()) {
         process.kill(pid, 'SIGSTOP');
-        // What it had told in the very moment before is on record then.
+        // Give Temporal time to record a result that the worker sent just before it froze.
         await sleep(500);
         if (await isAmid()) return true;
         process.kill(pid, 'SIGCONT');

@@ -5,12 +5,15 @@ import { env } from 'node:process';
 import { loadWorkflowBundle } from '../../worker/bundle.ts';
 import { lab } from './story.ts';
 
-/** With CKE_E2E_KEEP=1 the lab is taken as it is and left as it is, for looking around in it. */
+/** With CKE_E2E_KEEP=1 an existing lab is reused and is left running afterwards, so that you can inspect it. */
 const keep = env['CKE_E2E_KEEP'] === '1';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-e2e-'));
 
-/** One lab for all stories: brought up by the first that needs it, taken down after the last. Workflow code is bundled once for all workers. */
+/**
+ * All e2e tests share one lab. The first test that needs it brings it up, and it is taken down after the last test. The workflow code is
+ * bundled once for all workers.
+ */
 export async function setup(): Promise<void> {
   if (!keep) await lab.down();
   const file = join(directory, 'workflow-bundle.js');

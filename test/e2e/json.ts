@@ -1,4 +1,4 @@
-/** What a program of ours or of Kubernetes printed, taken for what its documentation promises. Throws SyntaxError for no JSON. */
+/** Parses the output of a CKE or Kubernetes program without validating its type. Throws SyntaxError if it is not JSON. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller says what it expects
 export function fromJson<T>(text: string): T {
   const value: T = JSON.parse(text);

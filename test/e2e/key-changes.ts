@@ -2,10 +2,10 @@ import type { EncryptionRecord, KeyChangeStage } from '../../cluster/encryption/
 import { fromJson } from './json.ts';
 import { cke, cluster, until } from './story.ts';
 
-/** On a busy machine one API server after another takes minutes. */
+/** On a busy machine, updating the API servers one after another takes minutes. */
 export const patience = { seconds: 840, everyMilliseconds: 500 };
 
-/** With what Secrets are encrypted, as `secrets status` tells it. */
+/** How Secrets are encrypted, as reported by `secrets status`. */
 export async function recorded(): Promise<EncryptionRecord> {
   const { stdout } = await cke('secrets', 'status', '--cluster', cluster, '--output', 'json');
   const { encryption } = fromJson<{ encryption?: EncryptionRecord }>(stdout);
@@ -13,7 +13,7 @@ export async function recorded(): Promise<EncryptionRecord> {
   return encryption;
 }
 
-/** Waits for a stage, or for one behind it: on a busy machine a look may come late. */
+/** Waits until the key change reaches this stage or a later one. On a busy machine, polling may miss a stage. */
 export async function reached(stage: KeyChangeStage): Promise<void> {
   const stages: KeyChangeStage[] = ['adding', 'leading', 'rewriting', 'dropping'];
   await until(
@@ -26,7 +26,7 @@ export async function reached(stage: KeyChangeStage): Promise<void> {
   );
 }
 
-/** Begins a change of the key, which then goes on by itself. */
+/** Starts a change of the encryption key, which then continues in the background. */
 export async function beginKeyChange(): Promise<void> {
   const { code, stderr } = await cke('secrets', 'rotate-key', '--no-wait', '--cluster', cluster);
   if (code !== 0) throw new Error(`secrets rotate-key ended with ${code}: ${stderr}`);

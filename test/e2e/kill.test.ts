@@ -6,7 +6,7 @@ import type { Component } from '../../cluster/components/component.ts';
 import { standingCluster } from './standing.ts';
 import { figure, history, lab, percentile, reconcile, seconds, until } from './story.ts';
 
-/** Generous: the machine may be busy. The interval is 15 minutes, so whatever comes back comes back because of an event. */
+/** Generous, because the machine may be busy. The reconcile interval is 15 minutes, so any recovery this fast is due to an event. */
 const longestSeconds = 60;
 
 const victims: [Component, string][] = [
@@ -51,12 +51,12 @@ describe('a component that is killed is back at once, without waiting for the in
     await untilHistoryTells(`${name} on ${node} died with exit code 137`, killed);
   });
 
-  test('after all of that the cluster is as declared', async () => {
+  test('after all the kills, the cluster matches its declaration', async () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
   });
 });
 
-/** Kills, sees that it is dead, and measures how long it takes until it runs again. Returns when it was killed. */
+/** Kills a component, confirms that its process is gone, and measures the time until it runs again. Returns the time of the kill. */
 async function dies(
   name: Component,
   nodeName: string,
@@ -101,7 +101,7 @@ async function untilHistorySays(step: string, since: number): Promise<void> {
   expect(entry.because).toMatch(/ on .* (died|was removed)/);
 }
 
-/** The engine restarts it by itself: there is nothing to do, and a reason to tell. */
+/** Waits for a history entry whose reason is this death. Docker restarts the container, so there is no step to look for. */
 async function untilHistoryTells(death: string, since: number): Promise<void> {
   await until(
     `an entry in history because ${death}`,

@@ -7,7 +7,10 @@ import { repository } from '../../lab/state.ts';
 import program from '../../package.json' with { type: 'json' };
 import { lab } from './story.ts';
 
-/** A machine with Node and the package cke-client, whose user may log in to the manager by ssh. Runs commands there. */
+/**
+ * Adds a machine with Node.js and the cke-client package, whose user can log in to the manager over SSH. Returns a function that runs
+ * commands on that machine.
+ */
 export async function addLaptop(): Promise<(command: string, input?: string) => Promise<string>> {
   const installed = mkdtempSync(join(tmpdir(), 'cke-laptop-'));
   await run('npm', ['run', 'packages'], { cwd: repository, env: process.env });

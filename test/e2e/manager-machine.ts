@@ -17,19 +17,22 @@ import { startUpstream } from './upstream-dns.ts';
 /** A machine of the lab with Docker, the images that docker-compose.yml names, and a checkout in the home of its user. */
 export interface ManagerMachine {
   readonly node: LabNode;
-  /** Types commands in the checkout. Returns what they print, and throws when one fails. */
+  /** Runs shell commands in the checkout. Returns their output, and throws if one fails. */
   type(commands: string): Promise<string>;
   /** Writes a file into the checkout. */
   write(file: string, text: string): Promise<void>;
 }
 
-/** What Vault says once. */
+/** The keys that Vault prints only once, when it is initialized. */
 export interface VaultKeys {
   readonly unsealKey: string;
   readonly rootToken: string;
 }
 
-/** A lab of control planes alone, without its own Temporal, Vault and etcd. Returns what ends its DNS server. */
+/**
+ * Brings up a lab with only control planes, and stops the lab's own Temporal, Vault and etcd. Also starts a DNS server, and returns a
+ * function that stops it.
+ */
 export async function bareControlPlanes(count: number, images?: ImageChoice): Promise<() => Promise<void>> {
   await lab.up({ controlPlanes: count, workers: 0, ...(images && { images }) });
   for (const server of serverNames) await lab.stopServer(server);
@@ -37,7 +40,7 @@ export async function bareControlPlanes(count: number, images?: ImageChoice): Pr
   return startUpstream(gateway, gateway);
 }
 
-/** Images take the place of the Internet, from which the Dockerfile gets its packages. */
+/** The lab has no Internet access, so the Dockerfile is edited to use packages from prebuilt images instead of downloading them. */
 const settle = `
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends docker-buildx docker-compose openssl >/dev/null
@@ -46,7 +49,7 @@ mv /var/lib/checkout cke
 sed -i -e 's,^RUN npm ci .*,RUN cp -a /npm-ci/node_modules .,' -e '/^RUN apt-get update/,/lists/d' cke/Dockerfile
 chown -R cke: .`;
 
-/** Adds the machine to the lab, whose DNS server its containers need. */
+/** Adds a manager machine to the lab. The machine's containers need the lab's DNS server. */
 export async function addManagerMachine(name: string): Promise<ManagerMachine> {
   const node = await lab.addNode(name, { system: 'trixie', setup: 'as-installed' });
   await makeManagerImages(node, new Progress());
@@ -56,7 +59,7 @@ export async function addManagerMachine(name: string): Promise<ManagerMachine> {
   return managerMachine(name);
 }
 
-/** One that is in the lab, with the checkout in a folder of its user's home. */
+/** A manager machine that is already in the lab. `checkout` is a directory in its user's home. */
 export function managerMachine(name: string, checkout = 'cke'): ManagerMachine {
   const node = lab.node(name);
   const alias = 'alias cke-client="docker compose run --rm -T client"';
@@ -81,7 +84,7 @@ export async function installManager(manager: ManagerMachine): Promise<VaultKeys
   return keys;
 }
 
-/** Of a manager that `installManager` has installed, also in an earlier run that has kept its lab. */
+/** Reads the Vault keys that `installManager` saved, possibly in an earlier run that kept its lab. */
 export async function vaultKeys(manager: ManagerMachine): Promise<VaultKeys> {
   const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.type('cat ~/vault.json'));
   return { unsealKey: said.unseal_keys_b64[0] ?? '', rootToken: said.root_token };
@@ -108,6 +111,6 @@ export async function declare(manager: ManagerMachine, change: (document: Docume
   await manager.write('cluster.yaml', readFileSync(file, 'utf8'));
 }
 
-/** The key that opens the nodes, as `id_ed25519`. */
+/** Writes the SSH key for the nodes into the checkout as `id_ed25519`. */
 export const writeSshKey = (manager: ManagerMachine): Promise<void> =>
   manager.write('id_ed25519', readFileSync(lab.paths.sshKey, 'utf8'));

@@ -2,7 +2,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 
 export const namespaces = ['shop-a', 'shop-b'];
 
-/** How many objects of each kind: 500 together, of more than 20 kinds, the first ones standing on the last ones. */
+/** How many objects of each kind to create: 500 in total, of more than 20 kinds. Earlier entries depend on later ones. */
 const amounts: [number, (index: number) => KubernetesObject][] = [
   [20, widget],
   [10, (index) => workload('Deployment', index)],
@@ -44,7 +44,7 @@ const amounts: [number, (index: number) => KubernetesObject][] = [
 export const manyObjects = (): KubernetesObject[] =>
   amounts.flatMap(([amount, make]) => Array.from({ length: amount }, (_, index) => make(index)));
 
-/** What a Secret of the story holds: looked for where it must not be. */
+/** The password in a test Secret. Tests search for it in places where it must not appear. */
 export const secretOf = (index: number): string => `a-password-of-the-story-${index}`;
 
 const rule = { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] };
@@ -143,7 +143,7 @@ function widget(index: number): KubernetesObject {
   return inNamespace('shop.example.com/v1', 'Widget', index, { spec: { size: index } });
 }
 
-/** A Secret that is given a certificate, and what calls the webhook behind it. */
+/** A Secret that CKE fills with a webhook certificate. The matching webhook configuration follows below. */
 export const webhookSecret: KubernetesObject = {
   apiVersion: 'v1',
   kind: 'Secret',

@@ -10,7 +10,7 @@ import { expectMembers, expectStanding } from './whole.ts';
 describe('another machine replaces a control plane while clients write', () => {
   beforeAll(standingCluster);
 
-  test('a healthy one: the new member is added before the old one is removed, and the old machine is cleaned', async () => {
+  test('a healthy control plane: the new member is added before the old one is removed, and the old machine is cleaned', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement of a healthy control plane', async () => {
       await replace(goes, free);
@@ -20,14 +20,14 @@ describe('another machine replaces a control plane while clients write', () => {
     });
   });
 
-  test('a failed one: its member is removed first, and its machine is cleaned when it comes back', async () => {
+  test('a failed control plane: its member is removed first, and its machine is cleaned when it comes back', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement of a dead control plane', async (load) => {
       load.excuse(goes);
       await lab.node(goes).powerOff();
       await replace(goes, free);
       await expectMembers([...stays, free]);
-      // Looked at before it is back, when the manager may clean it at once.
+      // Check the disk before the machine is powered on, because the manager may then clean it immediately.
       expect(readdirSync(join(lab.node(goes).disk, 'docker/containers')), 'it comes back with what it had').not.toEqual(
         [],
       );
@@ -41,11 +41,11 @@ describe('another machine replaces a control plane while clients write', () => {
   });
 });
 
-/** Replaces, and prints how long it took until all was as declared. */
+/** Replaces a node, and prints how long the cluster took to converge. */
 async function replace(old: string, replacement: string): Promise<void> {
   const begun = performance.now();
   const report = await replaceNode(old, replacement);
-  // On a busy machine the first operation may have given something up: what it was is made up for without a hand.
+  // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
   if (report.outcome !== 'converged') await untilConverged(400);
   figure(`${old} → ${replacement}: ${report.outcome}`, seconds(performance.now() - begun));
 }

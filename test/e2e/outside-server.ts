@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { fromJson } from './json.ts';
 import { lab } from './story.ts';
 
-/** The machine's own address on the lab's network: what listens there is reached by nodes and pods. */
+/** The host's address on the lab's network. Nodes and pods can reach a server that listens on it. */
 export const outsideAddress = (): string => lab.node('cp-1').address.replace(/\d+$/u, '1');
 
 interface Reply {
@@ -15,7 +15,7 @@ interface Reply {
   readonly body: unknown;
 }
 
-/** What a server answers; `body` is the JSON of the request, undefined where there is none. */
+/** Computes the reply to a request. `body` is the request's parsed JSON, or undefined if the request has no body. */
 export type Answering = (request: IncomingMessage, body: unknown) => Reply;
 
 export interface OutsideServer {
@@ -23,7 +23,7 @@ export interface OutsideServer {
   stop(): Promise<void>;
 }
 
-/** A server of the test's own beside the cluster, over TLS where it gets a certificate. */
+/** Starts an HTTP server outside the cluster. It uses TLS if `tls` is given. */
 export async function serveOutside(answering: Answering, tls?: ServerOptions): Promise<OutsideServer> {
   const listener = (request: IncomingMessage, response: ServerResponse) => void reply(answering, request, response);
   const server: Server | PlainServer = tls === undefined ? createPlain(listener) : createServer(tls, listener);

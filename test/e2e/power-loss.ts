@@ -1,6 +1,6 @@
 import { status } from './story.ts';
 
-/** Whether the last report is held up, and names that node. */
+/** Whether the last operation did not converge and has a blocker that names this node. */
 export async function saysMissing(node: string): Promise<true | undefined> {
   const report = (await status()).status?.lastReport;
   const named = report?.blockers.some((one) => one.node === node || one.because.includes(node));

@@ -7,7 +7,7 @@ import { standingCluster, untilReady } from './standing.ts';
 import { fromJson } from './json.ts';
 import { figure, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 
-/** A control plane that is off and a client on another node; the client retries through its own node's rivers. */
+/** The control plane to power off. A client runs on another node, and retries through that node's rivers. */
 const off = 'cp-2';
 const others = ['cp-1', 'cp-3'];
 const clientOn = 'worker-1';
@@ -18,8 +18,8 @@ const longestOutageSeconds = 20;
 describe('a control plane loses its power', () => {
   beforeAll(standingCluster);
 
-  test('clients that retry through rivers elsewhere hardly notice, and status says which node is gone', async () => {
-    // After a first try the node may be off already.
+  test('a client that retries through another node’s rivers is barely interrupted, and status names the lost node', async () => {
+    // If the test is retried, the node may be off already.
     await lab.node(off).powerOn();
     await untilWell();
     const client = retryingClient(clientOn);
@@ -34,7 +34,7 @@ describe('a control plane loses its power', () => {
     expect(longest).toBeLessThan(longestOutageSeconds * 1000);
   });
 
-  test('powered on again, it becomes healthy by itself', async () => {
+  test('after it is powered on again, the node becomes healthy automatically', async () => {
     const begun = performance.now();
     await lab.node(off).powerOn();
     await untilReady(off, 'True');
@@ -45,7 +45,7 @@ describe('a control plane loses its power', () => {
   });
 });
 
-/** Waits until the cluster is as declared, and all of the node's components are healthy. */
+/** Waits until the cluster has converged and all components on the node `off` are healthy. */
 async function untilWell(): Promise<void> {
   await until(
     'a status without obstacles',
@@ -59,7 +59,7 @@ async function untilWell(): Promise<void> {
   );
 }
 
-/** The Service by which applications find the cluster's etcd follows its members. */
+/** Waits until cke-etcd, the Service through which applications find etcd, lists these members as ready and not ready. */
 async function untilEtcdService(wanted: { ready: string[]; notReady: string[] }): Promise<void> {
   const addresses = (nodes: string[]) => nodes.map((name) => lab.node(name).address).sort();
   const [ready, notReady] = [addresses(wanted.ready), addresses(wanted.notReady)];
@@ -81,7 +81,7 @@ interface EndpointSlice {
   endpoints: { addresses: string[]; conditions: { ready: boolean } }[];
 }
 
-/** The report names the node, and is not `converged`, asked for or by event. */
+/** Expects reports that name the unreachable node and are not `converged`: first after an event, then after a manual reconcile. */
 async function saysUnreachable(): Promise<void> {
   await until(
     'a status that names the unreachable node',
@@ -99,10 +99,10 @@ async function saysUnreachable(): Promise<void> {
   expect(report.blockers.map(({ node }) => node)).toContain(off);
 }
 
-/** Asks through rivers on a node, ten times a second, from inside that node's network. */
+/** Starts a client in a node's network namespace that sends ten requests per second through the node's rivers. */
 function retryingClient(nodeName: string) {
   const program = join(import.meta.dirname, 'retrying-client.ts');
-  // The kubelet's own way to the API: rivers on the loopback address.
+  // The same route to the API server that the kubelet uses: rivers on the loopback address.
   const url = 'https://127.0.0.1:16443/readyz';
   const pid = String(lab.node(nodeName).pid());
   const child = spawn('nsenter', ['--target', pid, '--net', '--', execPath, program, url]);

@@ -7,7 +7,7 @@ import { apply, cke, lab } from './story.ts';
 
 const fresh = 'fresh-1';
 
-/** The story's cluster with the new server as a worker. */
+/** Writes the test cluster's declaration with the new server added as a worker. */
 const withFresh = () =>
   writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(fresh))));
 
@@ -17,21 +17,21 @@ async function prepare(...options: string[]): Promise<PreparedNode[]> {
   );
 }
 
-/** The server as `nodes prepare` reports it when it has nothing to do there. */
+/** What `nodes prepare` reports for the server when there is nothing to do. */
 const nothingLacking = [{ node: fresh, hostKey: expect.stringMatching(/^SHA256:/), state: 'ready', ran: [] }];
 
-describe('a server as Docker’s installation pages leave it', () => {
+describe('a server set up only by following Docker’s installation guide', () => {
   beforeAll(async () => {
     await standingCluster();
     await lab.addNode(fresh, { setup: 'as-installed' });
   });
   afterAll(async () => {
-    // The machine goes when the cluster has let it go: nobody could clean it afterwards.
+    // Remove the machine from the cluster first. Once it is removed from the lab, it can no longer be cleaned.
     await standingCluster();
     await lab.removeNode(fresh);
   });
 
-  test('apply names what it lacks, with the command, and leaves it alone', async () => {
+  test('apply reports what the server lacks and the command that fixes it, and leaves the server unchanged', async () => {
     const { failed } = await apply(withFresh());
     expect(failed).toMatchObject([{ code: 'PreflightFailed' }]);
     expect(failed[0]?.message).toMatch(
@@ -39,18 +39,18 @@ describe('a server as Docker’s installation pages leave it', () => {
     );
   });
 
-  test('without a yes nothing is changed', async () => {
+  test('nodes prepare changes nothing without --yes', async () => {
     expect(await prepare()).toMatchObject([{ node: fresh, state: 'lacking', ran: [] }]);
   });
 
-  test('it is prepared by one command, which finds nothing the second time, and becomes a Ready node', async () => {
+  test('one command prepares the server, a second run has nothing to do, and the server becomes a Ready node', async () => {
     expect(await prepare('--yes')).toMatchObject([{ node: fresh, state: 'ready' }]);
     expect(await prepare('--yes')).toEqual(nothingLacking);
     expect(await apply(withFresh())).toMatchObject({ outcome: 'converged', failed: [] });
     await untilReady(fresh, 'True');
   });
 
-  test('nothing is lacking once the cluster runs there: its ports are its own', async () => {
+  test('once the server is in the cluster, the ports that the cluster uses are not reported as a problem', async () => {
     expect(await prepare()).toEqual(nothingLacking);
   });
 });

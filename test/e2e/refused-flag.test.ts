@@ -12,7 +12,7 @@ import { withTemporal } from './temporal-server.ts';
 
 const flag = '--no-such-flag';
 
-/** The name in the declaration, the component, and what it says about a flag that it does not know. */
+/** Each case has the component's key under `options` in the declaration, and the component's name. */
 const refusals: [string, Component][] = [
   ['kube-scheduler', 'kube-scheduler'],
   ['kubelet', 'kubelet'],
@@ -22,8 +22,8 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
   const before = { ids: {} as Record<string, string> };
   beforeAll(standingCluster);
 
-  test('it is tried on one node and seen to crash; all others keep what they run', async () => {
-    // After a first try one node may have the argument already.
+  test('the argument is tried on one node, where the component crashes; no other container is replaced', async () => {
+    // If the test is retried, one node may have the argument already.
     await apply(writeDeclaration());
     before.ids = await containerIds();
     const begun = performance.now();
@@ -37,14 +37,14 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     expect(replaced(before.ids, await containerIds())).toEqual([`${tried?.node}/${component}`]);
   });
 
-  test('status and why name the component, the node, and its own words', async () => {
+  test('`status` and `why` report the component, the node and the component’s error message', async () => {
     const [tried] = await withFlag(component);
     const words = /unknown flag: --no-such-flag/;
     const { blockers } = await lastReport();
     const blocker = blockers.find(({ node }) => node === tried?.node);
     expect(blocker?.because).toMatch(new RegExp(`${component} on ${tried?.node}`));
     expect(blocker?.because).toMatch(words);
-    // Between two deaths it runs for a moment.
+    // Poll, because the component runs for a moment between two crashes.
     await expect
       .poll(async () => (await cke('status', '--cluster', cluster)).stdout, { timeout: 60_000, interval: 1_000 })
       .toMatch(new RegExp(`${component} (restarting|exited)`));
@@ -53,7 +53,7 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     expect(code).not.toBe(0);
   });
 
-  test('it is retried with growing pauses, and goes to no other node meanwhile', async () => {
+  test('retries back off, and the argument is not rolled out to any other node meanwhile', async () => {
     const begun = Date.now();
     await sleep(20_000);
     const more = (await withTemporal((client) => operationsSince(client, cluster, begun))).length;

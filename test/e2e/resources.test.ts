@@ -55,14 +55,14 @@ const configMap = (name: string, data: Record<string, string>): KubernetesObject
   data,
 });
 
-/** Says yes to all that is asked. */
+/** Approves everything that is waiting for approval. */
 async function approveAll(): Promise<void> {
   const report = await reconcile();
   for (const { fingerprint } of report.pending ?? [])
     await run('cke-client', 'approve', fingerprint, '--cluster', cluster);
 }
 
-describe('objects of users', () => {
+describe('user-defined Kubernetes objects', () => {
   const objects = manyObjects();
   beforeAll(standingCluster);
   afterAll(async () => {
@@ -78,7 +78,7 @@ describe('objects of users', () => {
     );
   });
 
-  test('500 objects in one file are applied, though each comes before those that it needs', async () => {
+  test('500 objects in one file are applied, although each comes before the objects it depends on', async () => {
     expect(objects).toHaveLength(500);
     expect(new Set(objects.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(20);
     const began = Date.now();
@@ -104,7 +104,7 @@ describe('objects of users', () => {
     expect(told.stdout).not.toMatch(/^(data|stringData):/mu);
   });
 
-  test('a second look changes nothing', async () => {
+  test('a second reconciliation changes nothing', async () => {
     const before = await list('configmap');
     const began = Date.now();
     const report = await reconcile();
@@ -116,7 +116,7 @@ describe('objects of users', () => {
     expect(versions(after)).toEqual(versions(before));
   });
 
-  test('changes of our fields are undone, and fields of others stay', async () => {
+  test('manual changes to fields that CKE manages are reverted, and other fields are kept', async () => {
     const theirs = '{"data":{"key":"changed by hand","theirs":"stays"}}';
     await kubectl('patch', 'configmap', 'web-4', '-n', 'shop-a', '--type=merge', '-p', theirs);
     await kubectl('delete', 'configmap', 'web-6', '-n', 'shop-a');
@@ -127,7 +127,7 @@ describe('objects of users', () => {
     expect((await get('configmap', 'web-6', 'shop-a')).data).toMatchObject({ key: 'value 6' });
   });
 
-  test('one bad object is named with the API server’s message, and delays no other', async () => {
+  test('an invalid object is reported with the API server’s message, and does not delay other objects', async () => {
     const bad = { ...configMap('bad', {}), data: { key: { not: 'a text' } } };
     const report = await set([bad, configMap('good', { key: 'value' })]);
     expect(report.outcome).toBe('blocked');
@@ -142,7 +142,7 @@ describe('objects of users', () => {
     expect((await cke('resource', 'list', '--cluster', cluster)).code).toBe(0);
   });
 
-  test('a change is applied within a moment, also without --wait; an object that is to stay outlives its definition', async () => {
+  test('a change is applied promptly even without --wait; an object with pruning disabled outlives its definition', async () => {
     const kept = configMap('kept', { key: 'stays' });
     kept.metadata.annotations = { 'cke.cybozu.com/prune': 'disabled' };
     await run('cke-client', 'resource', 'set', write([kept]), '--cluster', cluster);
@@ -156,13 +156,13 @@ describe('objects of users', () => {
     await kubectl('delete', 'configmap', 'kept');
   });
 
-  test('a certificate for what is no Service is refused before anything is stored', async () => {
+  test('a certificate request for an invalid Service name is refused before anything is stored', async () => {
     const wish = { ...webhookSecret, metadata: { name: 'wish', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } } };
     const { code, stderr } = await cke('resource', 'set', write([wish]), '--cluster', cluster);
     expect([code, stderr]).toEqual([1, expect.stringContaining('want the name of a Service, got "a,b"')]);
   });
 
-  test('a webhook trusts the certificate that its Secret was given', async () => {
+  test('a webhook’s injected CA bundle verifies the certificate issued into its Secret', async () => {
     const report = await set([webhookSecret, webhookConfiguration]);
     expect(report).toMatchObject({ outcome: 'converged' });
     const { data = {} } = await get('secret', 'hook-tls');

@@ -11,8 +11,8 @@ export interface ClientCall {
 const idle = new Set<ChildProcess>();
 
 /**
- * Runs a cke-client command in a process that has run other commands before. Stories run many hundred commands, and loading the client's
- * libraries takes a second each time. Each command still parses its arguments, reads the settings and opens its own connections.
+ * Runs a cke-client command in a reused process. The e2e tests run hundreds of commands, and loading the client's libraries takes a
+ * second each time. Each command still parses its arguments, reads the settings and opens its own connections.
  */
 export async function inReusedClient(call: ClientCall): Promise<RunResult> {
   const [client = startClient()] = idle;

@@ -6,7 +6,7 @@ import { fromJson } from './json.ts';
 import { prepareKubectl } from './standing.ts';
 import { cke, cluster, kubectl, run } from './story.ts';
 
-/** Rotates from the command line, pods that hold the old CA included, and waits for the end. */
+/** Rotates a CA from the command line, including the restart of pods that hold the old CA, and waits until it is done. */
 export async function rotate(of: Rotatable): Promise<RotationProgress> {
   const options = ['--restart-pods', '--cluster', cluster, '--output', 'json'];
   const { code, stdout, stderr } = await cke('certificates', 'rotate-ca', of, ...options);
@@ -14,7 +14,7 @@ export async function rotate(of: Rotatable): Promise<RotationProgress> {
   return fromJson<RotationProgress>(stdout);
 }
 
-/** The issuers that Vault has of an authority, by name. */
+/** The names of an authority's issuers in Vault. */
 export async function issuersOf(of: Rotatable): Promise<(string | undefined)[]> {
   if (of === tokenSigner) return (await trustedNow(of)) ?? [];
   const path = `cke/${cluster}/ca-${of}`;
@@ -35,7 +35,7 @@ async function latestRevision(): Promise<string> {
   return run('etcdctl', 'get', `cke/${cluster}/declarations/`, ...range);
 }
 
-/** Pods were restarted, read the new CA, and what API servers publish for others has the old one no more. */
+/** Expects that pods were restarted to read the new CA, and that the CA bundles published in ConfigMaps no longer contain the old CA. */
 export async function podsKnowTheNewCaOnly(old: Identity): Promise<void> {
   await prepareKubectl();
   const { ca } = await newIdentity();

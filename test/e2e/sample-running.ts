@@ -3,11 +3,11 @@ import { containerOn } from './containers.ts';
 import { lab } from './story.ts';
 
 export interface RunningSampler {
-  /** Names of the nodes where it did not run, for each look at which it did not on more than one. */
+  /** Stops sampling. For each sample in which the component was down on more than one node, returns the names of those nodes. */
   stop(): Promise<string[][]>;
 }
 
-/** Looks at a component on several nodes again and again, by the nodes' own Docker. */
+/** Repeatedly checks with each node's Docker whether a component is running. */
 export function sampleRunning(component: string, names: readonly string[]): RunningSampler {
   const stopped = new AbortController();
   const several: string[][] = [];

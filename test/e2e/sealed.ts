@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cke, cluster, figure, lab, seconds, until } from './story.ts';
 
-/** Seals Vault for so long, and no shorter than until `status` says so; then `meanwhile` is looked at, and Vault is unsealed. */
+/** Seals Vault, and waits until `status` reports the seal and `sealedSeconds` have passed. Then runs `meanwhile` and unseals Vault. */
 export async function whileSealed(sealedSeconds: number, meanwhile: () => Promise<void>): Promise<void> {
   await lab.sealVault();
   const sealed = performance.now();

@@ -11,14 +11,14 @@ import { expectWhole } from './whole.ts';
 
 const sealedSeconds = 25;
 
-describe('the manager’s own servers go away in the middle of a bootstrap', () => {
-  // A second try begins with bare machines, too.
+describe('the manager’s Vault and Temporal become unavailable during a bootstrap', () => {
+  // A retry of the test must also start with bare machines.
   beforeEach(async () => {
     await freshLab();
     await lab.startWorkers();
   });
 
-  test('the cluster waits while Vault is sealed, and says so; the work goes on after that, and after a kill of Temporal', async () => {
+  test('the bootstrap waits while Vault is sealed, status reports why, and it resumes after unsealing and a Temporal crash', async () => {
     const file = writeDeclaration();
     const begun = performance.now();
     const applied = apply(file).catch(() => undefined);
@@ -27,7 +27,7 @@ describe('the manager’s own servers go away in the middle of a bootstrap', () 
       expect((await status()).status?.lastReport?.outcome).not.toBe('converged'),
     );
     const unsealed = performance.now();
-    // Only members that have certificates from Vault come so far.
+    // These activities run only after the etcd members have received their certificates from Vault.
     await underWay('concludeBootstrap', 'restartMember', 'enableEtcdAuthentication');
     figure('unsealed to a running etcd', seconds(performance.now() - unsealed));
     await lab.stopServer('temporal', 'kill');

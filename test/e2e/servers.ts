@@ -6,12 +6,12 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
 import { cluster, lab } from './story.ts';
 
-/** What is wanted now, as the management etcd has it. */
+/** The latest accepted declaration, read from the management etcd. */
 export function acceptedDeclaration(): Promise<Declaration> {
   return withPorts(({ store }) => latest(store));
 }
 
-/** Client certificates as the worker has them: for the cluster's etcd, and for its API servers. */
+/** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
 export function clientCredentials(): Promise<{ etcd: ClientCredentials; kubernetes: ClientCredentials }> {
   return withPorts(async ({ store, vault }) => {
     const declaration = await latest(store);

@@ -22,7 +22,7 @@ const [alice = '', server = '', other = ''] = requests;
 const key = join(lab.paths.directory, 'alice.key');
 const certificate = join(lab.paths.directory, 'alice.crt');
 
-/** Makes a request and approves it, as a person does. */
+/** Creates a CertificateSigningRequest and approves it, as a person would. */
 async function ask({ name, subject, signer, usages }: Asked): Promise<void> {
   const request = Buffer.from(makeCsr(subject, '-keyout', key)).toString('base64');
   const spec = { request, signerName: signer, usages, expirationSeconds: 3600 };
@@ -46,7 +46,7 @@ describe('kubectl certificate approve', () => {
   beforeEach(clean);
   afterAll(clean);
 
-  test('the certificate comes, and kubectl may do with it what its group may', async () => {
+  test('the certificate is issued, and gives kubectl the permissions of the certificate’s group', async () => {
     const signer = 'kubernetes.io/kube-apiserver-client';
     await ask({ name: alice, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
     const begun = performance.now();
@@ -68,7 +68,7 @@ describe('kubectl certificate approve', () => {
     rmSync(file);
   });
 
-  test('a request that breaks a rule of its signer fails, and says which; another signer’s is left alone', async () => {
+  test('a request that breaks its signer’s rule fails and names the rule; a request for another signer is ignored', async () => {
     const usages = ['server auth', 'digital signature'];
     await ask({ name: other, subject: '/CN=web', signer: 'example.com/own', usages });
     await ask({ name: server, subject: '/CN=web', signer: 'kubernetes.io/kubelet-serving', usages });

@@ -1,11 +1,11 @@
 import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
 import { apply, figure, seconds, untilConverged } from './story.ts';
 
-/** A machine that the lab gets for stories about five control planes. */
+/** An extra lab machine for tests with five control planes. */
 export const otherSpare = 'spare-2';
 
 interface Wish {
-  /** `rolling`: the declaration accepts that no majority of the control planes stays (`update_strategy.rolling_replace`). */
+  /** `rolling` sets `update_strategy.rolling_replace`, which allows a change that keeps no majority of the current control planes. */
   readonly replaced?: 'rolling';
 }
 
@@ -22,7 +22,10 @@ export function withControlPlanes(names: readonly string[], { replaced }: Wish =
   }, workers);
 }
 
-/** On a busy machine the first operation may have given something up: what it was is made up for without a hand. */
+/**
+ * Applies a declaration and waits until the cluster converges. On a busy machine the first operation may give up on a step. A later
+ * operation completes the work automatically.
+ */
 export async function applyAndFinish(what: string, file: string): Promise<void> {
   const begun = performance.now();
   const report = await apply(file);

@@ -8,8 +8,8 @@ import { fromJson } from './json.ts';
 import { apply, cluster, kubectl, lab, run, until, untilConverged } from './story.ts';
 
 /**
- * A lab with bare nodes, its servers fresh, Vault and credentials prepared; no worker runs yet. Its nodes run all Debian releases in turn, so that every
- * story meets the oldest and the newest Docker, containerd and OpenSSH.
+ * Recreates the lab with bare nodes and fresh servers, and prepares Vault and the credentials. No worker runs yet. The nodes are spread
+ * over all Debian releases, so that every test covers the oldest and the newest Docker, containerd and OpenSSH.
  */
 export async function freshLab(options: Pick<UpOptions, 'images' | 'systems'> = {}): Promise<void> {
   await lab.down();
@@ -18,13 +18,13 @@ export async function freshLab(options: Pick<UpOptions, 'images' | 'systems'> = 
   await run('cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
 }
 
-/** The cluster as examples/demo.yaml has it, everything on and converged, whatever the story before left. */
+/** Brings the cluster to the state in examples/demo.yaml, all powered on and converged, whatever the previous test left behind. */
 export async function standingCluster(): Promise<void> {
   if (existsSync(lab.paths.directory)) await lab.up();
   else await freshLab();
   await lab.startWorkers();
   const report = await apply(writeDeclaration());
-  // On a busy machine the first operation may have given something up: whatever it was is made up for without a hand.
+  // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
   if (report.outcome !== 'converged')
     await untilConverged(300).catch((error: unknown) => {
       throw new Error(`the cluster does not stand: ${JSON.stringify(report, null, 2)}`, { cause: error });
@@ -32,14 +32,14 @@ export async function standingCluster(): Promise<void> {
   await prepareKubectl();
 }
 
-/** Makes the spare machine a bare one again. Its new host key is another one than the cluster knows. */
+/** Recreates the spare machine as a bare one. Deletes its stored SSH host key, because the new machine has a different key. */
 export async function freshSpare(): Promise<void> {
   await lab.removeNode(spare);
   await lab.addNode(spare);
   await run('etcdctl', 'del', '--prefix', `cke/${cluster}/host-keys/${lab.node(spare).address}`);
 }
 
-/** A kubeconfig for kubectl, and the lab's routes to the pods once all Nodes are Ready. */
+/** Writes a kubeconfig for kubectl, waits until all Nodes are Ready, and adds the lab's routes to the pods. */
 export async function prepareKubectl(): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, await run('cke-client', 'kubeconfig', '--cluster', cluster), 0o600);
   await kubectl('wait', 'nodes', '--all', '--for=condition=Ready', '--timeout=120s');
@@ -59,7 +59,7 @@ export async function kubernetesNodes(): Promise<NodeList['items']> {
   return fromJson<NodeList>(await kubectl('get', 'nodes', '--output', 'json')).items;
 }
 
-/** Waits until the node is Ready, or is known not to be. */
+/** Waits until the Node's Ready condition is as `wanted`. */
 export async function untilReady(name: string, wanted: 'True' | 'not True'): Promise<void> {
   await until(
     `Node ${name} with Ready ${wanted}`,
@@ -72,7 +72,7 @@ export async function untilReady(name: string, wanted: 'True' | 'not True'): Pro
   );
 }
 
-/** Waits until no container of anybody is left on a machine. */
+/** Waits until a machine has no containers at all. */
 export async function untilClean(name: string, seconds = 480): Promise<void> {
   const probe = async () => (await allContainers([lab.node(name)])).length === 0 || undefined;
   await until(`a clean ${name}`, probe, { seconds, everyMilliseconds: 1000 });

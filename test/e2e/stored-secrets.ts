@@ -25,7 +25,7 @@ interface Asked {
   body?: object;
 }
 
-/** One request to the API server of one control plane, without rivers in between; status 0 when it does not answer. */
+/** Sends a request directly to one control plane's API server, bypassing rivers. The status is 0 if there is no response. */
 function ask({ node, method, path: at, body }: Asked): Promise<{ status: number; text: string }> {
   const { clusters, users } = parse(readFileSync(lab.paths.kubeconfig, 'utf8')) as Kubeconfig;
   const pem = (text = '') => Buffer.from(text, 'base64');
@@ -55,7 +55,7 @@ function ask({ node, method, path: at, body }: Asked): Promise<{ status: number;
 const nameOf = (index: number): string => `secret-${index}`;
 const dataOf = (value: string) => ({ value: Buffer.from(value).toString('base64') });
 
-/** Creates so many Secrets, each with a value of its own; those that are there are kept. */
+/** Creates `count` Secrets, each with a different value. Existing Secrets are kept. */
 export async function createSecrets(count: number): Promise<void> {
   await ask({
     node: 'cp-1',
@@ -75,13 +75,13 @@ export async function createSecrets(count: number): Promise<void> {
 
 export interface Account {
   samples: Record<string, number>;
-  /** What an API server said that could not read a Secret. */
+  /** The error messages of API servers that could not read a Secret. */
   unreadable: string[];
   /** The last value of each Secret that an API server has accepted. */
   written: Map<number, string>;
 }
 
-/** Reads Secrets through each API server, straight from etcd, and writes others, until the signal. */
+/** Keeps reading random Secrets from etcd through each API server, and writing random Secrets, until `signal` aborts. */
 export async function readAndWrite(count: number, signal: AbortSignal): Promise<Account> {
   const account: Account = { samples: {}, unreadable: [], written: new Map() };
   const some = () => Math.floor(Math.random() * count);
@@ -100,7 +100,7 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
       const body = { data: dataOf(value) };
       const { status } = await ask({ node, method: 'PATCH', path: `${path}/${nameOf(index)}`, body });
       if (status === 200) account.written.set(index, value);
-      // No answer: it may have been written or not.
+      // Without a response, it is unknown whether the value was written.
       if (status === 0) account.written.delete(index);
       await sleep(100);
     }
@@ -109,7 +109,7 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
   return account;
 }
 
-/** Secrets that do not hold what was last written to them, read through one API server. */
+/** Reads the Secrets through one API server, and returns those that lack the value last written to them. */
 export async function wrongValues(node: string, written: Account['written']): Promise<string[]> {
   const wrong: string[] = [];
   for (const [index, value] of written) {
@@ -125,10 +125,10 @@ function prefixOf(value: Uint8Array): string {
   return /^k8s:enc:\w+:v\d:[^:]+:/.exec(start)?.[0] ?? 'in clear';
 }
 
-/** How many Secrets lie in etcd by what their values begin with: provider and name of the key. */
+/** Counts the Secrets in etcd by the prefix of their stored value, which names the encryption provider and key. */
 export const storedPrefixes = (): Promise<Record<string, number>> => storedMarks(prefixOf);
 
-/** How many Secrets lie in etcd, by what is to be known of their values. */
+/** Counts the Secrets in etcd, grouped by what `mark` returns for their stored value. */
 export async function storedMarks(mark: (value: Uint8Array) => string): Promise<Record<string, number>> {
   const ports = openPorts(loadSettings(lab.paths.settings));
   try {

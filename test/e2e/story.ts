@@ -9,7 +9,7 @@ import type { ClusterSituation } from '../../client/commands/status.ts';
 import { fromJson } from './json.ts';
 import { inReusedClient } from './reused-client.ts';
 
-/** The lab of all stories, and the cluster that stands in it. */
+/** The names of the lab and the cluster that all stories (e2e tests) share. */
 export const labName = process.env['CKE_E2E_LAB'] ?? 'e2e';
 export const cluster = 'story';
 
@@ -20,7 +20,7 @@ export function cke(...args: string[]): Promise<RunResult> {
   return lab.run('cke-client', args);
 }
 
-/** Runs a command for the stories' cluster with `--output json`, and parses the output. Throws if the output is not JSON. */
+/** Runs a command for the test cluster with `--output json`, and parses the output. Throws if the output is not JSON. */
 async function ask<T>(...args: string[]): Promise<T> {
   const said = await inReusedClient({
     args: [...args, '--cluster', cluster, '--output', 'json'],
@@ -38,27 +38,30 @@ export const reconcile = (): Promise<OperationReport> => ask('reconcile', '--wai
 export const planOf = (...file: string[]): Promise<Plan> => ask('plan', ...file);
 export const why = (node: string): Promise<unknown> => ask('why', node);
 
-/** How the last operation ended. Asks again while the cluster's workflow does not answer in time, as on a busy machine. */
+/** The report of the last operation. Retries if the cluster's workflow does not respond in time, as can happen on a busy machine. */
 export const lastReport = (): Promise<OperationReport> =>
   until('the last report', async () => (await status()).status?.lastReport, { seconds: 60, everyMilliseconds: 1000 });
 
-/** What was done, the latest last. */
+/** The history of operations, oldest first. */
 export const history = (limit = 100): Promise<HistoryEntry[]> => ask('history', '--limit', String(limit));
 
-/** What any operation has done since then (milliseconds since 1970): the one that was asked for, or one that an event woke before it. */
+/**
+ * The steps done by all operations since `begun` (ms since 1970). An event may have triggered an operation before the one that the test
+ * requested.
+ */
 export async function doneSince(begun: number): Promise<string[]> {
   return (await history()).filter(({ at }) => Date.parse(at) >= begun).flatMap(({ report }) => report.done);
 }
 
-/** Accepts a declaration and carries it out, nodes that go included; the report of the operation, however it ended. */
+/** Applies a declaration and confirms any removal of nodes. Returns the operation's report, whatever the outcome. */
 export const apply = (file: string): Promise<OperationReport> => ask('apply', file, '--yes');
 
-/** Puts a machine of the lab in the place of a node; the report of the operation, however it ended. */
+/** Replaces a node with a lab machine. Returns the operation's report, whatever the outcome. */
 export function replaceNode(old: string, replacement: string): Promise<OperationReport> {
   return ask('replace', old, '--with', lab.node(replacement).address, '--hostname', replacement);
 }
 
-/** The output of a program that has to succeed, with the lab's environment. */
+/** Runs a program with the lab's environment and returns its stdout. Throws if the program fails. */
 export async function run(command: string, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await lab.run(command, args);
   if (code === 0) return stdout;
@@ -72,7 +75,7 @@ interface Patience {
   readonly everyMilliseconds?: number;
 }
 
-/** Waits until `probe` gives a value; says what it waited for, and the last failure, when it does not. */
+/** Waits until `probe` returns a value. On timeout, throws an error that includes `what` and the probe's last failure. */
 export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined> | T | undefined,
@@ -91,14 +94,14 @@ export async function until<T>(
   }
 }
 
-/** The nodes of etcd's members, with their roles where they are no voters; none while etcd can't be observed. */
+/** The node names of the etcd members, with the role appended for non-voters. Empty while etcd can't be observed. */
 export async function memberNames(): Promise<string[]> {
   const etcd = (await status()).view?.etcd;
   if (etcd?.state !== 'observed') return [];
   return etcd.members.map(({ node, id, role }) => `${node ?? id}${role === 'voter' ? '' : ` (${role})`}`).sort();
 }
 
-/** Waits until the last operation found the cluster as declared, asked for by nobody. */
+/** Waits until the last operation's outcome is `converged`. Does not request an operation. */
 export async function untilConverged(seconds: number): Promise<void> {
   await until('a converged cluster', converged, { seconds, everyMilliseconds: 1000 });
 }
@@ -113,7 +116,7 @@ export async function nothingLeft(): Promise<true | undefined> {
   return (outcome === 'converged' && done.length === 0) || undefined;
 }
 
-/** Prints what was measured: figures are for people, a noisy machine must not fail a test by them. */
+/** Prints a measurement for people to read. It is not asserted, so that a noisy machine can't fail the test. */
 export function figure(what: string, value: string | number): void {
   process.stdout.write(`    figure  ${what}: ${value}\n`);
 }

@@ -8,16 +8,19 @@ import type { Identity } from './api-client.ts';
 import { declaredNames } from './declaration.ts';
 import { lab } from './story.ts';
 
-/** A component on a node, what it shows and trusts as it lies there now, and the doors of the components that it talks to. */
+/** A component acting as a TLS client: its node, the files with its certificate and trusted CAs, and the endpoints it connects to. */
 interface Talker {
   readonly who: string;
   readonly node: string;
-  /** A kubeconfig, or a CA beside a pair without its extension. */
+  /** Either a kubeconfig, or a CA file and the path of a certificate and key without the .crt or .key extension. */
   readonly files: { kubeconfig: string } | { ca: string; pair: string };
   readonly doors: readonly Door[];
 }
 
-/** `shake`: a handshake in which the server judges the client's certificate; a path: a request whose sender must be known. */
+/**
+ * An endpoint and how to test it. With `shake`, a TLS handshake is enough, because the server verifies the client certificate there.
+ * With a path, an HTTP request is sent, and the server must authenticate the sender.
+ */
 interface Door {
   readonly node: string;
   readonly port: number;
@@ -31,7 +34,7 @@ const [kubeletPort, apiPath] = [10_250, '/api/v1/namespaces/default'];
 const doorsOf = (names: readonly string[], port: number, how: Door['how']): Door[] =>
   names.map((node) => ({ node, port, how }));
 
-/** Who talks to whom by certificates of an authority. */
+/** The components whose connections rely on certificates from this authority. */
 export function talkersOf(of: Rotatable): Talker[] {
   const api = doorsOf(masters, ports.apiServer, { path: apiPath });
   const client = (who: string, nodes: readonly string[]): Talker[] =>
@@ -77,12 +80,12 @@ export function talkersOf(of: Rotatable): Talker[] {
   }
 }
 
-/** What the front proxy says of whom it speaks for. */
+/** The headers in which the front proxy names the user it acts for. */
 export const onBehalf = { 'X-Remote-User': 'story', 'X-Remote-Group': 'system:masters' };
 
 const others = (node: string): string[] => masters.filter((name) => name !== node);
 
-/** What a talker has on its node at this moment, read in one go. */
+/** Reads a talker's current CA, certificate and key from its node in one command. */
 export async function identityOf({ node, files }: Pick<Talker, 'node' | 'files'>): Promise<Identity> {
   const paths = 'kubeconfig' in files ? [files.kubeconfig] : [files.ca, `${files.pair}.crt`, `${files.pair}.key`];
   const script = 'for file; do cat "$file"; echo "@@"; done';
@@ -97,9 +100,12 @@ function insideOf(kubeconfig: string): string[] {
   );
 }
 
-/** `yes`; `away`: nobody is there at the moment; else what one of the two does not believe. */
+/**
+ * Connects to an endpoint. Returns `yes` on success, `away` if the server is unreachable, and otherwise the error with which one side
+ * rejected the other.
+ */
 export async function knock({ node, port, how }: Door, identity: Identity): Promise<string> {
-  // Below TLS 1.3 a handshake ends when the server has judged the client's certificate, too.
+  // Use TLS 1.2: unlike in TLS 1.3, the handshake completes only after the server has verified the client certificate.
   const target = { host: lab.node(node).address, port, ...identity, maxVersion: 'TLSv1.2', timeout: 3_000 } as const;
   const answer = await (how === 'shake' ? shake(target) : send({ ...target, ...how }));
   return /ECONNREFUSED|ECONNRESET|EPIPE|ETIMEDOUT|socket hang up|no answer/u.test(answer) ? 'away' : answer;
@@ -132,7 +138,7 @@ function send(target: RequestOptions): Promise<string> {
   });
 }
 
-/** What a known sender may not do is another matter. */
+/** Whether the sender was authenticated. It does not matter here whether the request was also authorized. */
 const isKnown = (status: number, text: string): boolean => status !== 401 && !text.includes('system:anonymous');
 
 export interface TalkSampler {
@@ -144,14 +150,14 @@ interface Talks {
   samples: number;
   talks: number;
   away: number;
-  /** Who did not believe whom, in sentences. */
+  /** One message for each rejected connection, naming the two sides and the error. */
   readonly disbelief: Set<string>;
 }
 
-/** What was said of one talk: see `knock`. */
+/** Records the result of one connection attempt. See `knock` for the values of `said`. */
 export type Note = (what: string, said: string) => void;
 
-/** Looks again and again, once a second at most, until it is stopped. */
+/** Calls `look` repeatedly, at most once per second, until the sampler is stopped. */
 export function sampling(look: (note: Note) => Promise<unknown>): TalkSampler {
   const seen: Talks = { samples: 0, talks: 0, away: 0, disbelief: new Set() };
   const note: Note = (what, said) => {
@@ -166,7 +172,7 @@ export function sampling(look: (note: Note) => Promise<unknown>): TalkSampler {
   return { seen, stop: () => stop().then(() => seen) };
 }
 
-/** Has every component talk to all of its peers by certificates of an authority. */
+/** Repeatedly connects to each component's peers with that component's credentials, for connections that rely on this authority. */
 export function sampleTalks(of: Rotatable): TalkSampler {
   const talkers = talkersOf(of);
   return sampling((note) => Promise.all(talkers.map((talker) => talk(talker, note))));
@@ -177,7 +183,7 @@ async function talk(talker: Talker, note: Note): Promise<void> {
   await Promise.all(
     talker.doors.map(async (door) => {
       const first = await knock(door, identity);
-      // Between CA, certificate and key of one reading the set may have been switched.
+      // Retry a rejection once: the files may have been replaced between reading the CA, the certificate and the key.
       const said = first === 'yes' || first === 'away' ? first : await knock(door, await identityOf(talker));
       note(`${talker.who} of ${talker.node} to ${door.node}:${door.port}`, said);
     }),

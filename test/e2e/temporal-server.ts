@@ -6,7 +6,7 @@ import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { operationsSince } from '../bench/operation-history.ts';
 import { cluster, lab, until } from './story.ts';
 
-/** Talks to the lab's Temporal for as long as `use` takes. */
+/** Connects to the lab's Temporal, runs `use`, and closes the connection. */
 export async function withTemporal<T>(use: (client: Client) => Promise<T>): Promise<T> {
   const settings = loadSettings(lab.paths.settings);
   const client = await connectTemporal(settings, openVault(settings));
@@ -20,7 +20,7 @@ export async function withTemporal<T>(use: (client: Client) => Promise<T>): Prom
 /** PENDING_ACTIVITY_STATE_STARTED */
 const started = 2;
 
-/** Types of the activities that a worker is carrying out for a workflow, the running operation by default; none when it does not run. */
+/** The types of the activities in progress for a workflow, by default the current operation. Empty if the workflow is not running. */
 export async function activitiesUnderWay(client: Client, workflowId = operationWorkflowId(cluster)): Promise<string[]> {
   try {
     const { raw } = await client.workflow.getHandle(workflowId).describe();
@@ -47,7 +47,7 @@ export function activitiesSince(since: number): Promise<string[]> {
   });
 }
 
-/** Whether a Temporal Schedule of this id stands. */
+/** Whether a Temporal Schedule with this id exists. */
 export function hasSchedule(id: string): Promise<boolean> {
   return withTemporal(async (client) => {
     try {

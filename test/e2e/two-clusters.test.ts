@@ -10,7 +10,7 @@ import { cke, cluster, lab, reconcile, run } from './story.ts';
 
 const other = 'neighbour';
 
-describe('two clusters under one worker', () => {
+describe('two clusters managed by one worker', () => {
   beforeAll(async () => {
     await standingCluster();
     await run('cke-client', 'init', other, '--ssh-key', lab.paths.sshKey);
@@ -21,7 +21,7 @@ describe('two clusters under one worker', () => {
     await run('etcdctl', 'del', '--prefix', `cke/${other}/host-keys/`);
   });
 
-  test('the second is built beside the first, and both are as declared', async () => {
+  test('a second cluster is built alongside the first, and both converge', async () => {
     const file = writeDeclaration((document) => {
       document.set('name', other);
       document.set('nodes', document.createNode([{ ...nodeEntry(spare), control_plane: true }]));
@@ -58,7 +58,7 @@ describe('two clusters under one worker', () => {
   });
 });
 
-/** As the worker does it: role-id and secret-id from the files that `init` wrote. */
+/** Logs in to Vault as the worker does, with the role-id and secret-id from the files that `init` wrote. */
 async function login(name: string): Promise<string> {
   const of = (file: string) => readFileSync(join(lab.paths.credentials, name, file), 'utf8').trim();
   const args = ['-field=token', 'auth/approle/login', `role_id=${of('role-id')}`, `secret_id=${of('secret-id')}`];

@@ -6,7 +6,7 @@ import { standingCluster } from './standing.ts';
 import { apply, figure, lab, reconcile, seconds, until } from './story.ts';
 import { underWay } from './temporal-server.ts';
 
-describe('two workers at once, one of which is killed in the middle', () => {
+describe('two workers run at once, and one is killed during an operation', () => {
   beforeAll(standingCluster);
   afterAll(async () => {
     await lab.endWorkers();
@@ -19,7 +19,7 @@ describe('two workers at once, one of which is killed in the middle', () => {
       ...declaredNames.map((node) => `${node}/kubelet`),
     ].sort();
     const [first = 0] = await lab.startWorkers({ count: 2 });
-    // After a first try the declaration may have the changes already.
+    // If the test is retried, the declaration may have the changes already.
     await apply(writeDeclaration());
     const before = await containerIds();
     const creations = await recordCreations();
@@ -40,12 +40,12 @@ describe('two workers at once, one of which is killed in the middle', () => {
     expect(report.done.toSorted(), 'a step stands twice in the report').toEqual([...new Set(report.done)].sort());
   });
 
-  test('the one that is left goes on alone', async () => {
+  test('the remaining worker continues alone', async () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
   test.each(['stop', 'kill'] as const)(
-    'what dies while no worker runs is repaired as soon as one does (%s)',
+    'a component that dies while no worker is running is repaired as soon as a worker starts (%s)',
     async (how) => {
       await lab.endWorkers(how);
       const place = lab.node('worker-1');

@@ -8,17 +8,18 @@ import { containerOn } from './containers.ts';
 import { clientCredentials } from './servers.ts';
 import { figure, lab, seconds } from './story.ts';
 
-/** What the story itself does to machines while the workload runs: they don't count as taken out by the program. */
+/** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on CKE. */
 export interface Load {
-  /** From now on the node is out by the story's doing. */
+  /** From now on, ignore this node's downtime, because the test causes it. */
   excuse(node: string): void;
-  /** It is back: from now on it counts again. */
+  /** The node is back, so its downtime counts again. */
   readmit(node: string): void;
 }
 
 /**
- * Runs a story while clients change registers, logs and ConfigMaps all the time and etcd is looked at once a second. Afterwards
- * nothing that was acknowledged is lost, nothing was made up, no read went back, and never was more than one member out by our doing.
+ * Runs `story` while clients keep writing to registers, logs and ConfigMaps, and etcd is sampled once per second. Then checks that no
+ * acknowledged write was lost, no value appeared that was never written, no read went back in time, and CKE never had more than one etcd
+ * member down at once.
  */
 export async function underLoad<T>(what: string, story: (load: Load) => Promise<T>): Promise<T> {
   const credentials = await clientCredentials();
@@ -42,7 +43,7 @@ export async function underLoad<T>(what: string, story: (load: Load) => Promise<
     failure = error;
     return undefined;
   });
-  // Also of a story that failed: what was lost on the way says why.
+  // Run the checks even if `story` failed, because lost data may explain the failure.
   const samples = await sampler.stop();
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);
@@ -55,7 +56,7 @@ export async function underLoad<T>(what: string, story: (load: Load) => Promise<
   return result as T;
 }
 
-/** By the engine's own words; a node that is off runs nothing. */
+/** When the node's etcd container started, according to Docker. Undefined if the container is not running or the node is off. */
 async function etcdRunsSince(node: LabNode): Promise<string | undefined> {
   try {
     if (node.pid() === undefined) return undefined;

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 const header = 12;
 const typeAndClass = 4;
 
-/** A resolver that answers every question for an IPv4 address with `answer`, and that there is nothing else. */
+/** Starts a DNS server that answers every A query with `answer`, and every other query with no records. */
 export async function startUpstream(address: string, answer: string): Promise<() => Promise<void>> {
   const socket = createSocket('udp4');
   socket.on('message', (question, { port, address: from }) => socket.send(reply(question, answer), port, from));
@@ -16,7 +16,7 @@ export async function startUpstream(address: string, answer: string): Promise<()
   };
 }
 
-/** The question again, with one answer to it, or none (RFC 1035 §4.1). */
+/** Builds the response: a copy of the question, followed by one answer record or none (RFC 1035 §4.1). */
 function reply(message: Buffer, answer: string): Buffer {
   const end = message.indexOf(0, header) + 1 + typeAndClass;
   const isAddress = message.readUInt16BE(end - typeAndClass) === 1;

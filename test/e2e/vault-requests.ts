@@ -4,7 +4,7 @@ import { cluster, lab, run } from './story.ts';
 import { fromJson } from './json.ts';
 
 export interface VaultRequests {
-  /** That were about the cluster, logins included. */
+  /** The number of requests for this cluster, including logins. */
   readonly requests: number;
   readonly issued: number;
 }
@@ -14,7 +14,7 @@ interface AuditEntry {
   request: { path: string };
 }
 
-/** Counts at Vault's own audit log what comes in while `work` goes on. */
+/** Uses Vault's audit log to count the requests that arrive while `work` runs. */
 export async function countVaultRequests(work: () => Promise<void>): Promise<VaultRequests> {
   const file = join(lab.paths.server('vault'), 'audit.log');
   await run('vault', 'audit', 'enable', 'file', `file_path=${file}`);

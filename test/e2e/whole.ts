@@ -11,11 +11,14 @@ import { figure, lab, status } from './story.ts';
 
 interface Interrupted {
   readonly declaration: string;
-  /** File sets that were being made when a worker died or Vault went away: the certificates of each may have been for nothing. */
+  /**
+   * How many file sets were being installed when a worker died or Vault became unavailable. The certificates issued for those sets may
+   * be unused.
+   */
   readonly setsLost: number;
 }
 
-/** Nothing is doubled and nothing is half: containers, members, certificates with their keys. */
+/** Expects that no container, etcd member, or certificate and key pair is duplicated or incomplete. */
 export async function expectWhole({ declaration: text, setsLost }: Interrupted): Promise<void> {
   const parsing = parseDeclaration(text);
   if (parsing.outcome !== 'accepted') throw new Error('the declaration is not accepted');
@@ -26,7 +29,7 @@ export async function expectWhole({ declaration: text, setsLost }: Interrupted):
   await expectPairs(containers, setsLost);
 }
 
-/** On every node of the lab that is on there is what is declared and nothing else, and etcd has a member for each control plane. */
+/** Expects that every powered-on lab node has exactly the declared containers, and that etcd has a member for each control plane. */
 export async function expectStanding(): Promise<void> {
   const declaration = await acceptedDeclaration();
   await expectMembers(controlPlaneNames(declaration));
@@ -41,14 +44,14 @@ function wantedContainers(declaration: Declaration): string[] {
   return declaration.nodes.flatMap((node) => wanted(node).map((name) => `${node.name}/${name}`)).sort();
 }
 
-/** The members of etcd are those of these nodes, all voters in sync. */
+/** Expects that exactly these nodes are etcd members, and that all are voters and in sync. */
 export async function expectMembers(names: readonly string[]): Promise<void> {
   const members = async () => {
     const etcd = (await status()).view?.etcd;
     if (etcd?.state !== 'observed') return 'etcd cannot be observed';
     return etcd.members.map(({ node, role, sync }) => `${node}: ${role}, ${sync}`).sort();
   };
-  // On a busy machine a member may not answer a look in time.
+  // On a busy machine a member may not respond to an observation in time.
   const patiently = { timeout: 60_000, interval: 1_000, message: 'etcd members' };
   await expect.poll(members, patiently).toEqual(names.map((name) => `${name}: voter, synced`).sort());
 }

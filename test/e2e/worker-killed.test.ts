@@ -14,12 +14,12 @@ const moments = 5;
 
 interface Kill {
   readonly activity: string;
-  /** File sets that were being made at that moment. */
+  /** How many file sets were being installed when the worker was killed. */
   readonly sets: number;
 }
 
 describe('the worker is killed with SIGKILL at five different moments of a bootstrap', () => {
-  // A second try begins with bare machines, too.
+  // A retry of the test must also start with bare machines.
   beforeEach(async () => {
     await freshLab();
     await lab.startWorkers();
@@ -34,7 +34,7 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     figure('bootstrap with five kills of the worker', seconds(performance.now() - begun));
     figure('killed in the middle of', kills.map(({ activity, sets }) => `${activity} (${sets})`).join(', '));
     expect(kills).toHaveLength(moments);
-    // On a busy machine the first operation may have given something up: whatever it was is made up for without a hand.
+    // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
     expect(onlyOnce(await creations.end()), 'containers that were made more than once').toEqual([]);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
@@ -44,7 +44,10 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
   }, 1_200_000);
 });
 
-/** Kills the worker as soon as it is in the middle of something that no kill has hit yet, and starts the next. Returns when all is applied. */
+/**
+ * Kills the worker whenever it runs a type of activity that no earlier kill has interrupted, and starts a new worker. Returns when the
+ * apply has finished.
+ */
 async function killAtEachMoment(client: Client, applied: Promise<OperationReport>): Promise<Kill[]> {
   const kills: Kill[] = [];
   const over = new AbortController();
@@ -57,7 +60,7 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
     }
     const [pid = 0] = await lab.startWorkers();
     process.kill(pid, 'SIGKILL');
-    // Temporal has not noticed yet: what it calls started is what the worker died in.
+    // Temporal has not noticed the kill yet, so the activities it lists as started are the ones that were interrupted.
     const dyingIn = await activitiesUnderWay(client);
     kills.push({ activity: fresh, sets: dyingIn.filter((name) => name === 'installFiles').length });
     await lab.endWorkers('kill');
@@ -67,7 +70,7 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
   return kills;
 }
 
-/** Places whose container was created again. An etcd member has two: the first start, and the settled one. */
+/** Lists the containers that were created too often. An etcd container is created twice: for the first start, then with its final spec. */
 function onlyOnce(counts: Record<string, number>): string[] {
   return Object.entries(counts).flatMap(([place, count]) =>
     count > (place.endsWith('/etcd') ? 2 : 1) ? [`${place}: ${count}`] : [],
