@@ -8,7 +8,7 @@ const before = {
   approvals: 'approvals: {required_for: [outage]}',
 };
 
-/** Whether a change of these fields is one that a question is about. */
+/** Whether changing these fields changes a part of the declaration that the approval request covers. */
 function isAbout(question: { kind: string; target?: string; from?: string }, fields: Record<string, string>): boolean {
   const [is, was] = [accepted(document({ ...before, ...fields })), accepted(document(before))];
   const subject = { target: '10.0.0.1', from: '', to: '', revision: 2, ...question };
@@ -35,7 +35,7 @@ test.each([
     options('kubelet', 'extra_args: ["--v=3"]'),
   ],
   [{ kind: 'restart-etcd-member' }, options('etcd', 'extra_args: ["--log-level=warn"]'), fleet(1, 1)],
-])('a question about %o is led to by that part alone', (question, own, other) => {
+])('an approval request for %o covers only the related part of the declaration', (question, own, other) => {
   expect(isAbout(question, own)).toBe(true);
   expect(isAbout(question, other)).toBe(false);
 });

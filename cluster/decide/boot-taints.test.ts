@@ -7,13 +7,23 @@ const options = '  kubelet: {boot_taints: [{key: booting, effect: NoExecute}]}';
 
 test.each([
   [
-    'a kubelet that has stopped is started behind the boot taints',
+    'boot taints are applied before a stopped kubelet is started',
     options,
     stopped('kubelet', 'worker-1'),
     'boot taints',
   ],
-  ['one that runs and is replaced is not', options, looks('kubelet', ['worker-1'], { spec: '{}' }), undefined],
-  ['nor one without boot taints', '', stopped('kubelet', 'worker-1'), undefined],
+  [
+    'boot taints are not applied when a running kubelet is replaced',
+    options,
+    looks('kubelet', ['worker-1'], { spec: '{}' }),
+    undefined,
+  ],
+  [
+    'no taints are applied to start a stopped kubelet if no boot taints are declared',
+    '',
+    stopped('kubelet', 'worker-1'),
+    undefined,
+  ],
 ])('%s', (_question, declared, change, first) => {
   const { steps } = decide(change(converged(declare(declared === '' ? {} : { options: declared }))));
   const targets = steps.flatMap((step) => ('component' in step && step.component === 'kubelet' ? step.targets : []));

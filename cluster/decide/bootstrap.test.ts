@@ -19,7 +19,7 @@ describe('a new cluster', () => {
     ]);
   });
 
-  test('a control plane and a worker are off: the others get their proxies, etcd is not started without all control planes', () => {
+  test('a control plane and a worker are off: the other nodes get their proxies, and etcd waits for all control planes', () => {
     const plan = planOf(unreachable('cp-1', 'worker-1')(prepared()));
     expect(plan.brief).toEqual(['run rivers on cp-2 cp-3 worker-2 worker-3', 'run etcd-rivers on cp-2 cp-3']);
     expect(plan.blockers.map(({ gate, node }) => [gate, node])).toEqual([
@@ -46,7 +46,7 @@ describe('a new cluster', () => {
     expect(plan.waits.map(({ on }) => on)).toContain('etcd on cp-3');
   });
 
-  test('the first start was interrupted: it goes on', () => {
+  test('an interrupted etcd bootstrap is resumed', () => {
     const facts = prepared();
     const memberships = Object.fromEntries(
       ['cp-1', 'cp-2', 'cp-3'].map((name) => [name, { directory: 'm-1', state: 'first-start' as const }]),
@@ -59,7 +59,7 @@ describe('a new cluster', () => {
     });
   });
 
-  test('a person has ordered a restore: it is an outage, and is done with the snapshot of the record', () => {
+  test('a restore ordered by an operator counts as an outage and uses the recorded snapshot', () => {
     const facts = prepared();
     const memberships = Object.fromEntries(
       ['cp-1', 'cp-2', 'cp-3'].map((name) => [name, { directory: 'm-2', state: 'first-start' as const }]),
@@ -74,7 +74,7 @@ describe('a new cluster', () => {
     });
   });
 
-  test('the first start failed: this operation does not try again, and says why', () => {
+  test('a failed etcd bootstrap is not retried in the same operation, and the reason is reported', () => {
     const facts = prepared();
     facts.setAside.push({
       step: 'bootstrap-etcd',
@@ -92,8 +92,8 @@ describe('a new cluster', () => {
   });
 });
 
-describe('etcd that exists already', () => {
-  test('the records are lost and etcd runs: no second cluster is founded over its data (W-04)', () => {
+describe('an existing etcd cluster', () => {
+  test('the records are lost and etcd runs: no second cluster is bootstrapped over its data (W-04)', () => {
     const facts = converged();
     facts.observation.records.etcd = { state: 'never' };
     const plan = planOf(facts);
@@ -101,15 +101,18 @@ describe('etcd that exists already', () => {
     expect(plan.blockers).toMatchObject([{ gate: 'W-04', code: 'QuorumAtRisk' }]);
   });
 
-  test.each(['intact'] as const)('the records are lost and a data directory is %s: no first start', (state) => {
-    const facts = prepared();
-    seen(facts, 'cp-2').etcdDirectory = state;
-    const plan = planOf(facts);
-    expect(plan.brief.join()).not.toContain('bootstrap-etcd');
-    expect(plan.blockers.map(({ gate }) => gate)).toContain('W-04');
-  });
+  test.each(['intact'] as const)(
+    'the records are lost and a data directory is %s: etcd is not bootstrapped',
+    (state) => {
+      const facts = prepared();
+      seen(facts, 'cp-2').etcdDirectory = state;
+      const plan = planOf(facts);
+      expect(plan.brief.join()).not.toContain('bootstrap-etcd');
+      expect(plan.blockers.map(({ gate }) => gate)).toContain('W-04');
+    },
+  );
 
-  test('control planes change in the middle of the first start: it stops and says which ones it began with', () => {
+  test('the declared control planes change during the bootstrap: it stops, and the plan names the original control planes', () => {
     const facts = prepared(declare({ controlPlanes: 5 }));
     const memberships = Object.fromEntries(
       ['cp-1', 'cp-2', 'cp-3'].map((name) => [name, { directory: 'm-1', state: 'first-start' as const }]),

@@ -27,47 +27,51 @@ const seen = (names: string[], down: string[] = []): EtcdView => ({
 const three = ['cp-1', 'cp-2', 'cp-3'];
 const five = [...three, 'cp-4', 'cp-5'];
 
-describe('may the control planes change so, as the cluster is now?', () => {
+describe('whether the current state of etcd allows a change of control planes', () => {
   test.each<[question: string, change: Parameters<typeof judgeObservedChange>[0], says: RegExp | undefined]>([
-    ['5 → 3, all in sync', { accepted: of(5), wished: of(3), etcd: seen(five) }, undefined],
+    ['5 → 3 is accepted when all members are in sync', { accepted: of(5), wished: of(3), etcd: seen(five) }, undefined],
     [
-      '57: 5 → 3 while one that stays is down',
+      '57: 5 → 3 is refused while a remaining member is down',
       { accepted: of(5), wished: of(3), etcd: seen(five, ['cp-1']) },
       /cp-4, cp-5 in sync would leave while cp-1 is unsynced.*2 of the 3 that stay.*margin 0/,
     ],
     [
-      '57: a swap of a healthy one while another is down',
+      '57: replacing a healthy member is refused while another member is down',
       { accepted: of(3), wished: of(3, ['cp-2']), etcd: seen(three, ['cp-1']) },
       /cp-2 in sync would leave while cp-1 is unsynced.*1 of the 2.*margin -1/,
     ],
     [
-      'the one that is down is replaced',
+      'replacing the member that is down is accepted',
       { accepted: of(3), wished: of(3, ['cp-2']), etcd: seen(three, ['cp-2']) },
       undefined,
     ],
-    ['58: 3 → 1, all in sync', { accepted: of(3), wished: of(1), etcd: seen(three) }, undefined],
     [
-      'one control plane after the other is exchanged before the first exchange has begun',
+      '58: 3 → 1 is accepted when all members are in sync',
+      { accepted: of(3), wished: of(1), etcd: seen(three) },
+      undefined,
+    ],
+    [
+      'replacing a second control plane is refused before the first replacement has begun',
       { accepted: of(3, ['cp-1']), wished: of(3, ['cp-1', 'cp-2']), etcd: seen(three) },
       /1 of 3 members of etcd would stay \(cp-1, cp-2 would leave\); would leave 1 < quorum 2: wait until/,
     ],
     [
-      'the same where the declaration says that all may go, one by one',
+      'with rolling_replace, replacing a second control plane is accepted before the first replacement has begun',
       { accepted: of(3, ['cp-1']), wished: rolling(of(3, ['cp-1', 'cp-2'])), etcd: seen(three) },
       undefined,
     ],
     [
-      '58: 3 → 1 while one that leaves is down',
+      '58: 3 → 1 is refused while a leaving member is down',
       { accepted: of(3), wished: of(1), etcd: seen(three, ['cp-3']) },
       /2 of 3 members in sync.*bring cp-3 back/,
     ],
     [
-      'etcd can’t be observed: unknown is not fine',
+      '5 → 3 is refused while etcd can’t be observed',
       { accepted: of(5), wished: of(3), etcd: { state: 'unobservable', because: 'no member answers' } },
       /etcd can.t be observed/,
     ],
     [
-      'a worker leaves while etcd can’t be observed',
+      'removing a worker is accepted while etcd can’t be observed',
       {
         accepted: of(3),
         wished: { ...of(3), nodes: of(3).nodes.filter(({ control_plane }) => control_plane) },
@@ -76,7 +80,7 @@ describe('may the control planes change so, as the cluster is now?', () => {
       undefined,
     ],
     [
-      '3 → 5 while one is down: judged when it comes to adding',
+      '3 → 5 is accepted while a member is down: the check happens later, when a member is added',
       { accepted: of(3), wished: of(5), etcd: seen(three, ['cp-1']) },
       undefined,
     ],
@@ -87,7 +91,7 @@ describe('may the control planes change so, as the cluster is now?', () => {
   });
 });
 
-describe('may all control planes be replaced at once when their machines are lost?', () => {
+describe('replacing all control planes at once after their machines are lost', () => {
   const [accepted, wished] = [of(3), of(3, three)];
   const nodesOf = (answers: string[]) =>
     three.map((name) => ({ name, reachable: answers.includes(name) ? 'yes' : { because: 'silent' } }));
@@ -95,13 +99,18 @@ describe('may all control planes be replaced at once when their machines are los
     judgeLostMachines({ accepted, wished, lost, view: { etcd, nodes: nodesOf(answers) as ClusterView['nodes'] } });
   const gone: EtcdView = { state: 'unobservable', because: 'no member can read through a quorum' };
 
-  test('yes, where etcd has no quorum and none of them answers', () => expect(judge(three, gone)).toEqual([]));
+  test('is accepted if etcd has no quorum and none of the machines is reachable', () =>
+    expect(judge(three, gone)).toEqual([]));
 
   test.each([
-    ['etcd has its quorum', judge(three, seen(three)), 'etcd has its quorum'],
-    ['one of them answers', judge(three, gone, ['cp-2']), 'cp-2 is still reachable'],
-    ['one that leaves was not named', judge(['cp-1', 'cp-2'], gone), 'if cp-3 is gone, add it to --lost'],
-  ])('no: %s', (_, problems, hint) => {
+    ['etcd has a quorum', judge(three, seen(three)), 'etcd has its quorum'],
+    ['one of the machines is reachable', judge(three, gone, ['cp-2']), 'cp-2 is still reachable'],
+    [
+      'a leaving control plane was not named as lost',
+      judge(['cp-1', 'cp-2'], gone),
+      'if cp-3 is gone, add it to --lost',
+    ],
+  ])('is refused if %s', (_, problems, hint) => {
     expect(problems).toMatchObject([{ code: 'control-plane-margin', hint: expect.stringContaining(hint) }]);
   });
 });

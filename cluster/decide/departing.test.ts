@@ -4,7 +4,7 @@ import type { Facts } from './facts.ts';
 import { resized, switchedOff } from './testing/membership.ts';
 import { brief, unhealthy, unreachable, type Change } from './testing/situations.ts';
 
-/** A worker that is not declared any more: `worker-2`, with what is left on it. */
+/** A cluster whose `worker-2` is no longer declared. `change` sets the pods left on the node and the state of its drain. */
 function left(
   change: { pods?: string[]; refused?: string[]; since?: string; at?: string; drained?: 'no' } = {},
 ): Facts {
@@ -63,26 +63,42 @@ const asking: Change = (facts) => ({
 });
 const pods = ['default/echo-1'];
 
-describe('a node that has left the declaration', () => {
+describe('a node that was removed from the declaration', () => {
   test.each<[question: string, facts: Facts, steps: string[]]>([
-    ['it was not drained yet', left({ drained: 'no', pods }), ['drain-node worker-2 (drain)']],
-    ['its pods were asked to go a moment ago', left({ pods }), []],
+    ['is drained first', left({ drained: 'no', pods }), ['drain-node worker-2 (drain)']],
+    ['is left alone just after the eviction of its pods was requested', left({ pods }), []],
     [
-      'a pod refused 6 s ago: it is asked again',
+      'is drained again 6 s after an eviction was refused',
       left({ pods, refused: pods, at: '2025-12-31T23:59:54Z' }),
       ['drain-node worker-2 (drain)'],
     ],
-    ['no pod is left', left(), ['remove-node worker-2']],
-    ['its kubelet has been away for a moment, and a pod refuses', notReadyFor(60)(left({ pods, refused: pods })), []],
-    ['the same, not drained yet', notReadyFor(60)(left({ drained: 'no', pods })), ['drain-node worker-2 (drain)']],
-    ['its kubelet is gone: nobody ends its pods any more', notReadyFor(301)(left({ pods })), ['remove-node worker-2']],
+    ['is removed when no pod is left', left(), ['remove-node worker-2']],
     [
-      'it is off, and Kubernetes has noticed',
+      'is not removed if an eviction is refused and its kubelet has been silent for only 60 s',
+      notReadyFor(60)(left({ pods, refused: pods })),
+      [],
+    ],
+    [
+      'is still drained if its kubelet has been silent for only 60 s',
+      notReadyFor(60)(left({ drained: 'no', pods })),
+      ['drain-node worker-2 (drain)'],
+    ],
+    [
+      'is removed if its kubelet has been silent for over 300 s, because its pods would never terminate',
+      notReadyFor(301)(left({ pods })),
+      ['remove-node worker-2'],
+    ],
+    [
+      'has its Node object deleted if the machine is off and Kubernetes has noticed',
       switchedOff('worker-2')(notReadyFor(60)(left({ pods }))),
       ['delete-node-object worker-2'],
     ],
-    ['it is off, and its Node object is gone', switchedOff('worker-2')(forgotten(left({ pods }))), []],
-    ['it is back: it is cleaned', forgotten(left({ pods })), ['remove-node worker-2']],
+    [
+      'needs no step if the machine is off and the Node object is gone',
+      switchedOff('worker-2')(forgotten(left({ pods }))),
+      [],
+    ],
+    ['is cleaned up when the machine comes back', forgotten(left({ pods })), ['remove-node worker-2']],
   ])('%s', (_question, facts, steps) => {
     expect(onWorker(facts)).toEqual(steps);
   });
@@ -93,7 +109,7 @@ describe('a node that has left the declaration', () => {
     ]);
   });
 
-  test('after ten minutes a person has to look, and the evictions go on', () => {
+  test('after ten minutes the drain is reported as a blocker, and the evictions continue', () => {
     const since = '2025-12-31T23:40:00Z';
     const late = left({ pods, refused: pods, since, at: '2025-12-31T23:59:20Z' });
     expect(onWorker(late)).toEqual(['drain-node worker-2 (drain)']);
@@ -112,19 +128,19 @@ describe('a node that has left the declaration', () => {
     expect(plan.notes).toEqual([expect.stringContaining("worker-2 has left and can't be reached")]);
   });
 
-  test('Kubernetes can’t be observed: nothing is taken away', () => {
+  test('nothing is removed while Kubernetes can’t be observed', () => {
     const facts = left();
     facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
     expect(onWorker(facts)).toEqual([]);
   });
 });
 
-describe('the servers of a control plane that leaves, while its etcd member waits', () => {
+describe('the Kubernetes components of a leaving control plane whose etcd member is not removed yet', () => {
   const leaving = () => resized({ from: 5, to: 3, leaves: ['cp-4', 'cp-5'] });
   const stops = (facts: Facts) =>
     brief(decide(facts), facts).filter((line) => line.includes('cp-4') && line.startsWith('stop'));
 
-  test('they are removed: no client is sent to them, and the declared ones serve', () => {
+  test('they are removed when no client is routed to the node and the declared API servers are healthy', () => {
     expect(stops(leaving())).toEqual([
       expect.stringContaining('kube-apiserver'),
       expect.stringContaining('kube-controller-manager'),
@@ -133,9 +149,9 @@ describe('the servers of a control plane that leaves, while its etcd member wait
   });
 
   test.each<[string, Change]>([
-    ['clients are sent to one of them still (A-01)', sentTo('cp-4')],
-    ['a declared API server does not serve', unhealthy('kube-apiserver', 'cp-2')],
-    ['a declared control plane is out of sight', unreachable('cp-2')],
-    ['a person has to say yes to its removal', asking],
+    ['clients are still routed to its API server (A-01)', sentTo('cp-4')],
+    ['a declared API server is unhealthy', unhealthy('kube-apiserver', 'cp-2')],
+    ['a declared control plane is unreachable', unreachable('cp-2')],
+    ['the removal of the control plane needs approval', asking],
   ])('they stay: %s', (_, change) => expect(stops(change(leaving()))).toEqual([]));
 });

@@ -25,11 +25,11 @@ function factsWith(dns: Partial<DnsHealth>, ready: 'true' | 'false' = 'true') {
 
 const planWith = (...given: Parameters<typeof factsWith>) => decide(factsWith(...given).facts);
 
-test('one CoreDNS that serves is enough', () => {
+test('one ready CoreDNS pod is enough', () => {
   expect(planWith({ cluster: { ready: 1, wanted: 2 } }).phase).toBe('converged');
 });
 
-test('no CoreDNS serves yet: it is waited for', () => {
+test('the plan waits while no CoreDNS pod is ready yet', () => {
   const idle = pod({ since: '2025-12-31T23:59:30Z', state: 'creating', because: 'its container is being created' });
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle } })).toMatchObject({
     phase: 'waiting',
@@ -38,7 +38,7 @@ test('no CoreDNS serves yet: it is waited for', () => {
   });
 });
 
-test('no pod of it exists yet: it is waited for', () => {
+test('the plan waits while no CoreDNS pod exists yet', () => {
   const idle: IdlePod = { name: 'cluster-dns', since: '2025-12-31T23:59:59Z', state: 'missing', because: 'not yet' };
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle } })).toMatchObject({
     waits: [{ because: 'a pod of cluster-dns is missing: not yet', until: 'started' }],
@@ -52,7 +52,7 @@ test.each([
     /^exclude kube-system from webhook pods\.example\.com/,
   ],
   ['pods "node-dns-x" is forbidden: exceeded quota: all', /^raise the ResourceQuota of kube-system/],
-])('its pods are refused: %s', (because, fix) => {
+])('the blocker gives the reason and a fix when node-dns pods are refused: %s', (because, fix) => {
   const idle: IdlePod = { name: 'node-dns', since: '2025-12-31T23:50:00Z', state: 'missing', because };
   const [blocker] = planWith({ nodes: { ready: 0, wanted: 6, idle } }).blockers;
   expect(blocker?.because).toContain(because);
@@ -63,7 +63,7 @@ test.each([
 const missingProgram = 'plugin type="bridge" failed (add): failed to find plugin "bridge" in path [/opt/cni/bin]';
 
 test.each<[string, Partial<IdlePod>, RegExp]>([
-  ['ends again and again', {}, /^kubectl --namespace kube-system logs cluster-dns-1 --all-containers --previous$/],
+  ['keeps crashing', {}, /^kubectl --namespace kube-system logs cluster-dns-1 --all-containers --previous$/],
   [
     'has no image',
     { state: 'pulling', because: 'x509' },
@@ -71,11 +71,11 @@ test.each<[string, Partial<IdlePod>, RegExp]>([
   ],
   ['runs and is not ready', { state: 'running' }, /^kubectl --namespace kube-system logs cluster-dns-1/],
   [
-    'lacks a program of the network plug-in',
+    'lacks a CNI plug-in binary',
     { state: 'creating', because: missingProgram },
     /^on worker-1: docker run .*cni-plugins/,
   ],
-])('a CoreDNS that %s for ten minutes is a blocker with its reason and cure', (_, change, fix) => {
+])('a CoreDNS pod that %s for ten minutes is a blocker, with the reason and a fix', (_, change, fix) => {
   const idle = pod(change);
   const { phase, waits, blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle } });
   expect({ phase, waits }).toEqual({ phase: 'waiting', waits: [] });
@@ -84,24 +84,24 @@ test.each<[string, Partial<IdlePod>, RegExp]>([
   expect(blockers[0]?.fix).toMatch(fix);
 });
 
-test('a changed Deployment may be the fix: it is applied before a person is told, and the forecast ends there', () => {
+test('a changed Deployment may fix DNS: it is applied before a blocker is reported, and the forecast ends converged', () => {
   const { facts, kubernetes } = factsWith({ cluster: { ready: 0, wanted: 2, idle: pod() } });
   kubernetes.outdatedObjects = [{ key: 'Deployment/kube-system/cluster-dns', because: 'capabilities' }];
   expect(decide(facts)).toMatchObject({ steps: [{ kind: 'apply-objects' }], blockers: [] });
   expect(forecast(facts).ends).toBe('then the cluster is as declared');
 });
 
-test('one node has no cache that serves: its pods resolve nothing', () => {
+test('a node without a working DNS cache is a blocker, because its pods can’t resolve names', () => {
   const { phase, blockers } = planWith({ nodes: { ready: 5, wanted: 6, idle: pod({ name: 'node-dns-1' }) } });
   expect(phase).toBe('waiting');
   expect(blockers[0]?.because).toMatch(/^the DNS cache is not working on some nodes: pod node-dns-1 on worker-1/);
 });
 
-test('a cache is missing on a node that is down, and nowhere else', () => {
+test('the cluster is converged if the DNS cache is missing only on a node that is down', () => {
   expect(planWith({ nodes: { ready: 5, wanted: 6 } }).phase).toBe('converged');
 });
 
-test('a program of a network plug-in comes from there', () => {
+test('if a third-party CNI binary is missing, the fix points to the network plug-in', () => {
   const idle = pod({ state: 'creating', because: missingProgram.replaceAll('"bridge"', '"calico"') });
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle } }).blockers[0]?.fix).toMatch(/network plug-in on worker-1/);
 });

@@ -16,7 +16,7 @@ const emptied = (change: Change = same) =>
 const changes = (facts: Facts) => brief(decide(facts), facts).filter((line) => /etcd-member/.test(line));
 
 describe('a voter whose data directory was emptied (W-05)', () => {
-  test('is not started; a person is asked whether it may be recreated, and status says both', () => {
+  test('is not started; recreating it needs approval, and the plan shows both the blocker and the request', () => {
     const { steps, blockers, pending = [] } = decide(emptied());
     expect(steps.filter(({ kind }) => kind.includes('etcd'))).toEqual([]);
     expect(blockers.map(({ gate }) => gate)).toEqual(['W-05']);
@@ -42,9 +42,9 @@ describe('a voter whose data directory was emptied (W-05)', () => {
   });
 
   test.each<[string, Change]>([
-    ['another is down, too: its removal could not be committed', unsynced('cp-1')],
-    ['its data are back', etcdDirectory('intact', 'cp-2')],
-    ['nobody could look at the directory', etcdDirectory('unknown', 'cp-2')],
+    ['another member is down too, so the removal could not be committed', unsynced('cp-1')],
+    ['its data directory is intact again', etcdDirectory('intact', 'cp-2')],
+    ['its data directory could not be inspected', etcdDirectory('unknown', 'cp-2')],
   ])('stays when %s', (_, change) => {
     const { pending = [], steps } = decide(emptied(all(withPolicy([]), change)));
     expect(steps.filter(({ kind }) => kind === 'remove-etcd-member')).toEqual([]);
@@ -56,7 +56,7 @@ test.each([
   [['cp-2'], 'cke-client replace cp-2 --with ADDRESS'],
   [['cp-2', 'cp-3'], 'cke-client etcd recover --from cp-1'],
   [['cp-1', 'cp-2', 'cp-3'], 'cke-client etcd backups'],
-])('the data of %j are lost: status names the way back', (lost, command) => {
+])('the data of %j are lost: the blocker names the recovery command', (lost, command) => {
   const facts = all(
     stopped('etcd', ...lost),
     unsynced(...lost),

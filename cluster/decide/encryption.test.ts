@@ -20,7 +20,7 @@ const at = (stage?: KeyChangeStage): EncryptionRecord => ({
   ...(stage && { change: { stage, to: 'secretbox key-2', by: 'ann', since: '2026-01-01T00:00:00Z' } }),
 });
 
-/** A cluster whose record is at a stage, and whose API servers are as those of `given` ask for. */
+/** A cluster with this encryption record. Each API server is configured for the corresponding record in `given`. */
 function cluster(record: EncryptionRecord, given: EncryptionRecord[] = [record, record, record]): Facts {
   const facts = converged();
   facts.observation.records.encryption = record;
@@ -48,8 +48,8 @@ function serving({ declaration, observation }: Facts, without: string[] = []) {
   return allServeWith({ declaration, observation, ciphers: ciphersOf(record), without });
 }
 
-describe('reconcile follows the record', () => {
-  test('nothing is under way: nothing to do', () => {
+describe('reconciliation follows the encryption record', () => {
+  test('nothing is done when no key change is in progress', () => {
     expect(decide(cluster(at()))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
@@ -61,7 +61,7 @@ describe('reconcile follows the record', () => {
     expect(JSON.stringify(decide(withdrawn).steps)).toContain('secretbox key-1,secretbox key-2,identity');
   });
 
-  test('leading and rewriting want the same: no API server is replaced between them', () => {
+  test('the stages leading and rewriting need the same configuration, so no API server is replaced between them', () => {
     expect(decide(cluster(at('rewriting'), [at('leading'), at('leading'), at('leading')])).steps).toEqual([]);
   });
 
@@ -70,16 +70,19 @@ describe('reconcile follows the record', () => {
     ['secretbox', []],
     ['aescbc', ['Secrets are still written with secretbox, and aescbc is declared']],
     ['none', ['Secrets are still written with secretbox, and none is declared']],
-  ])('%s is declared: is a person told what to do?', (declared, said) => {
-    const facts = cluster(at());
-    if (declared !== undefined)
-      facts.declaration = { ...facts.declaration, secrets_encryption: { provider: declared } };
-    const { blockers } = decide(facts);
-    expect(blockers.map(({ because }) => because)).toEqual(said);
-    for (const { fix } of blockers) expect(fix).toBe('cke-client secrets rotate-key');
-  });
+  ])(
+    'provider %s is declared: a blocker asks for a key rotation only if another provider is in use',
+    (declared, said) => {
+      const facts = cluster(at());
+      if (declared !== undefined)
+        facts.declaration = { ...facts.declaration, secrets_encryption: { provider: declared } };
+      const { blockers } = decide(facts);
+      expect(blockers.map(({ because }) => because)).toEqual(said);
+      for (const { fix } of blockers) expect(fix).toBe('cke-client secrets rotate-key');
+    },
+  );
 
-  test('62: encryption is declared away while Secrets are encrypted: do API servers keep the key until the procedure ends?', () => {
+  test('62: provider none is declared while Secrets are encrypted: API servers keep the key until the key change is complete', () => {
     const facts = cluster(at());
     facts.declaration = { ...facts.declaration, secrets_encryption: { provider: 'none' } };
     const { steps, blockers } = decide(facts);
@@ -90,24 +93,24 @@ describe('reconcile follows the record', () => {
   });
 });
 
-describe('a stage is complete', () => {
-  test('when all API servers have its keys', () => {
+describe('a stage of a key change', () => {
+  test('is complete when all API servers have the keys of that stage', () => {
     expect(serving(cluster(at('leading')))).toEqual({ state: 'complete' });
   });
 
   test.each<[question: string, facts: () => Facts, because: string]>([
     [
-      'one has those of the stage before',
+      'an API server has the keys of the previous stage',
       () => cluster(at('leading'), [at('leading'), at('adding'), at('leading')]),
       'the API server on cp-2 needs other keys',
     ],
     [
-      'one does not serve',
+      'an API server is unhealthy',
       () => unhealthy('kube-apiserver', 'cp-3')(cluster(at('leading'))),
       'the API server on cp-3 is not healthy yet',
     ],
-    ['one can’t be observed', () => unreachable('cp-2')(cluster(at('leading'))), "cp-2 can't be observed"],
-  ])('not when %s', (_, facts, because) => {
+    ['a control plane can’t be observed', () => unreachable('cp-2')(cluster(at('leading'))), "cp-2 can't be observed"],
+  ])('is not complete when %s', (_, facts, because) => {
     expect(serving(facts())).toEqual({ state: 'open', because });
   });
 
@@ -122,7 +125,7 @@ describe('a control plane is off while the key is changed', () => {
       endpoints(['cp-1', 'cp-3'], ['cp-2'])(cluster(at(stage), [at(before), at(before), at(before)])),
     );
 
-  test('no API server is stopped, and a person is asked, by the node’s name', () => {
+  test('no API server is stopped, and an approval request names the unreachable node', () => {
     const { steps, pending = [] } = decide(off('leading', 'adding'));
     expect(steps).toEqual([]);
     expect(pending.map(({ kind, target, from, to, risk }) => [kind, target, from, to, risk])).toEqual([
@@ -130,14 +133,14 @@ describe('a control plane is off while the key is changed', () => {
     ]);
   });
 
-  test('allowed: the others go on', () => {
+  test('after approval, the key change continues on the other control planes', () => {
     const facts = { ...off('leading', 'adding'), approvals: approved };
     expect(decide(facts).pending).toBeUndefined();
     expect(brief(decide(facts), facts)).toEqual(['endpoints ready cp-3 | not ready cp-1 cp-2']);
     expect(excludedNodes({ ...facts, approvals: approved })).toEqual(['cp-2']);
   });
 
-  test('the old key is not dropped without it, whatever was allowed', () => {
+  test('the old key is not dropped while the control plane is off, even with approval', () => {
     const facts = off('rewriting', 'leading');
     expect(excludedNodes({ ...facts, approvals: approved })).toEqual([]);
     expect(decide(facts).pending).toBeUndefined();

@@ -7,63 +7,66 @@ const [one, two, three, four] = ['10.0.0.11', '10.0.0.12', '10.0.0.13', '10.0.0.
 
 interface Case {
   words: string;
-  /** What differs from three voters in sync, by node. */
+  /** Overrides by node name. By default the three members are voters and in sync. */
   members?: Record<string, Partial<EtcdMember>>;
   before: { ready: string[]; notReady: string[] };
-  /** Absent: nothing is to be done. */
+  /** The expected endpoints. Omitted if no update is expected. */
   after?: { ready: string[]; notReady: string[]; draining?: string[] };
   /** Control planes that are not declared any more. */
   leaving?: string[];
 }
 
 const cases: Case[] = [
-  { words: 'all in sync and listed', before: { ready: [three, one, two], notReady: [] } },
   {
-    words: 'nobody has listed them yet, or somebody has deleted the slice',
+    words: 'nothing changes when all members are in sync and listed',
+    before: { ready: [three, one, two], notReady: [] },
+  },
+  {
+    words: 'all members are added if the EndpointSlice is new or was deleted',
     before: { ready: [], notReady: [] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a member is out of sync',
+    words: 'a member that is out of sync is marked not ready',
     members: { 'cp-2': { sync: 'unsynced' } },
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two] },
   },
   {
-    words: 'it is in sync again',
+    words: 'a member that is back in sync is marked ready',
     before: { ready: [one, three], notReady: [two] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a member can’t be seen: others answer',
+    words: 'a member that can’t be observed is marked not ready while the others answer',
     members: { 'cp-2': { sync: 'unknown' } },
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two] },
   },
   {
-    words: 'a learner is not to be asked',
+    words: 'a learner is marked not ready',
     members: { 'cp-3': { role: 'learner' } },
     before: { ready: [one, two], notReady: [] },
     after: { ready: [one, two], notReady: [three] },
   },
   {
-    words: 'somebody has added an address',
+    words: 'an address that somebody else added is removed',
     before: { ready: [one, two, three, four], notReady: [] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a member is to leave: it drains',
+    words: 'a leaving member is marked as draining',
     leaving: ['cp-2'],
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two], draining: [two] },
   },
   {
-    words: 'most are to leave: they are needed',
+    words: 'leaving members stay ready if they are the majority, because they are still needed',
     leaving: ['cp-2', 'cp-3'],
     before: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'no member serves: there is nothing better to point at',
+    words: 'nothing changes when no member is in sync, because there is no better address',
     members: { 'cp-1': { sync: 'unsynced' }, 'cp-2': { sync: 'unsynced' }, 'cp-3': { sync: 'unsynced' } },
     before: { ready: [one, two, three], notReady: [] },
   },

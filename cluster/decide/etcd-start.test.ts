@@ -21,7 +21,7 @@ function withoutQuorum(facts: Facts, stopped: string[]): Facts {
 
 const ofEtcd = (facts: Facts): string[] => steps(facts).filter((step) => step.includes('etcd-member'));
 
-/** Another etcd is declared than the one that runs. */
+/** A cluster whose declared etcd version differs from the running one. */
 function upgrading(required: Facts['declaration']['approvals']['required_for']): Facts {
   const facts = converged(declare());
   const { declaration } = facts;
@@ -36,7 +36,7 @@ test('stopped members start with the wanted spec', () => {
   expect(ofEtcd(withoutQuorum(upgrading([]), ['cp-2', 'cp-3']))).toHaveLength(2);
 });
 
-test('an open or rejected question keeps no member down: it is started with its old spec', () => {
+test('a pending or rejected approval keeps no member down: stopped members start with their old spec', () => {
   const facts = withoutQuorum(upgrading(['version-upgrade']), ['cp-2', 'cp-3']);
   const no: NonNullable<Facts['approvals']> = {
     revision: 1,
@@ -52,7 +52,7 @@ test('an open or rejected question keeps no member down: it is started with its 
     );
 });
 
-test('the same for an API server', () => {
+test('a stopped API server starts with its old spec while the upgrade awaits approval', () => {
   const facts = converged(declare());
   const { declaration, observation } = facts;
   const images = {
@@ -73,7 +73,7 @@ test('the same for an API server', () => {
   );
 });
 
-/** cp-1 has the wanted spec and dies of it; the others have another one. */
+/** The member on cp-1 crashes with the wanted spec. The other members still have the old spec. */
 function crashingFirst(facts: Facts): Facts {
   const own = containerOf(converged(facts.declaration), 'cp-1');
   Object.assign(containerOf(facts, 'cp-1'), { ...own, state: 'restarting', restarts: 9 });
@@ -87,7 +87,7 @@ function containerOf({ observation }: Facts, name: string) {
   return etcd;
 }
 
-test('a spec that crashes on another node does not replace that of a stopped member', () => {
+test('a stopped member keeps its old spec if the new spec crashes on another node', () => {
   const facts = crashingFirst(withoutQuorum(upgrading([]), ['cp-2']));
   expect(decide(facts).steps).toContainEqual(
     expect.objectContaining({ manner: 'start', target: expect.objectContaining({ node: 'cp-2' }) }),
@@ -95,15 +95,15 @@ test('a spec that crashes on another node does not replace that of a stopped mem
 });
 
 test.each([
-  ['which Docker is about to start again: it is left to Docker', 1, []],
-  ['which keeps crashing itself: it may live with the other spec', 3, ['restart-etcd-member cp-2']],
-])('a spec that is seen crashing, and one %s', (_, restarts, expected) => {
+  ['that Docker is about to restart is left to Docker', 1, []],
+  ['that keeps crashing with the old spec gets the new spec, which may work there', 3, ['restart-etcd-member cp-2']],
+])('the new spec crashes on another node: a member %s', (_, restarts, expected) => {
   const facts = crashingFirst(withoutQuorum(upgrading([]), ['cp-2']));
   Object.assign(containerOf(facts, 'cp-2'), { state: 'restarting', restarts });
   expect(ofEtcd(facts)).toEqual(expected);
 });
 
-test('without a quorum voters that are to leave are started, too, on intact directories only', () => {
+test('without a quorum, leaving voters are started too, but only if their data directory is intact', () => {
   const facts = withoutQuorum(resized({ from: 3, to: 3, leaves: ['cp-2', 'cp-3'] }), ['cp-2', 'cp-3']);
   expect(ofEtcd(facts)).toHaveLength(2);
   const seen = facts.observation.departing?.['cp-3']?.seen;
@@ -114,7 +114,10 @@ test('without a quorum voters that are to leave are started, too, on intact dire
 });
 
 test.each<[string, (facts: Facts) => void]>([
-  ['was never settled', (facts) => Object.assign(containerOf(facts, 'cp-2'), { spec: '--initial-cluster=cp-2=' })],
+  [
+    'still has its bootstrap flags',
+    (facts) => Object.assign(containerOf(facts, 'cp-2'), { spec: '--initial-cluster=cp-2=' }),
+  ],
   [
     'has no container any more',
     ({ observation }) => {
@@ -122,7 +125,7 @@ test.each<[string, (facts: Facts) => void]>([
       if (seen?.state === 'observed') delete seen.containers.etcd;
     },
   ],
-])('one that leaves and %s comes back settled', (_, change) => {
+])('a leaving member that %s is recreated without bootstrap flags', (_, change) => {
   const facts = withoutQuorum(resized({ from: 3, to: 3, leaves: ['cp-2'] }), ['cp-2', 'cp-3']);
   change(facts);
   expect(decide(facts).steps).toContainEqual(
@@ -130,7 +133,7 @@ test.each<[string, (facts: Facts) => void]>([
   );
 });
 
-test('a member made for its first start is recreated, never started as it is: with an emptied directory it would found a cluster (W-06)', () => {
+test('a container with bootstrap flags is recreated, never just started: on an emptied directory it would found a cluster (W-06)', () => {
   for (const required of [[], ['version-upgrade' as const]]) {
     const facts = withoutQuorum(upgrading(required), ['cp-2', 'cp-3']);
     for (const name of ['cp-2', 'cp-3']) Object.assign(containerOf(facts, name), { spec: '--initial-cluster=cp-2=' });

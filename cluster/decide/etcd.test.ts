@@ -31,37 +31,37 @@ const lost: Change = (facts) => {
 describe('members that have stopped', () => {
   test.each<[question: string, change: Change, steps: string[]]>([
     [
-      'one was killed',
+      'a killed member is restarted',
       all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       ['restart-etcd-member cp-2'],
     ],
     [
-      'one was removed',
+      'a member whose container was removed is restarted',
       all(gone('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       ['restart-etcd-member cp-2'],
     ],
     [
-      'all were killed: the lost quorum comes back by starting them',
+      'if all members were killed, all are started to restore the quorum',
       all(lost, stopped('etcd', 'cp-1', 'cp-2', 'cp-3'), etcdDirectory('intact', 'cp-1', 'cp-2', 'cp-3')),
       ['restart-etcd-member cp-1', 'restart-etcd-member cp-2', 'restart-etcd-member cp-3'],
     ],
     [
-      'two were killed, one of them out of reach',
+      'if two members were killed and one is unreachable, the reachable one is started',
       all(lost, stopped('etcd', 'cp-1', 'cp-2'), etcdDirectory('intact', 'cp-1'), unreachable('cp-2')),
       ['restart-etcd-member cp-1'],
     ],
     [
-      'one keeps crashing with the spec that is wanted: it would again',
+      'a member that keeps crashing with the wanted spec is not restarted, because it would crash again',
       all(dying('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       [],
     ],
     [
-      'one keeps crashing with another spec than is wanted now',
+      'a member that keeps crashing with an outdated spec is restarted',
       all(dying('etcd', 'cp-2'), outdated('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       ['restart-etcd-member cp-2'],
     ],
     [
-      'it was tried in vain',
+      'a restart that has already failed is not retried',
       all(
         stopped('etcd', 'cp-2'),
         unsynced('cp-2'),
@@ -75,7 +75,7 @@ describe('members that have stopped', () => {
   });
 
   test.each(['empty', 'absent', 'unknown'] as const)(
-    'the directory of one is %s: it is not started, and said to be a failed member (W-05)',
+    'a member whose data directory is %s is not started, and is reported as failed (W-05)',
     (state) => {
       const facts = all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory(state, 'cp-2'))(converged());
       expect(etcdSteps(facts)).toEqual([]);
@@ -83,7 +83,7 @@ describe('members that have stopped', () => {
     },
   );
 
-  test('an emptied member keeps crashing and has another spec than is wanted: no start, no restart', () => {
+  test('a crashing member with an empty data directory is not started or restarted, even if its spec is outdated', () => {
     const facts = all(
       dying('etcd', 'cp-2'),
       outdated('etcd', 'cp-2'),
@@ -105,57 +105,65 @@ describe('members that have stopped', () => {
   });
 });
 
-describe('a quorum that is lost', () => {
+describe('a lost quorum', () => {
   test('nothing else is changed, and the plan says what would help', () => {
     const facts = lost(converged());
     expect(decide(facts).steps).toEqual([]);
     expect(gates(facts)).toContain('I-01');
   });
 
-  test('its members have just started: that is waited for', () => {
+  test('the plan waits if the members have just started', () => {
     const facts = all(lost, starting('etcd', 'cp-1', 'cp-2', 'cp-3'))(converged());
     expect(decide(facts).blockers.map(({ gate }) => gate)).not.toContain('I-01');
     expect(decide(facts).waits.map(({ on }) => on)).toContain('etcd');
   });
 });
 
-describe('members with another spec than is wanted', () => {
+describe('members with an outdated spec', () => {
   const everywhere = outdated('etcd', 'cp-1', 'cp-2', 'cp-3');
 
   test.each<[question: string, change: Change, steps: string[]]>([
-    ['all three: one follower first', everywhere, ['restart-etcd-member cp-2 (restart)']],
-    ['only the leader is left', outdated('etcd', 'cp-1'), ['restart-etcd-member cp-1 (restart)']],
+    ['all three are outdated: a follower is restarted first', everywhere, ['restart-etcd-member cp-2 (restart)']],
     [
-      'one is out of sync: it comes first',
+      'the leader is restarted when it is the last outdated member',
+      outdated('etcd', 'cp-1'),
+      ['restart-etcd-member cp-1 (restart)'],
+    ],
+    [
+      'a member that is out of sync is restarted first',
       all(everywhere, unhealthy('etcd', 'cp-3'), unsynced('cp-3')),
       ['restart-etcd-member cp-3 (restart)'],
     ],
     [
-      'one that is up to date is out of sync: nobody is stopped',
+      'no member is stopped while an up-to-date member is out of sync',
       all(outdated('etcd', 'cp-1', 'cp-2'), unhealthy('etcd', 'cp-3'), unsynced('cp-3')),
       [],
     ],
     [
-      'one can’t be observed: nobody is stopped',
+      'no member is stopped while an up-to-date member can’t be observed',
       all(outdated('etcd', 'cp-1', 'cp-2'), members(['cp-3'], { sync: 'unknown' })),
       [],
     ],
     [
-      'one that can’t be observed is to be restarted itself: it may be in sync, and does not come first',
+      'all three are outdated: a member that can’t be observed is not restarted first, because it may be in sync',
       all(everywhere, members(['cp-3'], { sync: 'unknown' })),
       [],
     ],
     [
-      'only one that can’t be observed is outdated, and all others are in sync: it may be restarted',
+      'a member that can’t be observed is restarted if it is the only outdated one and all others are in sync',
       all(outdated('etcd', 'cp-3'), members(['cp-3'], { sync: 'unknown' })),
       ['restart-etcd-member cp-3 (restart)'],
     ],
     [
-      'the new spec was tried in vain on one: the others keep theirs',
+      'the new spec failed on one member: the other members keep the old spec',
       all(everywhere, aside('restart-etcd-member', 'cp-2', 'etcd')),
       [],
     ],
-    ['a corrupt member: nobody is stopped (I-15)', all(everywhere, members(['cp-3'], { alarms: ['CORRUPT'] })), []],
+    [
+      'no member is stopped while a member is corrupt (I-15)',
+      all(everywhere, members(['cp-3'], { alarms: ['CORRUPT'] })),
+      [],
+    ],
   ])('%s', (_question, change, steps) => {
     expect(etcdSteps(change(converged()))).toEqual(steps);
   });
@@ -175,7 +183,7 @@ describe('members with another spec than is wanted', () => {
     );
   });
 
-  test('five members, one is out of sync and one can’t be observed: the quorum would allow a restart, but none is planned (table T1, I-03)', () => {
+  test('of five members one is out of sync and one unobservable: no restart, although the quorum would allow it (table T1, I-03)', () => {
     const facts = converged(declare({ controlPlanes: 5 }));
     all(
       outdated('etcd', 'cp-3'),
@@ -186,19 +194,19 @@ describe('members with another spec than is wanted', () => {
     expect(etcdSteps(facts)).toEqual([]);
   });
 
-  test('the only member: a restart is an outage, which a declaration of one control plane accepts (A-06)', () => {
+  test('restarting the only member is an outage, which declaring a single control plane accepts (A-06)', () => {
     const facts = outdated('etcd', 'cp-1')(converged(declare({ controlPlanes: 1 })));
     expect(etcdSteps(facts)).toEqual(['restart-etcd-member cp-1 (outage)']);
   });
 
-  test('API servers have another spec, too: etcd goes first, and no API server stops meanwhile (A-03)', () => {
+  test('API servers are outdated too: etcd is updated first, and no API server stops meanwhile (A-03)', () => {
     const facts = all(everywhere, outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'))(converged());
     expect(brief(decide(facts), facts).filter((line) => line.includes('('))).toEqual([
       'restart-etcd-member cp-2 (restart)',
     ]);
   });
 
-  test('authentication is off: it is switched on before anything is restarted', () => {
+  test('disabled authentication is enabled before any member is restarted', () => {
     const facts = everywhere(converged());
     if (facts.observation.etcd.state === 'observed') facts.observation.etcd.authentication = 'disabled';
     expect(etcdSteps(facts)).toEqual(['enable-etcd-authentication']);

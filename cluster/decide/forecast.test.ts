@@ -20,12 +20,12 @@ function empty(declaration: Declaration): Facts {
 
 const titles = (facts: Facts) => forecast(facts).rounds.flatMap(({ steps }) => steps.map(({ title }) => title));
 
-describe('what will follow?', () => {
-  test('nothing, when all is as declared', () => {
+describe('the forecast', () => {
+  test('has no rounds when the cluster is as declared', () => {
     expect(forecast(converged())).toEqual({ rounds: [], ends: 'then the cluster is as declared' });
   });
 
-  test('from bare machines to a cluster', () => {
+  test('leads from bare machines to a complete cluster', () => {
     const facts = empty(declare());
     const { ends, rounds } = forecast(facts);
     expect(ends).toBe('then the cluster is as declared');
@@ -44,7 +44,7 @@ describe('what will follow?', () => {
     expect(rounds.length).toBeGreaterThan(4);
   });
 
-  test('one API server after the other, each withdrawn before, up to the last kubelet', () => {
+  test('covers a whole upgrade: each of the three API servers, and the kubelets', () => {
     const facts = converged();
     const wished = { ...facts.declaration, images: { ...facts.declaration.images } };
     for (const name of ['kube-apiserver', 'kubelet'] as const)

@@ -9,11 +9,11 @@ const config = (fields: string) => `config: {${kind}, ${fields}}`;
 interface Wish {
   /** `options.kubelet`. */
   options?: string;
-  /** `kubelet` of the pool gpu, which w-2 is in. */
+  /** The `kubelet` settings of the pool gpu, to which w-2 belongs by default. */
   pool?: string;
   /** The pool of w-2. */
   of?: string;
-  /** Workers w-1, w-2, … */
+  /** The number of workers, named w-1, w-2, … */
   workers?: number;
 }
 
@@ -30,7 +30,7 @@ function declared({ options = '', pool = '', of = 'gpu', workers = 2 }: Wish = {
   );
 }
 
-/** Kubelets as they are seen: they run, but for those named. */
+/** A view in which every kubelet is running and healthy, except as overridden in `others`. */
 function seen(others: Record<string, Partial<ComponentView>> = {}): Pick<ClusterView, 'nodes'> {
   const names = ['cp-1', 'w-1', 'w-2', 'w-3', 'w-4'];
   const view = (name: string): ClusterView['nodes'][number] => ({
@@ -49,7 +49,7 @@ const judged = (from: Wish, to: Wish, view = seen()) =>
     ({ code, path, got, want, hint }) => `${code} ${path}: ${got}, want ${want}; ${hint}`,
   );
 
-describe('another value of a frozen field under running kubelets', () => {
+describe('changing a frozen field while kubelets run', () => {
   test.each([
     ['kubeletCgroups', '/a', 'nothing'],
     ['systemCgroups', '/a', 'nothing'],
@@ -61,7 +61,7 @@ describe('another value of a frozen field under running kubelets', () => {
     ['qosReserved', '{memory: 50%}', 'nothing'],
     ['systemReservedCgroup', '/a', 'nothing'],
     ['kubeReservedCgroup', '/a', 'nothing'],
-  ])('%s is refused with path, both values and nodes', (field, value, before) => {
+  ])('a change of %s is refused with the path, the old and new value, and the nodes', (field, value, before) => {
     const [problem, ...more] = judged({}, { options: config(`${field}: ${value}`) });
     expect(more).toEqual([]);
     expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
@@ -72,35 +72,35 @@ describe('another value of a frozen field under running kubelets', () => {
 
   test.each<[question: string, from: Wish, to: Wish, path: string, on: RegExp]>([
     [
-      'in a pool: its nodes only',
+      'a change in a pool is refused, naming only the nodes of that pool',
       { pool: config('cpuManagerPolicy: none') },
       { pool: config('cpuManagerPolicy: static') },
       '/pools/1/kubelet/config/cpuManagerPolicy',
       /none → static under the running kubelet of w-2,/,
     ],
     [
-      'the pool says it no more',
+      'removing the field from a pool is refused',
       { pool: config('cgroupDriver: systemd') },
       { pool: '' },
       '/pools/1/kubelet/config/cgroupDriver',
       /systemd → the container/,
     ],
     [
-      'a node moves into a pool that has another',
+      'moving a node into a pool with a different value is refused',
       { pool: config('cpuManagerPolicy: static'), of: 'other' },
       { pool: config('cpuManagerPolicy: static') },
       '/nodes/2/pool',
       /none → static under the running kubelet of w-2,/,
     ],
     [
-      'by a flag',
+      'a change through a flag is refused',
       {},
       { options: 'extra_args: [--cpu-manager-policy=static]' },
       '/options/kubelet/extra_args',
       /none → static/,
     ],
     [
-      'many nodes are one problem',
+      'a change that affects many nodes is reported as one problem',
       { workers: 4 },
       { workers: 4, options: config('cgroupRoot: /a') },
       '/options/kubelet/config/cgroupRoot',
@@ -114,22 +114,22 @@ describe('another value of a frozen field under running kubelets', () => {
   });
 });
 
-describe('accepted', () => {
+describe('changes that are accepted', () => {
   test.each<[question: string, from: Wish, to: Wish]>([
-    ['another field', {}, { options: config('maxPods: 42') }],
+    ['a field that is not frozen changes', {}, { options: config('maxPods: 42') }],
     [
-      'the default is written down',
+      'the default value is declared explicitly',
       {},
       { options: config("cpuManagerPolicy: none, cgroupsPerQOS: true, cgroupRoot: ''") },
     ],
-    ['a new node has another value from the beginning', { workers: 1 }, { pool: config('cpuManagerPolicy: static') }],
+    ['a new node has a different value from the start', { workers: 1 }, { pool: config('cpuManagerPolicy: static') }],
     [
       'the same value moves from the options into the pool',
       { options: config('cgroupDriver: systemd') },
       { options: config('cgroupDriver: systemd'), pool: config('cgroupDriver: systemd') },
     ],
     [
-      'the same value as a flag',
+      'the same value is given as a flag instead',
       { options: config('cgroupsPerQOS: false') },
       { options: 'extra_args: [--cgroups-per-qos=false]' },
     ],
@@ -139,23 +139,27 @@ describe('accepted', () => {
   });
 });
 
-describe('it depends on what kubelet does on the node', () => {
+describe('whether a change of a frozen field is refused depends on the state of the kubelet', () => {
   const unhealthy = 'unhealthy: it is starting';
   test.each<[question: string, kubelet: Partial<ComponentView>, refused: boolean]>([
-    ['it was never started', { state: 'absent' }, false],
-    ['it was stopped', { state: 'exited' }, false],
-    ['it keeps crashing', { state: 'restarting', restarts: 1 }, false],
-    ['the same, between two deaths', { state: 'running', restarts: 3, health: unhealthy }, false],
-    ['it has died before, and is well', { state: 'running', restarts: 3 }, true],
-    ['it starts', { state: 'running', health: unhealthy }, true],
-    ['it can’t be seen', { state: 'unknown' }, true],
-    ['it is paused, with its process', { state: 'paused' }, true],
+    ['accepted if the kubelet was never started', { state: 'absent' }, false],
+    ['accepted if the kubelet is stopped', { state: 'exited' }, false],
+    ['accepted if the kubelet keeps crashing', { state: 'restarting', restarts: 1 }, false],
+    [
+      'accepted if the kubelet runs briefly between two crashes',
+      { state: 'running', restarts: 3, health: unhealthy },
+      false,
+    ],
+    ['refused if the kubelet crashed earlier but is healthy now', { state: 'running', restarts: 3 }, true],
+    ['refused if the kubelet is starting', { state: 'running', health: unhealthy }, true],
+    ['refused if the kubelet can’t be observed', { state: 'unknown' }, true],
+    ['refused if the container is paused, because the process still exists', { state: 'paused' }, true],
   ])('%s', (_, kubelet, refused) => {
     const problems = judged({}, { pool: config('cpuManagerPolicy: static') }, seen({ 'w-2': kubelet }));
     expect(problems).toHaveLength(refused ? 1 : 0);
   });
 
-  test('a node that was not looked at can’t be seen', () => {
+  test('refused if the node is missing from the observation', () => {
     expect(judged({}, { pool: config('cpuManagerPolicy: static') }, { nodes: [] })).toHaveLength(1);
   });
 });

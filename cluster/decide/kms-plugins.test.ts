@@ -18,7 +18,7 @@ const before: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] }
 const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding') };
 const leaving: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
 
-/** A cluster with this record whose API servers are as `given` has them, with what is declared. */
+/** A cluster with this encryption record. Its API servers are configured for `given`; `encryption` is the declared setting. */
 function cluster(record: EncryptionRecord, { given = record, encryption = byVault } = {}): Facts {
   const facts = converged(declare({ encryption: byVault }));
   facts.observation.records.encryption = record;
@@ -38,39 +38,39 @@ function cluster(record: EncryptionRecord, { given = record, encryption = byVaul
 
 const leftVault = '{provider: secretbox}';
 
-describe('the plugin', () => {
-  test('everything is as it is wanted: nothing to do', () => {
+describe('the KMS plugin', () => {
+  test('needs no step when everything is as declared', () => {
     expect(decide(cluster(settled))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
-  test('it is declared: it runs on every control plane before anything of the encryption changes', () => {
+  test('once declared, is started on every control plane before the encryption changes', () => {
     const facts = gone('vault-kms', ...masters)(cluster(before));
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
   });
 
-  test('another spec of it goes to one control plane first', () => {
+  test('gets a new spec on one control plane first', () => {
     expect(steps(outdated('vault-kms', ...masters)(cluster(settled)))).toEqual(['run vault-kms on cp-1 (restart)']);
   });
 
-  test('Vault refuses its login: the plan waits for that without a blocker, and no API server is changed', () => {
+  test('fails to log in to Vault: the plan waits without a blocker, and no API server is changed', () => {
     const facts = dying('vault-kms', 'cp-1')(cluster(settled));
     const plan = decide(facts);
     expect(plan).toMatchObject({ steps: [], blockers: [] });
     expect(plan.waits.map(({ on }) => on)).toEqual(['vault-kms on cp-1']);
   });
 
-  test('it has stopped: it is started', () => {
+  test('is started when it has stopped', () => {
     expect(steps(stopped('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['start vault-kms on cp-2']);
   });
 });
 
-describe('an API server that is to ask it', () => {
+describe('an API server that needs the KMS plugin', () => {
   test('is replaced when the plugin of its node is logged in', () => {
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
     expect(steps(withdrawn(cluster(adding, { given: before })))).toEqual(['run kube-apiserver on cp-1 (restart)']);
   });
 
-  test('is not withdrawn before that, and says what it waits for', () => {
+  test('is not withdrawn before the plugin is logged in, and the plan says what it waits for', () => {
     const facts = dying('vault-kms', ...masters)(cluster(adding, { given: before }));
     expect(steps(facts)).toEqual([]);
     expect(says(facts)).toContain(
@@ -78,32 +78,32 @@ describe('an API server that is to ask it', () => {
     );
   });
 
-  test('that is missing is not created before that', () => {
+  test('is not created, if missing, before the plugin is logged in', () => {
     const facts = all(gone('kube-apiserver', 'cp-2'), dying('vault-kms', 'cp-2'))(cluster(settled));
     expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
     expect(says(facts)).toContain('waiting for vault-kms on cp-2');
   });
 
-  test('in a new cluster comes after the plugins, and all of them together', () => {
+  test('is started after the plugins in a new cluster, together with the other API servers', () => {
     const bare = all(gone('kube-apiserver', ...masters), gone('vault-kms', ...masters))(cluster(settled));
     expect(steps(bare)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
     const plugged = gone('kube-apiserver', ...masters)(cluster(settled));
     expect(steps(plugged)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
-  test('and goes on with the plugin down: it knows its keys', () => {
+  test('keeps running while the plugin is down, because it already has its keys', () => {
     expect(steps(gone('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['run vault-kms on cp-2']);
   });
 });
 
-describe('the provider is left', () => {
-  test('declared only: the plugin stays while Secrets are written through it, also where it is not declared any more', () => {
+describe('switching away from the kms provider', () => {
+  test('the plugin stays while Secrets are written through it, even though it is no longer declared', () => {
     const facts = cluster(settled, { encryption: leftVault });
     expect(steps(facts)).toEqual([]);
     expect(says(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
   });
 
-  test('declared too soon: what can’t be made again without its Vault says what has to be declared', () => {
+  test('Vault was removed from the declaration too soon: missing containers can’t be recreated, and the plan says what to declare', () => {
     const facts = all(
       gone('vault-kms', 'cp-1'),
       gone('kube-apiserver', 'cp-1'),
@@ -112,7 +112,7 @@ describe('the provider is left', () => {
     expect(says(facts)).toContain('declare it again, with provider kms, until');
   });
 
-  test('an API server has the plugin in its configuration still: it stays', () => {
+  test('the plugin stays while an API server is still configured to use it', () => {
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
     const facts = withdrawn(
       cluster(leaving, {
@@ -123,12 +123,12 @@ describe('the provider is left', () => {
     expect(steps(facts)).toEqual(['run kube-apiserver on cp-1 (restart)']);
   });
 
-  test('no API server has it: the plugin is removed everywhere', () => {
+  test('the plugin is removed everywhere once no API server uses it', () => {
     const facts = cluster(leaving, { encryption: leftVault });
     expect(steps(facts)).toEqual(['stop vault-kms on cp-1 cp-2 cp-3 (restart)']);
   });
 
-  test('its container differs from the one that we would create now: it is left alone', () => {
+  test('the plugin is left alone even if its container has an outdated spec', () => {
     const facts = looks('vault-kms', ['cp-1'], { spec: '{}' })(cluster(settled, { encryption: leftVault }));
     expect(steps(facts)).toEqual([]);
   });

@@ -12,7 +12,7 @@ const leased =
     return facts;
   };
 
-describe('a node that somebody works on', () => {
+describe('a node that an operator has paused', () => {
   test('is left alone, and the plan names the person; the other nodes are maintained', () => {
     const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), leased('worker-1'))(converged());
     const { waits } = decide(facts);
@@ -26,20 +26,20 @@ describe('a node that somebody works on', () => {
     ).toBe(true);
   });
 
-  test('with nothing to do there the cluster is as declared, and it is noted', () => {
+  test('does not prevent convergence if it needs no change, and is mentioned in a note', () => {
     const { phase, waits, notes } = decide(leased('worker-1')(converged()));
     expect({ phase, waits }).toEqual({ phase: 'converged', waits: [] });
     expect(notes?.join()).toMatch(/worker-1 is paused by alice/);
   });
 
-  test('no etcd member is added while it is a control plane', () => {
+  test('no etcd member is added while a control plane is paused', () => {
     const facts = resized({ from: 3, to: 5 });
     expect(brief(decide(facts), facts).join()).toContain('add-etcd-member');
     const held = leased('cp-1')(resized({ from: 3, to: 5 }));
     expect(brief(decide(held), held).join()).not.toContain('etcd-member');
   });
 
-  test('no other API server is withdrawn while it is a control plane, since it may stop at any time', () => {
+  test('no other API server is withdrawn while a control plane is paused, because the paused one may stop at any time', () => {
     const upgrade = outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3');
     const free = upgrade(converged());
     expect(brief(decide(free), free).join()).toMatch(/^endpoints ready/);

@@ -55,20 +55,20 @@ interface Case {
   says?: RegExp;
 }
 
-/** The ways from one size to another, step by step. */
+/** Each case checks one step of resizing the etcd cluster. */
 describe('which member is added or removed next', () => {
   test.each<[question: string, fleet: Case]>([
-    ['3 → 5: the first new one is added', { from: 3, to: 5, steps: ['add-etcd-member cp-4'] }],
+    ['3 → 5: the first new member is added', { from: 3, to: 5, steps: ['add-etcd-member cp-4'] }],
     [
-      '3 → 5 and one is down: nothing is added to it (I-06)',
+      '3 → 5: no member is added while a member is down (I-06)',
       { from: 3, to: 5, but: unsynced('cp-3'), steps: [], says: /I-06: .*2 of 3 voters.*3 are needed/ },
     ],
     [
-      'a member was changed 4 s ago: the next one waits (I-04)',
+      'a member changed 4 s ago: the next membership change waits (I-04)',
       { from: 3, to: 5, but: members(['cp-2'], { sinceSeconds: 4 }), steps: [], says: /for 4 s; .*10 s have passed/ },
     ],
     [
-      'a learner was added and never started: its addition goes on',
+      'a learner was added but never started: its addition is resumed',
       {
         from: 3,
         to: 5,
@@ -77,7 +77,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a learner has caught up: it is settled before it votes',
+      'a learner has caught up: it is settled (recreated without bootstrap flags) before it is promoted',
       { from: 3, to: 5, but: learner('cp-4'), steps: ['settle-etcd-member cp-4'] },
     ],
     [
@@ -91,11 +91,11 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'the container of a learner was removed before it had caught up: it is taken out at once, and comes anew',
+      'a learner lost its container before catching up: it is removed at once, to be added again',
       { from: 3, to: 5, but: learner('cp-4', { sync: 'unsynced' }), steps: ['remove-etcd-member cp-4'] },
     ],
     [
-      'the same on a node that can’t be observed: it may run still',
+      'a learner on an unreachable node is not removed, because it may still be running',
       {
         from: 3,
         to: 5,
@@ -108,7 +108,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a learner has not caught up in 11 minutes: it is taken out',
+      'a learner that has not caught up in 11 minutes is removed',
       {
         from: 3,
         to: 5,
@@ -117,11 +117,11 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a learner is not declared any more: it is taken out',
+      'a learner that is no longer declared is removed',
       { from: 3, to: 3, but: learner('cp-9', { node: 'cp-9' }), steps: ['remove-etcd-member cp-9'] },
     ],
     [
-      'the same when its addition was interrupted before its id was on record',
+      'an undeclared learner is removed even if its addition was interrupted before its id was recorded',
       {
         from: 3,
         to: 3,
@@ -135,15 +135,15 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'swap of a healthy one: the new one comes first',
+      'replacing a healthy member: the new member is added first',
       { from: 3, to: 3, leaves: ['cp-2'], steps: ['add-etcd-member cp-4'] },
     ],
     [
-      'replacement of a dead one: it goes first',
+      'replacing a dead member: the dead member is removed first',
       { from: 3, to: 3, leaves: ['cp-2'], but: failed('cp-2'), steps: ['remove-etcd-member cp-2'] },
     ],
     [
-      'replacement of one whose data are corrupt: its own alarm does not keep it',
+      'replacing a corrupt member: its own alarm does not block its removal',
       {
         from: 3,
         to: 3,
@@ -153,7 +153,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'the alarm of another one does (I-15)',
+      'an alarm on another member blocks the removal (I-15)',
       {
         from: 3,
         to: 3,
@@ -163,7 +163,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a dead one is given 10 s: slow is not dead (I-09)',
+      'an unresponsive member is not removed for 10 s, because it may only be slow (I-09)',
       {
         from: 3,
         to: 3,
@@ -174,7 +174,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'the one that leaves dies while the new one is a learner: it goes first, or the learner could never be promoted',
+      'the leaving member dies while the new one is a learner: it is removed first, or the learner could never be promoted',
       {
         from: 3,
         to: 3,
@@ -184,7 +184,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'the one that leaves is down for 3 s: meanwhile the learner goes on',
+      'the leaving member has been down for only 3 s: the learner continues to join',
       {
         from: 3,
         to: 3,
@@ -194,12 +194,12 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a dead one can’t be removed without a quorum (I-01)',
+      'a dead member can’t be removed without a quorum (I-01)',
       { from: 3, to: 3, leaves: ['cp-2'], but: failed('cp-2', 'cp-3'), steps: [] },
     ],
-    ['5 → 3: one goes', { from: 5, to: 3, steps: ['remove-etcd-member cp-4'] }],
+    ['5 → 3: one member is removed at a time', { from: 5, to: 3, steps: ['remove-etcd-member cp-4'] }],
     [
-      '5 → 3: the leader goes last',
+      '5 → 3: the leader is removed last',
       {
         from: 5,
         to: 3,
@@ -208,30 +208,30 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      '5 → 3 while a declared one is down: refused with the numbers (I-03 leaves one failure’s margin)',
+      '5 → 3 is refused, with the numbers, while a declared member is down (I-03 keeps a margin of one failure)',
       { from: 5, to: 3, but: all(unsynced('cp-1')), steps: [], says: /3 of 4|all voters have been in sync for 0 s/ },
     ],
     [
-      '4 → 3 while a declared one is down (margin rule of T1)',
+      '4 → 3 is refused while a declared member is down (margin rule of T1)',
       { from: 4, to: 3, but: unsynced('cp-1'), steps: [], says: /for 0 s|2 of 3/ },
     ],
     [
-      '5 → 3 and one that leaves is down: that one goes first',
+      '5 → 3: a leaving member that is down is removed first',
       { from: 5, to: 3, but: failed('cp-5'), steps: ['remove-etcd-member cp-5'] },
     ],
     [
-      'the leaving one is still among the endpoints (A-01)',
+      'a member is not removed while its node is still among the API endpoints (A-01)',
       { from: 5, to: 3, but: endpoints(['cp-1', 'cp-2', 'cp-3', '10.0.0.14', '10.0.0.15'], []), steps: [] },
     ],
     [
-      'more are there than are wanted, and the one that is to come is off: one that is to go goes',
+      'there are more members than declared and the new node is off: a leaving member is removed',
       { from: 4, to: 3, leaves: ['cp-1', 'cp-2'], but: unreachable('cp-5'), steps: ['remove-etcd-member cp-2'] },
     ],
     [
-      'as many are there as are wanted, and the one that is to come is off: it is waited for',
+      'there are as many members as declared and the new node is off: the removal waits for the new node',
       { from: 3, to: 3, leaves: ['cp-1'], but: unreachable('cp-4'), steps: [] },
     ],
-    ['nothing is to change', { from: 3, to: 3, steps: [] }],
+    ['nothing is done when the members are as declared', { from: 3, to: 3, steps: [] }],
     [
       'a learner that nobody of us added blocks every change (I-13)',
       {
@@ -263,10 +263,10 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'etcd has raised an alarm (I-15)',
+      'no member is added while etcd has an alarm (I-15)',
       { from: 3, to: 5, but: members(['cp-2'], { alarms: ['NOSPACE'] }), steps: [], says: /NOSPACE/ },
     ],
-    ['etcd can’t be observed: unknown blocks', { from: 3, to: 5, but: unobservable, steps: [] }],
+    ['no member is added while etcd can’t be observed', { from: 3, to: 5, but: unobservable, steps: [] }],
   ])('%s', (_question, { steps, says, but = same, ...fleet }) => {
     const facts = but(resized(fleet));
     expect(changes(facts)).toEqual(steps);
@@ -274,7 +274,7 @@ describe('which member is added or removed next', () => {
   });
 });
 
-test('the spec of etcd crashes on a voter: a learner that has caught up is not settled with it', () => {
+test('a learner that has caught up is not recreated with a spec that crashes on a voter', () => {
   const facts = all(
     learner('cp-4'),
     settledContainer('cp-4'),
@@ -290,12 +290,12 @@ test('the spec of etcd crashes on a voter: a learner that has caught up is not s
   expect(changes({ ...facts, compare: () => undefined })).toEqual(['settle-etcd-member cp-4']);
 });
 
-describe('a settled learner', () => {
+describe('a settled learner (one that runs without bootstrap flags)', () => {
   test('is promoted when it has been caught up for 2 s (I-07)', () => {
     expect(changes(settled({ sinceSeconds: 2 })(resized({ from: 3, to: 5 })))).toEqual(['promote-etcd-member cp-4']);
   });
 
-  test('is not promoted on one look alone', () => {
+  test('is not promoted when it has been caught up for only 1 s', () => {
     expect(changes(settled({ sinceSeconds: 1 })(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
@@ -303,14 +303,14 @@ describe('a settled learner', () => {
     expect(changes(all(settled(), unsynced('cp-2'))(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
-  test('has no API server before it votes', () => {
+  test('gets no API server on its node before it is promoted', () => {
     const facts = settled()(resized({ from: 3, to: 5 }));
     expect(brief(decide(facts), facts).filter((line) => line.includes('kube-apiserver'))).toEqual([]);
   });
 });
 
-describe('what is left of a removed member', () => {
-  test('is put away', () => {
+describe('a member that was removed from etcd', () => {
+  test('is retired on its node', () => {
     const facts = removed('cp-4')(resized({ from: 4, to: 3 }));
     expect(changes(facts)).toEqual(['retire-etcd-member cp-4']);
   });
@@ -321,7 +321,7 @@ describe('what is left of a removed member', () => {
     expect(decide(facts).blockers).toEqual([]);
   });
 
-  test('its host is not cleaned before (W-08)', () => {
+  test('is retired before its host is cleaned up (W-08)', () => {
     const facts = removed('cp-4')(resized({ from: 4, to: 3 }));
     expect(brief(decide(facts), facts).filter((line) => line.includes('remove-node'))).toEqual([]);
   });

@@ -6,9 +6,9 @@ const days = (count: number): string => new Date(Date.parse('2026-01-01T00:00:00
 
 /** `renew_before_hours` is 720 by default: thirty days. */
 test.each([
-  ['it is renewed in time, by itself', 20, []],
-  ['half of that time has passed, and it was not', 14, ['cp-1 etcd']],
-])('is anybody told of a certificate? %s', (_, left, told) => {
+  ['not while there is still time for the automatic renewal', 20, []],
+  ['yes, once half of the renewal window has passed', 14, ['cp-1 etcd']],
+])('is an expiring certificate reported as overdue? %s', (_, left, told) => {
   const facts = converged();
   facts.observation.at = days(0);
   const container = seen(facts, 'cp-1').containers.etcd;

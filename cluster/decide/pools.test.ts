@@ -33,7 +33,7 @@ const verbose = { extra_args: ['--v=4'] };
 const everyone = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3', 'worker-4', 'worker-5'];
 
 describe('a setting of one pool changes', () => {
-  test('kubelets of its nodes differ, one of them goes first, and no other node is touched', () => {
+  test('the kubelets of the pool are updated, a canary first, and no other node is touched', () => {
     const facts = declareInstead(converged(pooled()), pooled({ pools: [pool('gpu', verbose), pool('cpu')] }));
     expect(steps(facts)).toEqual(['run kubelet on worker-1 (restart)']);
     expect(JSON.stringify(decide(facts).steps)).toContain('--v=4');
@@ -44,7 +44,7 @@ describe('a setting of one pool changes', () => {
     );
   });
 
-  test('kube-proxy of its nodes likewise', () => {
+  test('kube-proxy is updated on a canary node of the pool first', () => {
     const facts = declareInstead(converged(pooled()), pooled({ pools: [pool('gpu'), pool('cpu', {}, verbose)] }));
     expect(steps(facts)).toEqual(['run kube-proxy on worker-4 (restart)']);
   });
@@ -66,12 +66,12 @@ test('a node moves into a new pool while its kubelet is stopped: it starts with 
   expect(steps(declareInstead(facts, { ...before, nodes }))).toEqual(['run kubelet on worker-5']);
 });
 
-describe('all kubelets change, those of pools with settings of their own', () => {
+describe('all kubelets are outdated, and the pools have kubelet settings of their own', () => {
   const different = (atOnce?: number): Declaration =>
     pooled({ pools: [pool('gpu', verbose), pool('cpu', { extra_env: { A: 'b' } })], ...(atOnce && { atOnce }) });
   const renewed = (atOnce?: number): Facts => outdated('kubelet', ...everyone)(converged(different(atOnce)));
 
-  test('one of each pool goes first', () => {
+  test('each pool has its own canary', () => {
     expect(steps(renewed())).toEqual([
       'run kubelet on cp-1 (restart)',
       'run kubelet on worker-1 (restart)',
@@ -79,21 +79,21 @@ describe('all kubelets change, those of pools with settings of their own', () =>
     ]);
   });
 
-  test('no more at once than max_concurrent_updates, all pools together', () => {
+  test('max_concurrent_updates limits the updates of all pools together', () => {
     expect(steps(renewed(2))).toEqual(['run kubelet on cp-1 (restart)', 'run kubelet on worker-1 (restart)']);
   });
 
-  test('a kubelet that is down in another pool counts, too', () => {
+  test('a kubelet that is down in another pool counts against the limit', () => {
     const facts = dying('kubelet', 'worker-4')(outdated('kubelet', 'worker-2', 'worker-3')(converged(different(2))));
     expect(steps(facts)).toEqual(['run kubelet on worker-2 (restart)']);
   });
 
-  test('a spec that is proven elsewhere is not proven in a pool', () => {
+  test('a pool needs its own canary even if the update has succeeded outside the pool', () => {
     const facts = outdated('kubelet', 'worker-1', 'worker-2', 'worker-3')(converged(different()));
     expect(steps(facts)).toEqual(['run kubelet on worker-1 (restart)']);
   });
 
-  test('a pool whose first one starts waits for it, and the others go on', () => {
+  test('a pool waits while its canary is starting, and the other pools continue', () => {
     const facts = all(
       outdated('kubelet', 'worker-2', 'worker-3', 'worker-4', 'worker-5'),
       starting('kubelet', 'worker-1'),
@@ -101,7 +101,7 @@ describe('all kubelets change, those of pools with settings of their own', () =>
     expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
   });
 
-  test('a pool whose first one failed keeps what it has, and the others go on', () => {
+  test('a pool whose canary failed keeps its old spec, and the other pools continue', () => {
     const facts = all(
       outdated('kubelet', ...everyone.slice(3)),
       aside('run-component', 'worker-1', 'kubelet', 'NotHealthy'),
@@ -115,7 +115,7 @@ describe('all kubelets change, those of pools with settings of their own', () =>
   });
 });
 
-test('in_place_update is the pool’s: running kubelets of its nodes keep what they have', () => {
+test('in_place_update is off in one pool: only the running kubelets of that pool keep their old spec', () => {
   const declaration = pooled({ pools: [pool('gpu', { in_place_update: false }), pool('cpu')] });
   const facts = outdated('kubelet', 'worker-1', 'worker-4')(converged(declaration));
   expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
@@ -124,11 +124,14 @@ test('in_place_update is the pool’s: running kubelets of its nodes keep what t
 test.each([
   [true, ['drain-node worker-1 (drain)']],
   [false, []],
-])('an upgrade drains a node whose kubelet is updated in place: %s', (in_place_update, expected) => {
-  const declaration = pooled({ pools: [pool('gpu', { in_place_update }), pool('cpu')] });
-  const update_strategy = { ...declaration.update_strategy, max_concurrent_drains: 1 };
-  const images = { ...declaration.images, kubelet: declaration.images.kubelet.replace(/:v.*/, ':v1.34.99') };
-  const facts = converged({ ...declaration, images, update_strategy });
-  facts.observation.nodes['worker-1'] = seen(converged(declaration), 'worker-1');
-  expect(steps(facts)).toEqual(expected);
-});
+])(
+  'an upgrade drains a node only if its kubelet is updated in place (in_place_update: %s)',
+  (in_place_update, expected) => {
+    const declaration = pooled({ pools: [pool('gpu', { in_place_update }), pool('cpu')] });
+    const update_strategy = { ...declaration.update_strategy, max_concurrent_drains: 1 };
+    const images = { ...declaration.images, kubelet: declaration.images.kubelet.replace(/:v.*/, ':v1.34.99') };
+    const facts = converged({ ...declaration, images, update_strategy });
+    facts.observation.nodes['worker-1'] = seen(converged(declaration), 'worker-1');
+    expect(steps(facts)).toEqual(expected);
+  },
+);

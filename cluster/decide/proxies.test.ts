@@ -16,13 +16,13 @@ import {
 
 const every = ['cp-1', 'cp-2', 'cp-3'];
 
-describe('the way to etcd', () => {
-  test('etcd-rivers has another spec on all control planes: one at a time, and no API server beside it', () => {
+describe('etcd-rivers, the proxy between an API server and etcd', () => {
+  test('etcd-rivers is outdated on all control planes: one is restarted at a time, and no API server in the same round', () => {
     const facts = all(outdated('etcd-rivers', ...every), outdated('kube-apiserver', ...every))(converged());
     expect(steps(facts).filter((line) => line.includes('('))).toEqual(['run etcd-rivers on cp-1 (restart)']);
   });
 
-  test('etcd-rivers of an outdated API server was killed: it is started, and the API server is not stopped as if it never served', () => {
+  test('a killed etcd-rivers is started, and its outdated API server is not stopped merely for being unhealthy meanwhile', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
       gone('kube-apiserver', 'cp-1'),
@@ -35,7 +35,7 @@ describe('the way to etcd', () => {
     expect(says(facts)).toContain('waiting for etcd-rivers on cp-3');
   });
 
-  test('whether the API server serves is not known: its etcd-rivers stays while another does not serve', () => {
+  test('etcd-rivers is not replaced while the health of its API server is unknown and another API server is unhealthy', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-2'),
       unknownHealth('kube-apiserver', 'cp-2'),
@@ -45,7 +45,7 @@ describe('the way to etcd', () => {
     expect(steps(facts)).toEqual([]);
   });
 
-  test('another API server does not serve: etcd-rivers stays as it is where one does', () => {
+  test('etcd-rivers of a healthy API server is not replaced while another API server is unhealthy', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-2', 'cp-3'),
       unhealthy('kube-apiserver', 'cp-1'),
@@ -54,7 +54,7 @@ describe('the way to etcd', () => {
     expect(steps(facts)).toEqual([]);
   });
 
-  test('Docker is about to restart one while another is down: it is not replaced under its API server', () => {
+  test('an etcd-rivers that Docker is about to restart is not replaced while another etcd-rivers is down', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1'),
       dying('etcd-rivers', 'cp-1'),
@@ -65,7 +65,7 @@ describe('the way to etcd', () => {
     expect(says(facts)).toContain('Docker is restarting etcd-rivers on cp-1, and etcd-rivers on cp-2 is not healthy');
   });
 
-  test('the same when it keeps crashing: it does not recover by itself', () => {
+  test('an etcd-rivers that keeps crashing is replaced even while another is down, because it will not recover', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1'),
       dying('etcd-rivers', 'cp-1'),
@@ -74,7 +74,7 @@ describe('the way to etcd', () => {
     expect(steps(facts)).toEqual(['run etcd-rivers on cp-1']);
   });
 
-  test('no API server serves: stopped containers are recreated, and nothing else', () => {
+  test('no API server is healthy: stopped containers are recreated, and nothing else is done', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1', 'cp-2'),
       stopped('etcd-rivers', 'cp-1'),

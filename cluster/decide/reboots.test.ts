@@ -13,10 +13,10 @@ const told = (seconds: number): RebootRecord => ({ ...wish, begun: { at: before(
 
 interface Situation {
   reboots: Record<string, RebootRecord>;
-  /** Seconds for which a node is being drained. */
+  /** By node name: how many seconds ago its drain began. */
   drained?: Record<string, number>;
   pods?: Record<string, string[]>;
-  /** Why these nodes are drained; absent: a release that did not say. */
+  /** Why the nodes are drained. Omit it for a record from an older release, which stored no purpose. */
   purpose?: DrainPurpose;
   /** Nodes that can't be reached. */
   away?: string[];
@@ -66,15 +66,15 @@ const steps = (situation: Situation) => {
   return brief(decide(all), all);
 };
 
-describe('which node comes next', () => {
+describe('which node is drained for a reboot next', () => {
   test.each<[question: string, situation: Situation, expected: string[]]>([
     [
-      'one at a time, who was asked for first',
+      'one node at a time, the oldest request first',
       { reboots: { 'worker-2': wish, 'worker-1': { ...wish, at: before(60) } } },
       ['drain-node worker-2 (drain)'],
     ],
     [
-      'as many as are declared',
+      'as many nodes as max_concurrent_reboots allows',
       { reboots: { 'worker-1': wish, 'worker-2': wish, 'worker-3': wish }, reboot: { max_concurrent_reboots: 2 } },
       ['drain-node worker-1 (drain)', 'drain-node worker-2 (drain)'],
     ],
@@ -94,18 +94,18 @@ describe('which node comes next', () => {
       ['drain-node cp-1 (drain)'],
     ],
     [
-      'no other while a control plane is away',
+      'no other node while a rebooting control plane is not back',
       { reboots: { 'cp-1': told(60), 'worker-1': wish }, away: ['cp-1'], reboot: { max_concurrent_reboots: 3 } },
       [],
     ],
-    ['none while too many nodes can’t be reached', { reboots: { 'worker-1': wish }, away: ['worker-4'] }, []],
+    ['no node while too many nodes are unreachable', { reboots: { 'worker-1': wish }, away: ['worker-4'] }, []],
     [
-      'one that never came back holds up nobody',
+      'a node that never came back from its reboot does not hold up the others',
       { reboots: { 'worker-4': told(901), 'worker-1': wish }, away: ['worker-4'] },
       ['drain-node worker-1 (drain)'],
     ],
     [
-      'one that was postponed waits for its time',
+      'a postponed node waits until the postponement ends',
       { reboots: { 'worker-1': { ...wish, postponed: { times: 1, because: 'a', until: before(-60) } } } },
       [],
     ],
@@ -118,10 +118,13 @@ test.each<[purpose: DrainPurpose | undefined, expected: string[]]>([
   ['reboot', ['reboot-node worker-1 (restart)']],
   [undefined, ['reboot-node worker-1 (restart)']],
   ['upgrade', ['uncordon-node worker-1']],
-])('a node that was drained for %s, and is to be rebooted', (purpose, expected) => {
-  const wanted = { reboots: { 'worker-1': wish }, drained: { 'worker-1': 60 } };
-  expect(steps({ ...wanted, ...(purpose && { purpose }) })).toEqual(expected);
-});
+])(
+  'a node that is due for a reboot and was drained for %s is rebooted, unless that drain was for an upgrade',
+  (purpose, expected) => {
+    const wanted = { reboots: { 'worker-1': wish }, drained: { 'worker-1': 60 } };
+    expect(steps({ ...wanted, ...(purpose && { purpose }) })).toEqual(expected);
+  },
+);
 
 describe('work that can’t continue now delays no reboot', () => {
   const wanted = (...names: string[]) => facts({ reboots: Object.fromEntries(names.map((name) => [name, wish])) });
@@ -138,7 +141,7 @@ describe('work that can’t continue now delays no reboot', () => {
     return all;
   };
 
-  test('other work: it comes first, unless it has failed or its node is paused', () => {
+  test('other work comes before a reboot, unless that work has failed or its node is paused', () => {
     expect(drained(mislabelled())).toEqual([]);
     const because = 'an admission webhook says no';
     const failure = { step: 'update-node-attributes', node: 'worker-4', code: 'KubernetesRefused', because } as const;
@@ -185,32 +188,32 @@ describe('work that can’t continue now delays no reboot', () => {
   });
 });
 
-describe('a node on its way', () => {
+describe('the stages of a reboot', () => {
   const pods = { 'worker-1': ['default/db-0'] };
   test.each<[question: string, situation: Situation, expected: string[]]>([
     [
-      'drained: told to reboot',
+      'a drained node is rebooted',
       { reboots: { 'worker-1': wish }, drained: { 'worker-1': 20 } },
       ['reboot-node worker-1 (restart)'],
     ],
     [
-      'a drain that takes too long is given up',
+      'the reboot is postponed if the drain takes too long',
       { reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods },
       ['postpone-reboot worker-1'],
     ],
     [
-      'not before pods were asked as often as declared',
+      'the reboot is not postponed before the declared eviction retries are used up',
       { reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods, reboot: { evict_retries: 5 } },
       [],
     ],
     [
-      'its kubelet is Ready: it is asked whether it has booted',
+      'the boot check runs once the kubelet is Ready',
       { reboots: { 'worker-1': told(60) }, drained: { 'worker-1': 90 } },
       ['check-boot worker-1'],
     ],
-    ['rebooted: it takes pods again', { reboots: {}, drained: { 'worker-1': 90 } }, ['uncordon-node worker-1']],
+    ['a rebooted node is uncordoned', { reboots: {}, drained: { 'worker-1': 90 } }, ['uncordon-node worker-1']],
     [
-      'a control plane: clients are sent to others before',
+      'a control plane is withdrawn from the API endpoints before it is rebooted',
       { reboots: { 'cp-1': wish }, drained: { 'cp-1': 20 } },
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
     ],
@@ -236,7 +239,7 @@ describe('a node on its way', () => {
     expect(brief(decide(opened), opened)).toEqual(['drain-node worker-1 (drain)']);
   });
 
-  test('one that is away is waited for, and reported once it should have been back', () => {
+  test('the plan waits for a rebooting node, and reports it once it is overdue', () => {
     const away = (seconds: number) =>
       decide(facts({ reboots: { 'worker-1': told(seconds) }, drained: { 'worker-1': 90 }, away: ['worker-1'] }));
     expect(away(60)).toMatchObject({ blockers: [], waits: [{ on: 'worker-1', until: 'started' }] });

@@ -9,7 +9,7 @@ import { aside } from './testing/situations.ts';
 
 const hour = 3_600_000;
 
-/** Everything is as declared, but that these components hold a certificate that ends in so many hours. */
+/** A converged cluster in which the given components hold a certificate that expires in `hours` hours. */
 function ending(hours: number, ...places: [Component, string][]): Facts {
   const facts = converged();
   const at = Date.parse(facts.observation.at);
@@ -30,7 +30,7 @@ const certificate = (notAfter: string): IssuedCertificate => ({
 const steps = (facts: Facts) =>
   decide(facts).steps.map((step) => `${describeStep(step).replace(/: .*/u, '')} (${step.disruption})`);
 
-test('fresh certificates: is nothing done?', () => {
+test('fresh certificates are not renewed', () => {
   expect(steps(ending(8000, ['etcd', 'cp-1'], ['kube-apiserver', 'cp-1'], ['kubelet', 'worker-1']))).toEqual([]);
 });
 
@@ -40,22 +40,25 @@ test.each<[Component, string, string]>([
   ['kubelet', 'worker-1', 'run kubelet on worker-1 (restart)'],
   ['kube-scheduler', 'cp-1', 'run kube-scheduler on cp-1 (restart)'],
   ['etcd-rivers', 'cp-1', 'run etcd-rivers on cp-1 (restart)'],
-])('the certificate of %s on %s ends soon: is it stopped for a new one?', (component, node, step) => {
-  expect(steps(ending(100, [component, node]))).toEqual([step]);
-});
+])(
+  'the certificate of %s on %s expires soon: it is renewed by a reload or a restart, depending on the component',
+  (component, node, step) => {
+    expect(steps(ending(100, [component, node]))).toEqual([step]);
+  },
+);
 
-test('on all control planes: one at a time?', () => {
+test('certificates that expire on all control planes are renewed one node at a time', () => {
   const facts = ending(100, ['kube-apiserver', 'cp-1'], ['kube-apiserver', 'cp-2'], ['kube-apiserver', 'cp-3']);
   expect(steps(facts)).toEqual(['renew the certificates of kube-apiserver on cp-1 (reload)']);
 });
 
-test('etcd can’t be observed, perhaps because its certificates have expired: are they renewed anyway?', () => {
+test('expired etcd certificates are renewed even while etcd can’t be observed, because they may be the cause', () => {
   const facts = ending(-1, ['etcd', 'cp-1']);
   facts.observation.etcd = { state: 'unobservable', because: 'certificate has expired' };
   expect(steps(facts)).toEqual(['renew the certificates of etcd on cp-1 (reload)']);
 });
 
-test('an API server does not load its new certificate: is it replaced, and no other one tried?', () => {
+test('an API server that does not load its new certificate is replaced, and no other renewal is tried meanwhile', () => {
   const facts = aside(
     'renew-certificates',
     'cp-1',
@@ -66,7 +69,7 @@ test('an API server does not load its new certificate: is it replaced, and no ot
   expect(steps(facts).filter((step) => step.startsWith('renew'))).toEqual([]);
 });
 
-test('it has loaded its new certificates: is it left alone?', () => {
+test('an API server is left alone if its current container has loaded the new certificates', () => {
   const facts = ending(100, ['kube-apiserver', 'cp-1']);
   const containerId = seen(facts, 'cp-1').containers['kube-apiserver']?.id ?? '';
   const certificates = [certificate('2999-01-01T00:00:00Z')].map((one) => ({ ...one, notAfter: inDays(facts, 300) }));
@@ -79,7 +82,7 @@ test('it has loaded its new certificates: is it left alone?', () => {
 const inDays = ({ observation }: Facts, days: number): string =>
   new Date(Date.parse(observation.at) + days * 24 * hour).toISOString();
 
-test('files are damaged: is the set recreated, with the reason?', () => {
+test('damaged certificate files are recreated, and the step gives the reason', () => {
   const facts = converged();
   seen(facts, 'cp-1').damage = { etcd: 'pki/server.crt was changed', kubelet: 'pki/kubelet.key was changed' };
   expect(decide(facts).steps.map(describeStep)).toEqual([
@@ -88,7 +91,7 @@ test('files are damaged: is the set recreated, with the reason?', () => {
   ]);
 });
 
-test('a person has asked for new certificates of one node: is only that one touched?', () => {
+test('an operator requests new certificates for one node: only that node is touched', () => {
   const facts = ending(8000, ['kubelet', 'worker-1'], ['kubelet', 'worker-2']);
   const rotation = { generation: 2, node: 'worker-2', by: 'alice', at: facts.observation.at, id: 'r' };
   facts.observation.records.rotations = [rotation];
@@ -97,7 +100,7 @@ test('a person has asked for new certificates of one node: is only that one touc
   ]);
 });
 
-test('the API servers get a further name: is one of them withdrawn, then replaced, and the others left alone?', () => {
+test('a SAN is added for the API servers: one is withdrawn and then replaced, and the others are left alone', () => {
   const facts = converged();
   const { certificates } = facts.declaration;
   facts.declaration = { ...facts.declaration, certificates: { ...certificates, sans: ['k8s.example.com'] } };

@@ -39,12 +39,12 @@ type Wish = Partial<RepairRecord>;
 const sick = { unhealthyAt: before(5) };
 
 interface Situation {
-  /** By name of the node, or by address. */
+  /** Repair requests, keyed by node name or address. */
   repairs: Record<string, Wish>;
   reboots?: Record<string, RebootRecord>;
   most?: number;
   away?: string[];
-  /** Seconds for which a node is being drained. */
+  /** By node name: how many seconds ago its drain began. */
   drained?: Record<string, number>;
   pods?: Record<string, string[]>;
   /** Control planes whose etcd member is not in sync. */
@@ -87,41 +87,41 @@ const steps = (situation: Situation) => {
   return brief(decide(all), all);
 };
 
-describe('whose turn it is', () => {
+describe('which machine is repaired next', () => {
   test.each<[question: string, situation: Situation, expected: string[]]>([
     [
-      'who was asked for first is asked whether it is healthy',
+      'the machine with the oldest request gets its health check first',
       { repairs: { 'worker-2': {}, 'worker-1': {} } },
       ['check-repair worker-2'],
     ],
     [
-      'as many as are declared',
+      'as many machines as max_concurrent_repairs allows',
       { repairs: { 'worker-1': {}, 'worker-2': {}, 'worker-3': {} }, most: 2 },
       ['check-repair worker-1', 'check-repair worker-2'],
     ],
-    ['machines outside of the cluster, too', { repairs: { '10.9.9.9': {} } }, ['check-repair 10.9.9.9']],
+    ['machines outside the cluster are repaired too', { repairs: { '10.9.9.9': {} } }, ['check-repair 10.9.9.9']],
     [
       'one control plane at a time',
       { repairs: { 'cp-1': {}, 'cp-2': {}, 'worker-1': {} }, most: 3 },
       ['check-repair cp-1', 'check-repair worker-1'],
     ],
     [
-      'no control plane without which there is no quorum, and others meanwhile',
+      'a control plane that the quorum needs is skipped, and other machines are repaired meanwhile',
       { repairs: { 'cp-1': {}, 'worker-1': {} }, unsynced: ['cp-2'] },
       ['check-repair worker-1'],
     ],
     [
-      'the control plane whose own member is out',
+      'a control plane is repaired if its own etcd member is the one out of sync',
       { repairs: { 'cp-1': {} }, unsynced: ['cp-1'] },
       ['check-repair cp-1'],
     ],
     [
-      'none that is being rebooted',
+      'a node that is being rebooted is skipped',
       { repairs: { 'worker-1': {} }, reboots: { 'worker-1': { by: 'a', at, begun: { at, bootId: 'b' } } } },
       [],
     ],
     [
-      'one that did not come back from its reboot',
+      'a node that did not come back from its reboot is repaired',
       {
         repairs: { 'worker-1': {} },
         reboots: { 'worker-1': { by: 'a', at, begun: { at: before(901), bootId: 'b' } } },
@@ -129,8 +129,12 @@ describe('whose turn it is', () => {
       },
       ['check-repair worker-1'],
     ],
-    ['none while repairs are paused', { repairs: { 'worker-1': {} }, paused: 'paused' }, []],
-    ['none whose repair is over', { repairs: { 'worker-1': { over: { result: 'failed', at, because: 'a' } } } }, []],
+    ['no machine is repaired while repairs are paused', { repairs: { 'worker-1': {} }, paused: 'paused' }, []],
+    [
+      'a machine whose repair has ended is skipped',
+      { repairs: { 'worker-1': { over: { result: 'failed', at, because: 'a' } } } },
+      [],
+    ],
   ])('%s', (_question, situation, expected) => {
     expect(steps(situation).filter((line) => line.startsWith('check-repair'))).toEqual(expected);
   });
@@ -139,40 +143,44 @@ describe('whose turn it is', () => {
 describe('a machine that is not healthy', () => {
   const gentle = { ...sick, operation: 'gentle' };
   test.each<[question: string, situation: Situation, expected: string[]]>([
-    ['gets the next command', { repairs: { 'worker-1': sick } }, ['repair-machine worker-1 (restart)']],
+    ['gets the next repair command', { repairs: { 'worker-1': sick } }, ['repair-machine worker-1 (restart)']],
     [
-      'is asked again first when the last answer is a minute old',
+      'is checked again first if the last health check is a minute old',
       { repairs: { 'worker-1': { unhealthyAt: before(60) } } },
       ['check-repair worker-1'],
     ],
-    ['is drained where the step says so', { repairs: { 'worker-1': gentle } }, ['drain-node worker-1 (drain)']],
     [
-      'drained: gets its command',
+      'is drained if the repair step has need_drain',
+      { repairs: { 'worker-1': gentle } },
+      ['drain-node worker-1 (drain)'],
+    ],
+    [
+      'gets the repair command once it is drained',
       { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 20 } },
       ['repair-machine worker-1 (restart)'],
     ],
     [
-      'a drain that takes too long is given up',
+      'has its repair postponed if the drain takes too long',
       { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 601 }, pods: { 'worker-1': ['default/db-0'] } },
       ['postpone-repair worker-1'],
     ],
     [
-      'is not drained when it has been dead for long: its pods would never end',
+      'is not drained if it has been down for a long time, because its pods would never terminate',
       { repairs: { 'worker-1': gentle }, away: ['worker-1'] },
       ['repair-machine worker-1 (restart)'],
     ],
     [
-      'a control plane: clients are sent to others before',
+      'is first withdrawn from the API endpoints if it is a control plane',
       { repairs: { 'cp-1': sick } },
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
     ],
     [
-      'its command has ended: it is asked at once',
+      'is checked as soon as the repair command has ended',
       { repairs: { 'worker-1': { ...sick, command: { at: before(9), endedAt: before(2) } } } },
       ['check-repair worker-1'],
     ],
     [
-      'is watched after that, and keeps its cordon',
+      'stays cordoned during the watch period that follows the repair command',
       {
         repairs: { 'worker-1': { ...sick, command: { at: before(90), endedAt: before(80) } } },
         drained: { 'worker-1': 200 },
@@ -180,12 +188,12 @@ describe('a machine that is not healthy', () => {
       [],
     ],
     [
-      'paused before its command: it takes pods again',
+      'is uncordoned if repairs are paused before the command has run',
       { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 20 }, paused: 'paused' },
       ['uncordon-node worker-1'],
     ],
     [
-      'failed: it takes pods again',
+      'is uncordoned when the repair has failed',
       { repairs: { 'worker-1': { over: { result: 'failed', at, because: 'a' } } }, drained: { 'worker-1': 20 } },
       ['uncordon-node worker-1'],
     ],
@@ -193,7 +201,7 @@ describe('a machine that is not healthy', () => {
     expect(steps(situation)).toEqual(expected);
   });
 
-  test('what the manager can do itself comes first, and once that has failed the machine is repaired', () => {
+  test('ordinary reconciliation comes first; the machine is repaired once that has failed', () => {
     const all = facts({ repairs: { 'worker-1': sick } });
     declared(all, 'worker-1').labels = { rack: 'a' };
     expect(brief(decide(all), all)).toEqual(['update-node-attributes worker-1']);
@@ -208,14 +216,14 @@ describe('a machine that is not healthy', () => {
     expect(brief(decide(failed), failed)).toEqual(['repair-machine worker-1 (restart)']);
   });
 
-  test('no reboot begins meanwhile', () => {
+  test('no reboot begins during a repair', () => {
     const reboots = { 'worker-2': { by: 'a', at } };
     const { steps: planned, notes } = decide(facts({ repairs: { 'worker-1': sick }, reboots }));
     expect(planned.map(({ kind }) => kind)).toEqual(['repair-machine']);
     expect(notes).toEqual(['1 node is to be rebooted later: worker-1 is being repaired']);
   });
 
-  test('an undeclared operation is reported, and delays no other repair', () => {
+  test('an undeclared repair operation is reported, and delays no other repair', () => {
     const { steps: planned, blockers } = decide(facts({ repairs: { 'worker-1': { operation: 'x' }, 'worker-2': {} } }));
     expect(planned).toMatchObject([{ kind: 'check-repair', targets: [{ node: 'worker-2' }] }]);
     expect(blockers).toMatchObject([
@@ -231,7 +239,7 @@ describe('a machine that is not healthy', () => {
   });
 });
 
-test('with `repair` in required_for a person is asked once, before the first command', () => {
+test('with `repair` in required_for, approval is requested once, before the first command', () => {
   const all = facts({ repairs: { 'worker-1': sick } });
   const { approvals } = all.declaration;
   const strict = {

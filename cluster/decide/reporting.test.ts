@@ -6,7 +6,7 @@ import { steps } from './testing/decided.ts';
 import { all, aside, gone, looks, outdated, unknownHealth, unreachable, type Change } from './testing/situations.ts';
 
 describe('is everything as declared?', () => {
-  test('yes: nothing is done, nothing is said', () => {
+  test('a converged cluster has no steps, blockers or waits', () => {
     expect(decide(converged())).toMatchObject({ phase: 'converged', steps: [], blockers: [], waits: [] });
   });
 
@@ -33,7 +33,7 @@ describe('is everything as declared?', () => {
       },
     ],
     [
-      'a node was not looked at',
+      'a node is missing from the observation',
       (facts) => {
         delete facts.observation.nodes['worker-1'];
         return facts;
@@ -54,20 +54,20 @@ describe('is everything as declared?', () => {
         return facts;
       },
     ],
-  ])('%s: it is never called converged', (_question, change) => {
+  ])('%s: the cluster is not reported as converged', (_question, change) => {
     const plan = decide(change(converged()));
     expect(plan.phase).not.toBe('converged');
     expect(plan.blockers.length + plan.waits.length).toBeGreaterThan(0);
   });
 
-  test('a crash loop is over, and its container has healed: nothing is said of its restarts', () => {
+  test('past restarts are not reported once a container has recovered from a crash loop', () => {
     const facts = looks('kubelet', ['worker-1'], { restarts: 7 })(converged());
     expect(decide(facts)).toMatchObject({ phase: 'converged', blockers: [] });
   });
 });
 
 describe('what an operator reads', () => {
-  test('an unreachable node: which one, why, and what would help', () => {
+  test('the blocker for an unreachable node gives its name, the reason and a fix', () => {
     expect(decide(unreachable('worker-1')(converged())).blockers).toEqual([
       {
         gate: 'node-unreachable',
@@ -79,7 +79,7 @@ describe('what an operator reads', () => {
     ]);
   });
 
-  test('a changed argument: the step says which', () => {
+  test('a step names the argument that changed', () => {
     const facts = declareInstead(converged(), declare({ options: '  kube-scheduler: {extra_args: [--v=3]}' }));
     expect(decide(facts).steps).toMatchObject([
       {
@@ -90,7 +90,7 @@ describe('what an operator reads', () => {
     ]);
   });
 
-  test('a step failed for one node: its other nodes go on', () => {
+  test('a step that failed on one node continues on the other nodes', () => {
     const facts = all(
       gone('kube-proxy', 'worker-1', 'worker-2'),
       aside('run-component', 'worker-1', 'kube-proxy'),
@@ -106,26 +106,26 @@ describe('nodes in Kubernetes', () => {
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
 
-  test('a label that we set is declared no longer: it is removed', () => {
+  test('a label that this program set is removed when it is no longer declared', () => {
     const facts = converged();
     Object.assign(node(facts, 'worker-2').labels, { tier: 'front' });
     facts.observation.records.ownedAttributes['worker-2'] = { labels: ['tier'], annotations: [], taints: [] };
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
 
-  test('a taint is declared', () => {
+  test('a declared taint is applied to its node', () => {
     const facts = converged();
     declared(facts, 'worker-2').taints = [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }];
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
 
-  test('Node objects are gone while their kubelets run: these are restarted', () => {
+  test('running kubelets are restarted if their Node objects are gone', () => {
     const facts = converged();
     forget(facts, 'cp-2', 'worker-1');
     expect(steps(facts)).toEqual(['run kubelet on cp-2 worker-1 (restart)']);
   });
 
-  test('a kubelet has just started and not registered yet: that is waited for', () => {
+  test('the plan waits for a kubelet that has just started and is not registered yet', () => {
     const facts = looks('kubelet', ['worker-1'], { upSeconds: 5 })(converged());
     forget(facts, 'worker-1');
     expect(steps(facts)).toEqual([]);
@@ -135,9 +135,14 @@ describe('nodes in Kubernetes', () => {
   const tooLate =
     'failed to initialize CSINode: error updating CSINode annotation: timed out waiting for the condition; caused by: nodes "worker-1" not found';
   test.each([
-    ['it pauses for two minutes: it is restarted', 40, tooLate, ['run kubelet on worker-1 (restart)']],
-    ['it may still look once more by itself', 20, tooLate, []],
-    ['that can’t help', 600, 'failed to initialize CSINode: csinodes "worker-1" is forbidden', []],
+    ['and would pause for two minutes: it is restarted', 40, tooLate, ['run kubelet on worker-1 (restart)']],
+    ['but may still retry: it is not restarted', 20, tooLate, []],
+    [
+      'for a reason that a restart can’t fix: it is not restarted',
+      600,
+      'failed to initialize CSINode: csinodes "worker-1" is forbidden',
+      [],
+    ],
   ] as const)('a kubelet failed to prepare its CSINode, %s', (_, upSeconds, readyMessage, wanted) => {
     const facts = looks('kubelet', ['worker-1'], { upSeconds })(converged());
     Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage });
@@ -147,14 +152,17 @@ describe('nodes in Kubernetes', () => {
   test.each([
     [20, ['run kubelet on worker-1 (restart)']],
     [45, []],
-  ])('its node has not been Ready for %i s: it is restarted once, and then has its time', (seconds, wanted) => {
-    const facts = looks('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
-    const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();
-    Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: tooLate, readySince });
-    expect(steps(facts)).toEqual(wanted);
-  });
+  ])(
+    'a kubelet that failed to prepare its CSINode is restarted only once, then given time (node not Ready for %i s)',
+    (seconds, wanted) => {
+      const facts = looks('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
+      const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();
+      Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: tooLate, readySince });
+      expect(steps(facts)).toEqual(wanted);
+    },
+  );
 
-  test('a restart did not register the node: that is reported, and not waited for', () => {
+  test('a node that is still unregistered after a kubelet restart is a blocker, not a wait', () => {
     const facts = aside('run-component', 'worker-1', 'kubelet', 'NotHealthy')(converged());
     forget(facts, 'worker-1');
     expect(decide(facts)).toMatchObject({
@@ -165,8 +173,8 @@ describe('nodes in Kubernetes', () => {
   });
 
   test.each([
-    ['its kubelet is young', 20, 'waits'],
-    ['its kubelet is old', 600, 'blockers'],
+    ['its kubelet has just started: the plan waits', 20, 'waits'],
+    ['its kubelet has run for ten minutes: the plan reports a blocker', 600, 'blockers'],
   ] as const)('a node is not Ready and %s', (_age, upSeconds, where) => {
     const facts = looks('kubelet', ['worker-1'], { upSeconds })(converged());
     Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: 'container runtime is down' });
@@ -177,7 +185,7 @@ describe('nodes in Kubernetes', () => {
 describe('CNI configuration', () => {
   const cni = `  kubelet: {cni_conf_file: {name: 10-test.conflist, content: '{"cniVersion": "0.4.0", "name": "test", "plugins": [{"type": "bridge", "subnet": "$POD_CIDR"}]}'}}`;
 
-  test('a node has got its pod CIDR: the file is installed there', () => {
+  test('the file is installed on a node once the node has a pod CIDR', () => {
     const facts = converged(declare({ options: cni }));
     delete facts.observation.records.cniConfigurations['worker-1'];
     expect(decide(facts).steps).toMatchObject([
@@ -185,7 +193,7 @@ describe('CNI configuration', () => {
     ]);
   });
 
-  test('a node has no pod CIDR yet: it waits', () => {
+  test('the file is not installed on a node that has no pod CIDR yet', () => {
     const facts = converged(declare({ options: cni }));
     delete facts.observation.records.cniConfigurations['worker-1'];
     delete node(facts, 'worker-1').podCidr;

@@ -26,8 +26,8 @@ function cluster(findings: Partial<ResourceFindings>, answer?: ApprovalState): F
 const because = 'it is new';
 const unwanted = (key: string, fate: 'delete' | 'keep' = 'delete') => ({ key, because: 'gone', revision: '7', fate });
 
-describe('objects of users', () => {
-  test('all as defined: nothing is done', () => {
+describe('user-defined Kubernetes objects', () => {
+  test('nothing is done when all objects match their definitions', () => {
     expect(decide(cluster({}))).toMatchObject({ phase: 'converged', steps: [] });
   });
 
@@ -39,7 +39,7 @@ describe('objects of users', () => {
     expect(steps).toMatchObject([{ kind: 'apply-resources', keys: [namespace, configMap, deployment] }]);
   });
 
-  test('half of the nodes are not Ready: workloads wait, the rest does not', () => {
+  test('half of the nodes are not Ready: workloads wait, and other objects are applied', () => {
     const facts = cluster({ outdated: [deployment, configMap].map((key) => ({ key, because })) });
     const { kubernetes } = facts.observation;
     if (kubernetes.state === 'observed') for (const node of kubernetes.nodes.slice(0, 3)) node.ready = 'false';
@@ -48,7 +48,7 @@ describe('objects of users', () => {
     expect(waits.map(({ on }) => on)).toContain('Deployment web/a');
   });
 
-  test('nodes that lack a network for pods get the workload that brings it', () => {
+  test('the DaemonSet that provides the pod network is applied while nodes are not Ready for lack of that network', () => {
     const facts = cluster({ outdated: [{ key: 'apps/DaemonSet/kube-flannel/kube-flannel-ds', because }] });
     const { kubernetes } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('unobservable');
@@ -66,7 +66,7 @@ describe('objects of users', () => {
     expect(blockers).toMatchObject([{ gate: 'resource-refused', because: 'Deployment web/a: no' }]);
   });
 
-  test('hundreds of refused ones do not fill the report', () => {
+  test('a hundred refused objects do not flood the report', () => {
     const refused = Array.from({ length: 100 }, (_, index) => ({ key: `${configMap}${index}`, because: 'no' }));
     const { blockers } = decide(cluster({ refused }));
     expect(blockers).toHaveLength(21);
@@ -92,7 +92,7 @@ describe('objects of users', () => {
     expect(step).toMatchObject({ keys: [configMap, namespace], risk: 'data-loss', approvals: [expect.any(String)] });
   });
 
-  test('a rejection keeps it, and is reported', () => {
+  test('a namespace is kept if its deletion is rejected, and the rejection is reported', () => {
     const { steps, blockers } = decide(cluster({ unwanted: [unwanted(namespace)] }, { state: 'rejected', by: 'ann' }));
     expect(steps).toEqual([]);
     expect(blockers[0]?.because).toBe(
@@ -100,7 +100,7 @@ describe('objects of users', () => {
     );
   });
 
-  test('an object that is to stay is given up without a question', () => {
+  test('an object that is marked to be kept is released from management without an approval', () => {
     const { steps, pending } = decide(cluster({ unwanted: [unwanted(namespace, 'keep')] }));
     expect(pending).toBeUndefined();
     expect(steps).toMatchObject([{ kind: 'delete-resources', keys: [namespace] }]);

@@ -22,50 +22,54 @@ const masters = everyone.slice(0, 3);
 
 describe('kubelets', () => {
   test.each<[question: string, change: Change, expected: string[]]>([
-    ['all have another spec: one goes first', outdated('kubelet', ...everyone), ['run kubelet on cp-1 (restart)']],
     [
-      'the first one is healthy with it: the others follow together',
+      'all kubelets are outdated: one canary is updated first',
+      outdated('kubelet', ...everyone),
+      ['run kubelet on cp-1 (restart)'],
+    ],
+    [
+      'the canary is healthy with the new spec: the other kubelets follow together',
       outdated('kubelet', ...everyone.slice(1)),
       ['run kubelet on cp-2 cp-3 worker-1 worker-2 worker-3 (restart)'],
     ],
     [
-      'the first one is starting: the others wait',
+      'the canary is starting: the other kubelets wait',
       all(outdated('kubelet', ...everyone.slice(1)), starting('kubelet', 'cp-1')),
       [],
     ],
     [
-      'the first one keeps crashing: the others keep theirs',
+      'the canary keeps crashing: the other kubelets keep their old spec',
       all(outdated('kubelet', ...everyone.slice(1)), dying('kubelet', 'cp-1')),
       [],
     ],
     [
-      'the first one failed in this operation: the others keep theirs',
+      'the canary failed in this operation: the other kubelets keep their old spec',
       all(outdated('kubelet', ...everyone), aside('run-component', 'cp-1', 'kubelet', 'NotHealthy')),
       [],
     ],
     [
-      'the first one was never tried, its node lacks an image: another goes first',
+      'the canary was never tried because its node lacks an image: another node becomes the canary',
       all(outdated('kubelet', ...everyone), aside('run-component', 'cp-1', 'kubelet', 'ImageMissing')),
       ['run kubelet on cp-2 (restart)'],
     ],
     [
-      'a worker’s kubelet was dying before: a healthy node goes first, the broken one holds up nobody',
+      'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node delays no other',
       all(outdated('kubelet', ...everyone), dying('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
     ],
     [
-      'a worker keeps crashing, the new spec has proven itself: it gets it, too, beside the others',
+      'once the new spec is proven, a crashing kubelet gets it together with the others',
       all(outdated('kubelet', 'worker-1', 'worker-2'), dying('kubelet', 'worker-1')),
       ['run kubelet on worker-1', 'run kubelet on worker-2 (restart)'],
     ],
-    ['one was removed: it comes back', gone('kubelet', 'worker-2'), ['run kubelet on worker-2']],
+    ['a removed kubelet is recreated', gone('kubelet', 'worker-2'), ['run kubelet on worker-2']],
     [
-      'three were killed: they start together',
+      'three killed kubelets are started together',
       stopped('kubelet', 'cp-1', 'worker-1', 'worker-2'),
       ['start kubelet on cp-1 worker-1 worker-2'],
     ],
     [
-      'one was never started',
+      'a kubelet container that was created but never started is started',
       (facts) => {
         Object.assign(seen(facts, 'cp-2').containers.kubelet ?? {}, { state: 'created' });
         return facts;
@@ -73,7 +77,7 @@ describe('kubelets', () => {
       ['start kubelet on cp-2'],
     ],
     [
-      'Docker can’t remove one (dead): it is recreated',
+      'a kubelet container that Docker failed to remove (state dead) is recreated',
       (facts) => {
         Object.assign(seen(facts, 'cp-2').containers.kubelet ?? {}, { state: 'dead' });
         return facts;
@@ -81,17 +85,17 @@ describe('kubelets', () => {
       ['run kubelet on cp-2'],
     ],
     [
-      'an unreachable node has another spec: nothing is done to it',
+      'an outdated kubelet on an unreachable node is left alone',
       all(outdated('kubelet', 'worker-1'), unreachable('worker-1')),
       [],
     ],
     [
-      'the health of one is unknown: it is not replaced',
+      'a kubelet whose health is unknown is not replaced',
       all(outdated('kubelet', 'worker-1'), unknownHealth('kubelet', 'worker-1')),
       [],
     ],
     [
-      'an API server has another spec: kubelets come after it (S-03)',
+      'an outdated API server is updated before the kubelets (S-03)',
       all(outdated('kubelet', ...everyone), outdated('kube-apiserver', 'cp-2')),
       ['endpoints ready cp-1 cp-3 | not ready cp-2'],
     ],
@@ -99,14 +103,14 @@ describe('kubelets', () => {
     expect(steps(change(converged()))).toEqual(expected);
   });
 
-  test('twelve nodes with a limit of ten: ten at once after the first', () => {
+  test('twelve workers with a limit of ten: after the canary, ten kubelets are updated at once', () => {
     const facts = converged(declare({ workers: 12 }));
     const names = Object.keys(facts.observation.nodes).filter((name) => name !== 'cp-1');
     const [line] = steps(outdated('kubelet', ...names)(facts));
     expect(line?.split(' ').slice(3, -1)).toHaveLength(10);
   });
 
-  test('in_place_update is off: running ones keep their spec, and all is well', () => {
+  test('in_place_update is off: running kubelets keep their spec, and the cluster counts as converged', () => {
     const facts = outdated(
       'kubelet',
       ...everyone,
@@ -114,7 +118,7 @@ describe('kubelets', () => {
     expect(decide(facts)).toMatchObject({ steps: [], blockers: [], waits: [], phase: 'converged' });
   });
 
-  test('in_place_update is off, and one has stopped: it comes back with what is declared', () => {
+  test('in_place_update is off: a stopped kubelet is recreated with the declared spec', () => {
     const facts = all(
       outdated('kubelet', ...everyone),
       stopped('kubelet', 'worker-1'),
@@ -126,22 +130,22 @@ describe('kubelets', () => {
 describe('controller-managers and schedulers', () => {
   test.each<[question: string, change: Change, expected: string[]]>([
     [
-      'both have another spec everywhere: one of each',
+      'both are outdated everywhere: one of each is updated first',
       all(outdated('kube-controller-manager', ...masters), outdated('kube-scheduler', ...masters)),
       ['run kube-controller-manager on cp-1 (restart)', 'run kube-scheduler on cp-1 (restart)'],
     ],
     [
-      'one is down: no other is stopped (A-04)',
+      'one scheduler is down: no other scheduler is stopped (A-04)',
       all(outdated('kube-scheduler', 'cp-1', 'cp-2'), starting('kube-scheduler', 'cp-3')),
       [],
     ],
     [
-      'one with another spec does not serve: it comes first',
+      'an outdated scheduler that is unhealthy is updated first',
       all(outdated('kube-scheduler', ...masters), unhealthy('kube-scheduler', 'cp-3')),
       ['run kube-scheduler on cp-3'],
     ],
     [
-      'an unreachable control plane: the others are updated',
+      'a control plane is unreachable: the other control planes are still updated',
       all(outdated('kube-scheduler', 'cp-1'), unreachable('cp-3')),
       ['run kube-scheduler on cp-1 (restart)', 'endpoints ready cp-1 cp-2 | not ready cp-3'],
     ],
@@ -163,12 +167,12 @@ describe('controller-managers and schedulers', () => {
 });
 
 describe('rivers and kube-proxy', () => {
-  test('rivers on two nodes has another spec, one of them unreachable', () => {
+  test('rivers is outdated on two nodes, one of them unreachable: the reachable node is updated', () => {
     const facts = all(outdated('rivers', 'cp-1', 'cp-2'), unreachable('cp-1'))(converged());
     expect(steps(facts)).toContain('run rivers on cp-2 (restart)');
   });
 
-  test('one rivers has stopped and one is outdated: both in the same round', () => {
+  test('a stopped rivers is started and an outdated rivers is replaced in the same round', () => {
     const facts = all(stopped('rivers', 'worker-1'), outdated('rivers', 'worker-2'))(converged());
     expect(steps(facts)).toEqual(['start rivers on worker-1', 'run rivers on worker-2 (restart)']);
   });
@@ -178,34 +182,37 @@ describe('rivers and kube-proxy', () => {
     expect(steps(facts)).toEqual([`stop kube-proxy on ${everyone.join(' ')} (restart)`]);
   });
 
-  test('a container of somebody else has the name kube-proxy: it is not ours to stop', () => {
+  test('a container named kube-proxy that this program did not create is not stopped', () => {
     const facts = declareInstead(converged(), declare({ options: '  kube-proxy: {disable: true}' }));
     for (const name of everyone) delete seen(facts, name).containers['kube-proxy']?.spec;
     expect(steps(facts)).toEqual([]);
   });
 });
 
-describe('a component that has run for a while and does not serve', () => {
+describe('a component that has run for a while and is not healthy', () => {
   test.each([
     ['kube-apiserver', 120, 'waits'],
     ['kube-apiserver', 301, 'blockers'],
     ['etcd', 120, 'waits'],
     ['etcd', 301, 'blockers'],
-  ] as const)('%s for %i s: is it waited for, or a matter for a person?', (component, upSeconds, where) => {
-    const health = { state: 'unhealthy', because: 'its post-start hooks run' } as const;
-    const facts = looks(component, ['cp-1'], { upSeconds, health })(converged());
-    const { etcd } = facts.observation;
-    if (component === 'etcd' && etcd.state === 'observed')
-      for (const member of etcd.members) if (member.node === 'cp-1') member.sync = 'unsynced';
-    const plan = decide(facts);
-    const about = JSON.stringify(
-      where === 'waits' ? plan.waits.filter(({ until }) => until === 'started') : plan.blockers,
-    );
-    expect(about).toContain('cp-1');
-    expect(plan.blockers.length > 0).toBe(where === 'blockers');
-  });
+  ] as const)(
+    '%s is unhealthy %i s after its start: the plan waits for up to 300 s, then reports a blocker',
+    (component, upSeconds, where) => {
+      const health = { state: 'unhealthy', because: 'its post-start hooks run' } as const;
+      const facts = looks(component, ['cp-1'], { upSeconds, health })(converged());
+      const { etcd } = facts.observation;
+      if (component === 'etcd' && etcd.state === 'observed')
+        for (const member of etcd.members) if (member.node === 'cp-1') member.sync = 'unsynced';
+      const plan = decide(facts);
+      const about = JSON.stringify(
+        where === 'waits' ? plan.waits.filter(({ until }) => until === 'started') : plan.blockers,
+      );
+      expect(about).toContain('cp-1');
+      expect(plan.blockers.length > 0).toBe(where === 'blockers');
+    },
+  );
   test.each(['kube-apiserver', 'etcd'] as const)(
-    '%s ran for an hour and misses a probe: busy, not broken',
+    '%s has run for an hour and misses a probe: it counts as busy, not broken, and the plan waits',
     (component) => {
       const facts = unknownHealth(component, 'cp-1')(converged());
       const { etcd } = facts.observation;

@@ -32,7 +32,7 @@ const begun: Rotation = {
   pods: 'ask',
 };
 
-/** With the plugin where its CA is rotated. */
+/** A declaration that includes the KMS plugin if the plugin's CA is the one being rotated. */
 const declareFor = (of: Rotatable): Declaration => declare(of === pluginAuthority ? { encryption: byVault } : {});
 
 const inStage = (of: Rotatable, stage: RotationStage): Declaration => ({
@@ -40,7 +40,7 @@ const inStage = (of: Rotatable, stage: RotationStage): Declaration => ({
   trust: { [of]: { ...begun, stage } },
 });
 
-/** A fleet that is as `is` wants it, and what is wanted now. */
+/** A cluster that has converged to the declaration `is`, and is now given the declaration `wanted`. */
 function fleet(is: Declaration, wanted: Declaration): Facts {
   return { ...converged(is), declaration: wanted };
 }
@@ -79,7 +79,7 @@ describe('which components does a stage change?', () => {
     ['kubernetes-aggregation', { 'trust-both': api, reissue: api, 'drop-old': api }],
     ['kubernetes-webhook', { 'trust-both': [], reissue: [], 'drop-old': [] }],
     [tokenSigner, { 'trust-both': api, reissue: [...api, 'kube-controller-manager'], 'drop-old': api }],
-    // Who trusts is Vault: see rotation-holders.
+    // Only Vault trusts this CA, so no component's trust changes: see rotation-holders.
     [pluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-1' } } };
@@ -88,11 +88,11 @@ describe('which components does a stage change?', () => {
     expect(toChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
   });
 
-  test('the first time, whoever has a certificate is pinned to the old CA as well', () => {
+  test('in the first rotation, components that hold a certificate are also pinned to the old CA', () => {
     expect(toChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
   });
 
-  test.each(rotatables)('%s: nothing more when it is settled on the new one', (of) => {
+  test.each(rotatables)('%s: nothing changes when the rotation is recorded as finished after its last stage', (of) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-2' } } };
     const plan = decide(fleet(inStage(of, 'drop-old'), settled));
     expect(plan).toMatchObject({ steps: [], waits: [] });
@@ -106,14 +106,14 @@ describe('a stage is done by ordinary rounds', () => {
     expect(plan.steps.flatMap(nodesOf)).toHaveLength(1);
   });
 
-  test('an API server is withdrawn before it is restarted, the others serve', () => {
+  test('an API server is withdrawn from the endpoints before it is restarted', () => {
     const plan = decide(fleet(declare(), inStage('kubernetes-aggregation', 'trust-both')));
     expect(plan.steps.map(({ kind }) => kind)).toEqual(['update-api-endpoints']);
   });
 });
 
 test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
-  '%s is turned around: nobody who looks as before it is taken for done, files of the new one may be there',
+  'the rotation of %s is reversed: a component that looks unchanged does not count as done, because it may hold new files',
   (of) => {
     const before = inStage(of, 'trust-both');
     const back = turnedBack({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
@@ -122,7 +122,7 @@ test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
     expect(missingForStage({ declaration, observation, of, rotation: back })).not.toEqual([]);
   },
 );
-describe('the CA of the plugin', () => {
+describe('the CA of the KMS plugin', () => {
   const of = pluginAuthority;
   const reissue: Rotation = { ...begun, stage: 'reissue' };
 
@@ -143,18 +143,18 @@ describe('the CA of the plugin', () => {
   });
 });
 
-describe('when is a stage not complete?', () => {
+describe('what keeps a stage from being complete', () => {
   const of = 'kubernetes';
   const declaration = inStage(of, 'trust-both');
   const complete = () => converged(declaration).observation;
   const missing = (observation: Facts['observation'], rotation = begun) =>
     missingForStage({ declaration, observation, of, rotation });
 
-  test('it is, when all run with what is wanted', () => {
+  test('nothing, when all components run with the wanted spec', () => {
     expect(missing(complete())).toEqual([]);
   });
 
-  test('a node can’t be observed: it is named, unless a person has left it out', () => {
+  test('a node that can’t be observed, unless an operator has excluded it', () => {
     const observation = complete();
     observation.nodes['worker-2'] = { state: 'unreachable', code: 'NodeUnreachable', because: 'no route to host' };
     expect(missing(observation)).toEqual([
@@ -163,7 +163,7 @@ describe('when is a stage not complete?', () => {
     expect(missing(observation, { ...begun, without: ['worker-2'] })).toEqual([]);
   });
 
-  test('a container is not there, has stopped, or does not serve', () => {
+  test('a container that is missing, stopped or unhealthy', () => {
     const observation = complete();
     const node = observation.nodes['cp-1'];
     if (node?.state !== 'observed') throw new Error('cp-1');
@@ -178,7 +178,7 @@ describe('when is a stage not complete?', () => {
     ]);
   });
 
-  test('one container still has the specification of the stage before', () => {
+  test('a container that still has the spec of the previous stage', () => {
     const observation = complete();
     const [node] = declaration.nodes;
     const seen = node && observation.nodes[node.name];
@@ -189,7 +189,7 @@ describe('when is a stage not complete?', () => {
     expect(missing(observation)[0]?.because).toContain('issuers none → "root-1,root-2"'.replaceAll('"', ''));
   });
 
-  test('a control plane that is no etcd member yet', () => {
+  test('a control plane that is not an etcd member yet', () => {
     const { observation } = converged(inStage('etcd-peer', 'trust-both'));
     const [node] = declaration.nodes;
     const { etcd } = observation.records;
@@ -217,7 +217,7 @@ describe('when is a stage not complete?', () => {
     ['2026-01-01T00:00:00Z', 1],
     ['2026-01-02T00:59:59Z', 1],
     ['2026-01-02T01:00:00Z', 0],
-  ])('tokens that the old key has signed: at %s %i sentences', (at, count) => {
+  ])('tokens signed by the old key, until they expire: at %s there are %i reasons to wait', (at, count) => {
     const overlap = inStage(tokenSigner, 'overlap');
     const observation = { ...converged(overlap).observation, at };
     const rotation: Rotation = { ...begun, stage: 'overlap' };

@@ -15,19 +15,19 @@ function approved(requests: ApprovedRequest[], declaration?: Declaration) {
   return facts;
 }
 
-test('approved requests are answered, and nothing else follows', () => {
+test('approved certificate signing requests are signed, and no other step follows', () => {
   const facts = approved([alice, kubelet]);
   expect(decide(facts).steps).toEqual([{ kind: 'sign-requests', requests: [alice, kubelet], disruption: 'none' }]);
   expect(forecast(facts).ends).toBe('then the cluster is as declared');
 });
 
-test('a thousand come in parts that one activity can sign', () => {
+test('a thousand requests are split into batches that one activity can sign', () => {
   const many = Array.from({ length: 1000 }, (_, index) => ({ ...kubelet, name: `csr-${index}` }));
   const [step] = decide(approved(many)).steps;
   expect(step?.kind === 'sign-requests' && step.requests).toHaveLength(100);
 });
 
-test('what kube-controller-manager signs by a CA of its own is left to it', () => {
+test('requests that kube-controller-manager signs with its own CA are left to kube-controller-manager', () => {
   const flag = '--cluster-signing-kubelet-serving-cert-file=/etc/own/ca.crt';
   const declaration = declare({ options: `  kube-controller-manager: {extra_args: [${flag}]}` });
   expect(decide(approved([alice, kubelet], declaration)).steps).toMatchObject([{ requests: [alice] }]);

@@ -29,7 +29,7 @@ const gone = { because: 'no route' };
 const voterOn = (name: string) => ({ node: name, id: name, role: 'voter', sync: 'synced', leader: 'follower' });
 const bothVote: EtcdView = { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] };
 
-test('what leaves counts until it is gone: it writes to the same etcd', () => {
+test('a leaving API server counts for version skew until it is gone, because it writes to the same etcd', () => {
   const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [server('cp-2', 'v1.33.13')], etcd: bothVote };
   const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at('1.35.0'), view });
   expect(problems.map(({ hint }) => hint).join()).toContain('kube-apiserver on cp-2 runs v1.33.13');
@@ -37,27 +37,35 @@ test('what leaves counts until it is gone: it writes to the same etcd', () => {
 
 test.each<[question: string, etcd: EtcdView, says: RegExp]>([
   [
-    'and votes: unknown is never fine',
+    'blocks an upgrade while it is an etcd voter, because its version is unknown',
     { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] },
     /cp-2 can’t be observed/,
   ],
-  ['and nobody can tell whether it votes', { state: 'unobservable', because: 'no quorum' }, /cp-2 can’t be observed/],
-  ['and votes no more: it holds up nothing', { state: 'observed', members: [voterOn('cp-1')] }, /^$/],
-])('a control plane leaves, is out of sight %s', (_question, etcd, says) => {
+  [
+    'blocks an upgrade if it is unknown whether it is an etcd voter',
+    { state: 'unobservable', because: 'no quorum' },
+    /cp-2 can’t be observed/,
+  ],
+  [
+    'does not block an upgrade once it is no longer an etcd voter',
+    { state: 'observed', members: [voterOn('cp-1')] },
+    /^$/,
+  ],
+])('an unreachable control plane that is leaving %s', (_question, etcd, says) => {
   const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, gone)], etcd };
   const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at('1.35.0'), view });
   expect(problems.map(({ hint }) => hint).join()).toMatch(says);
 });
 
 test.each<[question: string, to: string, member: string, says: RegExp | undefined]>([
-  ['every member is at the minor before', 'v3.8.0', 'v3.7.1', undefined],
+  ['an upgrade is accepted when every member runs the previous minor version', 'v3.8.0', 'v3.7.1', undefined],
   [
-    'a member is left from the upgrade before',
+    'an upgrade is refused while a member has not finished the previous upgrade',
     'v3.8.0',
     'v3.6.16',
     /etcd on cp-2 runs v3\.6\.16: it would be 2 minors/,
   ],
-  ['only a patch: nothing is asked', 'v3.7.1', 'v3.6.16', undefined],
+  ['a patch upgrade is accepted without a skew check', 'v3.7.1', 'v3.6.16', undefined],
 ])('etcd, S-05: %s', (_question, to, member, says) => {
   const images = (tag: string) => ({ ...at('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
   const problems = judgeObservedUpgrade({
@@ -71,44 +79,49 @@ test.each<[question: string, to: string, member: string, says: RegExp | undefine
 
 test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undefined]>([
   [
-    'every API server is at the minor before',
+    'an upgrade is accepted when every API server runs the previous minor version',
     '1.35.0',
     [server('cp-1', 'v1.34.4'), server('cp-2', 'v1.34.2')],
     undefined,
   ],
   [
-    'one API server is left from the upgrade before',
+    'an upgrade is refused while an API server has not finished the previous upgrade',
     '1.35.0',
     [server('cp-1', 'v1.34.4'), server('cp-2', 'v1.33.13')],
     /kube-apiserver on cp-2 runs v1\.33\.13: it would be 2 minors behind 1\.35, and at most 1 are allowed/,
   ],
   [
-    'a scheduler is left',
+    'an upgrade is refused while a scheduler has not finished the previous upgrade',
     '1.35.0',
     [node('cp-1', { 'kube-apiserver': 'v1.34.4', 'kube-scheduler': 'v1.33.13' })],
     /kube-scheduler on cp-1 runs v1\.33\.13/,
   ],
   [
-    'a kubelet is two minors behind: it may be three',
+    'an upgrade is accepted if a kubelet would be two minor versions behind, because three are allowed',
     '1.35.0',
     [server('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.33.13' })],
     undefined,
   ],
   [
-    'a kubelet would be four minors behind',
+    'an upgrade is refused if a kubelet would be four minor versions behind',
     '1.35.0',
     [server('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.31.2' })],
     /kubelet on worker-1 runs v1\.31\.2: it would be 4 minors behind 1\.35/,
   ],
   [
-    'a control plane can’t be observed',
+    'an upgrade is refused while a control plane can’t be observed',
     '1.35.0',
     [server('cp-1', 'v1.34.4'), node('cp-2', {}, gone)],
     /cp-2 can’t be observed/,
   ],
-  ['a worker can’t be observed', '1.35.0', [server('cp-1', 'v1.34.4'), node('worker-1', {}, gone)], undefined],
-  ['only a patch: nothing is asked', '1.34.9', [node('cp-2', {}, gone)], undefined],
-  ['an image without a version is not judged', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
+  [
+    'an upgrade is accepted while a worker can’t be observed',
+    '1.35.0',
+    [server('cp-1', 'v1.34.4'), node('worker-1', {}, gone)],
+    undefined,
+  ],
+  ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, gone)], undefined],
+  ['an image without a version is not checked', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
 ])('%s', (_question, to, nodes, says) => {
   const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at(to), view: { nodes, etcd: bothVote } });
   if (says === undefined) expect(problems).toEqual([]);
@@ -122,24 +135,34 @@ const worker = (name: string, told: Pick<NodeView, 'runtime' | 'system'>) => ({
 const debian = { runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' };
 
 test.each<[question: string, change: [from: string, to: string], nodes: NodeView[], says: RegExp | undefined]>([
-  ['1.37 still works with it', ['1.36.8', '1.37.3'], [worker('worker-1', debian)], undefined],
+  ['Kubernetes 1.37 is accepted with containerd 1.7', ['1.36.8', '1.37.3'], [worker('worker-1', debian)], undefined],
   [
-    '1.38 refuses it: which nodes, what they have, and the command',
+    'Kubernetes 1.38 is refused, with the nodes, their runtime and the command to upgrade it',
     ['1.37.3', '1.38.0'],
     [worker('worker-1', debian), worker('worker-2', debian)],
     /^\/kubernetes_version 2 nodes have containerd 1\.7\.24 on Debian.*: worker-1, worker-2\n.*apt-get.* containerd\.io\n.*--upgrade-runtime$/s,
   ],
-  ['a new one', ['1.37.3', '1.38.0'], [worker('worker-1', { ...debian, runtime: 'containerd://2.1.5' })], undefined],
   [
-    'Kubernetes does not say which: unknown is never fine',
+    'Kubernetes 1.38 is accepted with containerd 2.1',
+    ['1.37.3', '1.38.0'],
+    [worker('worker-1', { ...debian, runtime: 'containerd://2.1.5' })],
+    undefined,
+  ],
+  [
+    'the upgrade is refused if Kubernetes does not report the runtime of a node',
     ['1.37.3', '1.38.0'],
     [worker('worker-1', {})],
     /worker-1: Kubernetes does not report which container runtime/,
   ],
-  ['a node that was never built', ['1.37.3', '1.38.0'], [node('worker-1', {})], undefined],
-  ['a node that the same change takes out', ['1.37.3', '1.38.0'], [worker('worker-9', debian)], undefined],
-  ['the cluster is there already', ['1.38.0', '1.38.1'], [worker('worker-1', debian)], undefined],
-])('an old container runtime: %s', (_question, [from, to], nodes, says) => {
+  ['a node that was never set up is ignored', ['1.37.3', '1.38.0'], [node('worker-1', {})], undefined],
+  ['a node that the same change removes is ignored', ['1.37.3', '1.38.0'], [worker('worker-9', debian)], undefined],
+  [
+    'the runtime is not checked if the cluster already runs 1.38',
+    ['1.38.0', '1.38.1'],
+    [worker('worker-1', debian)],
+    undefined,
+  ],
+])('the container runtime: %s', (_question, [from, to], nodes, says) => {
   const problems = judgeObservedUpgrade({ accepted: at(from), wished: at(to), view: { nodes, etcd: bothVote } });
   if (says === undefined) expect(problems).toEqual([]);
   else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
@@ -153,14 +176,14 @@ const told = (text: string): Declaration => {
 
 test.each<[question: string, wished: Declaration, cgroupVersion: string, says: RegExp | undefined]>([
   [
-    '1.35 refuses version 1',
+    'Kubernetes 1.35 is refused with cgroup v1',
     at('1.35.12'),
     '1',
     /^\/kubernetes_version cgroup version 1 on worker-1: kubelet 1\.35 does not start there/,
   ],
-  ['it is told to take it', told('1.35.12'), '1', undefined],
-  ['it has version 2', at('1.35.12'), '2', undefined],
-  ['1.34 takes both', at('1.34.5'), '1', undefined],
+  ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', told('1.35.12'), '1', undefined],
+  ['Kubernetes 1.35 is accepted with cgroup v2', at('1.35.12'), '2', undefined],
+  ['Kubernetes 1.34 is still accepted with cgroup v1', at('1.34.5'), '1', undefined],
 ])('the cgroups of a node: %s', (_question, wished, cgroupVersion, says) => {
   const nodes = [{ ...node('worker-1', { kubelet: 'v1.34.4' }), cgroupVersion }];
   const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished, view: { nodes, etcd: bothVote } });
@@ -169,24 +192,48 @@ test.each<[question: string, wished: Declaration, cgroupVersion: string, says: R
 });
 
 test.each<[question: string, nodes: NodeView[], left: string[]]>([
-  ['nothing has run on it yet', [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.4' })], []],
-  ['an API server runs on it already', [server('cp-1', 'v1.34.9'), server('cp-2', 'v1.34.4')], ['downgrade']],
-  ['a kubelet does', [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.9' })], ['downgrade']],
-  ['a control plane is out of sight', [server('cp-1', 'v1.34.4'), node('cp-2', {}, gone)], ['downgrade']],
-  ['nobody knows what runs', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
-])('a version is taken back: %s', (_question, nodes, left) => {
+  [
+    'accepted if no component runs the newer version yet',
+    [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.4' })],
+    [],
+  ],
+  [
+    'refused if an API server already runs the newer version',
+    [server('cp-1', 'v1.34.9'), server('cp-2', 'v1.34.4')],
+    ['downgrade'],
+  ],
+  [
+    'refused if a kubelet already runs the newer version',
+    [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.9' })],
+    ['downgrade'],
+  ],
+  ['refused if a control plane is unreachable', [server('cp-1', 'v1.34.4'), node('cp-2', {}, gone)], ['downgrade']],
+  ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
+])('reverting a declared upgrade: %s', (_question, nodes, left) => {
   const [accepted, wished] = [at('1.34.9'), at('1.34.5')];
   const problems = withoutTakenBack(judgeChange(accepted, wished), { wished, view: { nodes, etcd: bothVote } });
   expect(problems.map(({ code }) => code)).toEqual(left);
 });
 
 test.each<[question: string, to: string, data: (string | undefined)[], runs: string, left: string[]]>([
-  ['every member has made its data fit', 'v3.6.16', ['3.6.0', '3.6.0'], 'v3.7.4', []],
-  ['one is at it still', 'v3.6.16', ['3.6.0', '3.7.0'], 'v3.7.4', ['downgrade']],
-  ['one does not tell', 'v3.6.16', ['3.6.0', undefined], 'v3.7.4', ['downgrade']],
-  ['the first that was upgraded has died, and another is old still', 'v3.6.16', ['3.6.0', undefined], 'v3.6.16', []],
-  ['only a patch, for which etcd has no rule', 'v3.7.1', ['3.7.0', '3.7.0'], 'v3.7.4', ['downgrade']],
-])('etcd goes back by a minor, S-04: %s', (_question, to, data, runs, left) => {
+  ['accepted when every member has downgraded its data', 'v3.6.16', ['3.6.0', '3.6.0'], 'v3.7.4', []],
+  ['refused while a member is still downgrading its data', 'v3.6.16', ['3.6.0', '3.7.0'], 'v3.7.4', ['downgrade']],
+  ['refused if a member does not report its data version', 'v3.6.16', ['3.6.0', undefined], 'v3.7.4', ['downgrade']],
+  [
+    'accepted if the first upgraded member has died and another member still runs the old version',
+    'v3.6.16',
+    ['3.6.0', undefined],
+    'v3.6.16',
+    [],
+  ],
+  [
+    'refused for a patch version, for which etcd has no downgrade procedure',
+    'v3.7.1',
+    ['3.7.0', '3.7.0'],
+    'v3.7.4',
+    ['downgrade'],
+  ],
+])('downgrading etcd, S-04: %s', (_question, to, data, runs, left) => {
   const etcd = (tag: string) => ({ ...at('1.36.8'), images: { ...declare().images, etcd: `quay.io/etcd:${tag}` } });
   const [accepted, wished] = [etcd('v3.7.4'), etcd(to)];
   const members = data.map((dataVersion, index) => ({

@@ -10,7 +10,7 @@ import { all, brief, gone, outdated, stopped, unreachable, type Change } from '.
 
 const [older, newer] = ['1.33.13', '1.34.4'];
 
-/** Three control planes and three workers at a version, two kubelets at a time. */
+/** Declares three control planes and three workers at this version. Two kubelets are updated at a time. */
 function at(version: string, etcd = 'v3.6.16', drains = 0): Declaration {
   const machine = (name: string, octet: number, more = '') =>
     `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${more}}`;
@@ -33,7 +33,7 @@ pod_subnet: 10.244.0.0/16
 
 const upgrading = (from = at(older), to = at(newer)): Facts => declareInstead(converged(from), to);
 
-/** The kubelet of a node was made from the image of the minor before. */
+/** Gives the node's kubelet the image of the previous minor version. */
 const kubeletImage =
   (name: string): Change =>
   (facts) => {
@@ -66,8 +66,8 @@ test('a declaration from a backup, older than the running version, downgrades no
   expect(brief(decide(patch), patch), 'a patch reads the same').not.toEqual([]);
 });
 
-describe('a minor of Kubernetes', () => {
-  test('API servers one by one, each withdrawn before; then the rest, kubelets two at a time behind the first', () => {
+describe('a minor version upgrade of Kubernetes', () => {
+  test('API servers are withdrawn and upgraded one by one; the other components follow, kubelets two at a time after a canary', () => {
     expect(rounds(upgrading())).toEqual([
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
       ['run kube-apiserver on cp-1 (restart)'],
@@ -99,16 +99,16 @@ describe('a minor of Kubernetes', () => {
   });
 
   test.each<[question: string, change: Change, expected: RegExp]>([
-    ['a kubelet is missing: it would be newer than the API servers', gone('kubelet', 'worker-1'), /run kubelet/],
+    ['a kubelet is missing and would be newer than the API servers', gone('kubelet', 'worker-1'), /run kubelet/],
     ['a scheduler is missing', gone('kube-scheduler', 'cp-2'), /run kube-scheduler/],
-  ])('%s: it comes when all API servers are new (S-02)', (_question, change, awaited) => {
+  ])('%s: it is created only after all API servers are upgraded (S-02)', (_question, change, awaited) => {
     const found = rounds(change(upgrading())).map((round) => round.join('\n'));
     const first = found.findIndex((round) => awaited.test(round));
     const last = found.findLastIndex((round) => round.includes('run kube-apiserver'));
     expect(first).toBeGreaterThan(last);
   });
 
-  test('a kubelet is missing while a control plane, whose API server may be old, can’t be observed: it waits (S-02)', () => {
+  test('a missing kubelet is not created while an unreachable control plane may still run an old API server (S-02)', () => {
     const facts = all(gone('kubelet', 'worker-1'), unreachable('cp-2'))(upgrading(at(newer), at(newer)));
     expect(rounds(facts).flat()).toContain('run kubelet on worker-1');
     const { kubernetes, records } = facts.observation;
@@ -124,11 +124,11 @@ describe('a minor of Kubernetes', () => {
     expect(rounds(facts).flat()).not.toContain('run kubelet on worker-1');
   });
 
-  test('a kubelet has stopped: it is started as it was, in the first round', () => {
+  test('a stopped kubelet is started with its old spec in the first round', () => {
     expect(rounds(stopped('kubelet', 'worker-1')(upgrading()))[0]).toContain('start kubelet on worker-1');
   });
 
-  test('a kubelet has stopped that is new already: it waits for the API servers, and is not started beside older ones (S-02)', () => {
+  test('a stopped kubelet that already has the new version is not started until the API servers are upgraded (S-02)', () => {
     const facts = upgrading();
     const { containers } = seen(facts, 'worker-1');
     const { kubelet } = containers;
@@ -139,7 +139,7 @@ describe('a minor of Kubernetes', () => {
     expect(rounds(facts).flat()).toContain('start kubelet on worker-1');
   });
 
-  test('etcd two minors behind: no member is stopped, with the numbers (S-05)', () => {
+  test('etcd would be two minor versions behind: no member is stopped, and the blocker gives the versions (S-05)', () => {
     const made = at(older);
     const images = { ...made.images, etcd: 'quay.io/coreos/etcd:v3.8.0' };
     const plan = decide(upgrading(made, { ...made, images }));
@@ -147,13 +147,13 @@ describe('a minor of Kubernetes', () => {
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('it would be 2 minors behind 3.8');
   });
 
-  test('a control plane can’t be observed: no API server is changed, and the plan says what waits for it', () => {
+  test('a control plane can’t be observed: no API server is changed, and a blocker names the node', () => {
     const plan = decide(unreachable('cp-2')(upgrading()));
     expect(plan.steps.filter(({ kind }) => kind === 'run-component')).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('cp-2');
   });
 
-  test('an API server two minors behind: none goes further, with the numbers (S-01)', () => {
+  test('an API server would be two minor versions behind: none is upgraded, and the blocker gives the versions (S-01)', () => {
     const plan = decide(upgrading(at(older), at('1.35.0')));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain(
@@ -169,7 +169,7 @@ describe('with max_concurrent_drains', () => {
       .map((round) => round.filter((line) => /kubelet|drain|uncordon/.test(line)))
       .filter((round) => round.length > 0);
 
-  test('a node is drained before its kubelet gets the new version, and takes pods again after it; one goes first', () => {
+  test('each node is drained before its kubelet is upgraded and uncordoned afterwards, starting with one canary', () => {
     expect(onNodes(draining(2))).toEqual([
       ['drain-node cp-1 (drain)'],
       ['run kubelet on cp-1 (restart)'],
@@ -183,7 +183,7 @@ describe('with max_concurrent_drains', () => {
     ]);
   });
 
-  test('a pod that can’t be evicted keeps the kubelet as it is, and is named', () => {
+  test('a pod that can’t be evicted delays the kubelet upgrade, and the plan names the pod', () => {
     const facts = all(outdated('kubelet', 'worker-1'), kubeletImage('worker-1'))(converged(at(newer, 'v3.6.16', 1)));
     const { kubernetes, records, at: now } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('Kubernetes is observed');
@@ -198,12 +198,12 @@ describe('with max_concurrent_drains', () => {
     );
   });
 
-  test('another change than its version drains nothing', () => {
+  test('a kubelet change that keeps the version drains no node', () => {
     const facts = outdated('kubelet', 'worker-1')(converged(at(newer, 'v3.6.16', 1)));
     expect(onNodes(facts)).toEqual([['run kubelet on worker-1 (restart)']]);
   });
 
-  test('a node that left and was declared again takes pods again', () => {
+  test('a node that was removed from the declaration and declared again is uncordoned', () => {
     const facts = converged(at(newer));
     const { kubernetes, records, at: now } = facts.observation;
     if (kubernetes.state === 'observed')
@@ -213,7 +213,7 @@ describe('with max_concurrent_drains', () => {
   });
 });
 
-test('a patch of etcd: one member at a time, the leader last', () => {
+test('a patch upgrade of etcd restarts one member at a time, the leader last', () => {
   expect(rounds(upgrading(at(newer, 'v3.6.15'), at(newer, 'v3.6.16')))).toEqual([
     ['restart-etcd-member cp-2 (restart)'],
     ['restart-etcd-member cp-3 (restart)'],
@@ -221,7 +221,7 @@ test('a patch of etcd: one member at a time, the leader last', () => {
   ]);
 });
 
-test('Kubernetes and etcd at once: never a member and an API server in the same round (A-03)', () => {
+test('upgrading Kubernetes and etcd together never restarts an etcd member and an API server in the same round (A-03)', () => {
   const found = rounds(upgrading(at(older, 'v3.6.15'), at(newer, 'v3.6.16')));
   const both = found.filter((round) => /etcd-member/.test(round.join()) && /run kube-apiserver/.test(round.join()));
   expect(both).toEqual([]);

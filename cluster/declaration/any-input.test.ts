@@ -10,7 +10,7 @@ const values = fc.oneof(
   fc.constantFrom(null, '', '10.0.0.0/8', '::1/64', [[]], [{}], { etcd: null }),
 );
 
-test('whatever stands in whatever field, the answer is a list of problems or a declaration, never an exception', () => {
+test('any value in any field yields a list of problems or a declaration, never an exception', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.constantFrom(...fieldNames), values), (fields) => {
       const parsing = parseDeclaration(JSON.stringify(fields));
@@ -20,7 +20,7 @@ test('whatever stands in whatever field, the answer is a list of problems or a d
   );
 });
 
-test('a valid document with one piece cut out or doubled never makes it throw', () => {
+test('a valid document with one piece cut out or doubled never makes the parser throw', () => {
   const text = document({
     x: 'options: {kubelet: {extra_args: [--v=2], config: &c {apiVersion: x}}}\nimages: {rivers: a:1}',
   });
@@ -34,7 +34,7 @@ test('a valid document with one piece cut out or doubled never makes it throw', 
   );
 });
 
-test('random bytes', () => {
+test('random bytes never make the parser throw', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(['accepted', 'refused']).toContain(parseDeclaration(bytes).outcome);
@@ -45,11 +45,11 @@ test('random bytes', () => {
 
 test.each([
   ['words and dots', (n: number) => 'aaaaaaaa.'.repeat(n)],
-  ['schemes', (n: number) => 'a://b'.repeat(n)],
-  ['token beginnings', (n: number) => 'eyJaaaa-'.repeat(n)],
-  ['PEM beginnings', (n: number) => '-----BEGIN '.repeat(n)],
+  ['URL schemes', (n: number) => 'a://b'.repeat(n)],
+  ['token prefixes', (n: number) => 'eyJaaaa-'.repeat(n)],
+  ['PEM header prefixes', (n: number) => '-----BEGIN '.repeat(n)],
   ['hyphens', (n: number) => '-'.repeat(n * 8)],
-])('a text of 800 kB made of %s is judged within seconds of CPU time', (_, text) => {
+])('a text of 800 kB made of %s is validated within seconds of CPU time', (_, text) => {
   const before = process.cpuUsage();
   parseDeclaration(document({ name: `name: '${text(70_000)}'`, x: `images: {rivers: '${text(10_000)}'}` }));
   const { user, system } = process.cpuUsage(before);

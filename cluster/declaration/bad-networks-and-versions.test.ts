@@ -2,7 +2,7 @@ import { describe } from 'vitest';
 import { bad, judge } from './testing/bad-input.ts';
 import { document, options } from './testing/minimal.ts';
 
-// One line per bad input, with a number of its own.
+// One line per bad input. The first argument numbers the kind of mistake; related inputs share a number.
 // prettier-ignore
 const cases = [
   bad('29', 'empty cluster name', { source: document({ name: 'name: ""' }), code: 'invalid-name' }),
@@ -20,12 +20,12 @@ const cases = [
   bad('37', 'version latest', { source: document({ x: 'kubernetes_version: latest' }), code: 'invalid-version' }),
   bad('37', 'version 1.35', { source: document({ x: 'kubernetes_version: 1.35' }), code: 'invalid-version', says: /three numbers/, }),
   bad('37', 'version v1.35.0-evil;', { source: document({ x: 'kubernetes_version: v1.35.0-evil;' }), code: 'invalid-version', }),
-  bad('37', 'a minor that is not supported', { source: document({ x: 'kubernetes_version: 1.31.2' }), code: 'unsupported-version', says: /1\.33, 1\.34, 1\.35/, }),
-  bad('40', 'etcd below the floor', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' }), code: 'etcd-version', says: /3\.6 from 3\.6\.14 on/, }),
-  bad('40', 'the first etcd 3.7, which has the same holes', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.7.0"}' }), code: 'etcd-version', says: /3\.7 from 3\.7\.1 on.*older versions are insecure/, }),
-  bad('40', 'an etcd that came out later', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.8.0"}' }), code: 'etcd-version', says: /3\.6 from .* or 3\.7 from/, }),
+  bad('37', 'an unsupported minor version', { source: document({ x: 'kubernetes_version: 1.31.2' }), code: 'unsupported-version', says: /1\.33, 1\.34, 1\.35/, }),
+  bad('40', 'etcd below the minimum version', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' }), code: 'etcd-version', says: /3\.6 from 3\.6\.14 on/, }),
+  bad('40', 'etcd 3.7.0, which has known vulnerabilities', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.7.0"}' }), code: 'etcd-version', says: /3\.7 from 3\.7\.1 on.*older versions are insecure/, }),
+  bad('40', 'an etcd newer than the supported versions', { source: document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.8.0"}' }), code: 'etcd-version', says: /3\.6 from .* or 3\.7 from/, }),
   bad('41', 'image without digest where digests are required', { source: document({ x: 'images: {require_digests: true}' }), code: 'digest-required', path: '/images/etcd', }),
-  bad('41', 'image of another minor', { source: document({ x: 'images: {kube-apiserver: "registry.k8s.io/kube-apiserver:v1.33.1"}' }), code: 'image-version', }),
+  bad('41', 'image of a different minor version than kubernetes_version', { source: document({ x: 'images: {kube-apiserver: "registry.k8s.io/kube-apiserver:v1.33.1"}' }), code: 'image-version', }),
   bad('41', 'image with neither tag nor digest', { source: document({ x: 'images: {rivers: haproxy}' }), code: 'floating-image', }),
   bad('42', 'image registry/../../x', { source: document({ x: `images: {rivers: "registry/../../x@sha256:${'a'.repeat(64)}"}` }), code: 'invalid-image', says: /reference grammar/, }),
 ];

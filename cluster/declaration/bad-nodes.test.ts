@@ -5,7 +5,7 @@ import { document, fleet, nodes, worker } from './testing/minimal.ts';
 const manyLabels = Array.from({ length: 60_000 }, (_, index) => `l${index}: a`).join(', ');
 const key = `SHA256:${'A1b2'.repeat(10)}xyz`;
 
-// One line per bad input, with a number of its own.
+// One line per bad input. The first argument numbers the kind of mistake; related inputs share a number.
 // prettier-ignore
 const cases = [
   bad('12', 'no nodes', { source: document({ nodes: 'nodes: []' }), code: 'too-few', path: '/nodes', says: /at least 1/, }),
@@ -14,14 +14,14 @@ const cases = [
   bad('14', '4 control planes', { source: document(fleet(4)), code: 'control-plane-count', says: /3 or 5/ }),
   bad('14', '6 control planes', { source: document(fleet(6)), code: 'control-plane-count', says: /5 or 7/ }),
   bad('14', '9 control planes', { source: document(fleet(9)), code: 'control-plane-count', says: /too many/ }),
-  bad('14', 'another number than the constraint', { source: document({ x: 'constraints: {control_plane_count: 3}' }), code: 'control-plane-count', }),
+  bad('14', 'a number of control planes that differs from control_plane_count', { source: document({ x: 'constraints: {control_plane_count: 3}' }), code: 'control-plane-count', }),
   bad('15', 'same address twice', { source: document(worker('address: 10.0.0.11, user: cke')), code: 'duplicate-address', path: '/nodes/1/address', says: /nodes\/0 and nodes\/1/, }),
   bad('16', 'same address, once mapped into IPv6', { source: document(worker("address: '::ffff:10.0.0.11', user: cke")), code: 'duplicate-address', says: /canonicalisation/, }),
   bad('17', 'leading zero', { source: document(worker('address: 010.0.0.1, user: cke')), code: 'address-not-canonical', says: /10\.0\.0\.1.*non-canonical IPv4/, }),
   bad('18', '10.0.0.256', { source: document(worker('address: 10.0.0.256, user: cke')), code: 'invalid-address' }),
   bad('18', '1.2.3', { source: document(worker('address: 1.2.3, user: cke')), code: 'invalid-address' }),
   bad('19', 'loopback', { source: document(worker('address: 127.0.0.1, user: cke')), code: 'address-class', says: /loopback/, }),
-  bad('19', 'unspecified', { source: document(worker('address: 0.0.0.0, user: cke')), code: 'address-class' }),
+  bad('19', 'the unspecified address 0.0.0.0', { source: document(worker('address: 0.0.0.0, user: cke')), code: 'address-class' }),
   bad('19', 'link-local', { source: document(worker('address: 169.254.1.1, user: cke')), code: 'address-class', says: /link-local/, }),
   bad('19', 'multicast', { source: document(worker('address: 224.0.0.1, user: cke')), code: 'address-class' }),
   bad('20', 'IPv6 zone id', { source: document(worker("address: 'fe80::1%eth0', user: cke")), code: 'scoped-address' }),
@@ -47,7 +47,7 @@ const cases = [
   bad('50', 'label name over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {${'a'.repeat(64)}: x}`)), code: 'invalid-key', says: /64 characters/, }),
   bad('50', 'label value over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {a: ${'a'.repeat(64)}}`)), code: 'invalid-label-value', path: '/nodes/1/labels/a', }),
   bad('50', 'taint key over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, taints: [{key: ${'a'.repeat(64)}, effect: NoSchedule}]`)), code: 'invalid-key', }),
-  bad('50', 'bad effect', { source: document(worker('address: 10.0.0.2, user: cke, taints: [{key: a, effect: NoShedule}]')), code: 'invalid-choice', says: /did you mean NoSchedule/, }),
+  bad('50', 'misspelled taint effect', { source: document(worker('address: 10.0.0.2, user: cke, taints: [{key: a, effect: NoShedule}]')), code: 'invalid-choice', says: /did you mean NoSchedule/, }),
   bad('51', 'tens of thousands of labels', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {${manyLabels}}`)), code: 'too-many', says: /count limit/, }),
 ];
 

@@ -11,7 +11,7 @@ const bomb = [
   }),
 ].join('\n');
 
-/** Nine nodes that share an annotation of 200 kB, and nine that share another one: small as text, too large as data. */
+/** Two groups of nine nodes, each sharing a 200 kB annotation by alias. The text is small, but too large once expanded. */
 const sharedAnnotation = nodes(
   ...[1, 2].flatMap((group) => [
     `address: 10.0.0.${group}, user: cke, control_plane: ${group === 1}, annotations: &a${group} {note: "${'lorem ipsum '.repeat(17_000)}"}`,
@@ -22,13 +22,13 @@ const sharedAnnotation = nodes(
   ]),
 );
 
-// One line per bad input, with a number of its own.
+// One line per bad input. The first argument numbers the kind of mistake; related inputs share a number.
 // prettier-ignore
 const cases = [
   bad('1', 'empty document', { source: '', code: 'empty', says: /declaration is empty/ }),
   bad('1', 'nothing but comments', { source: '# later\n---\n', code: 'empty' }),
   bad('2', 'invalid UTF-8', { source: new Uint8Array([0x6e, 0x3a, 0x20, 0xff, 0x41]), code: 'not-utf-8', says: /byte 3/, }),
-  bad('2', 'a binary', { source: new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xe2, 0x82]), code: 'not-utf-8', says: /byte 4/, }),
+  bad('2', 'a binary file', { source: new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xe2, 0x82]), code: 'not-utf-8', says: /byte 4/, }),
   bad('3', 'two YAML documents', { source: `${document()}---\n${document()}`, code: 'several-documents', says: /exactly one/, }),
   bad('4', 'duplicate key nodes', { source: `${document()}nodes: []\n`, code: 'duplicate-key', path: '/nodes', says: /line 2 and again at line 6/, }),
   bad('5', 'alias bomb', { source: bomb, code: 'alias-expansion', says: /alias expansion limit/ }),
@@ -39,9 +39,9 @@ const cases = [
   bad('8', '__proto__ as key', { source: `${document()}__proto__: {polluted: true}\n`, code: 'forbidden-key', path: '/__proto__', }),
   bad('8', 'constructor as key', { source: document(worker('address: 10.0.0.2, user: a, labels: {constructor: x}')), code: 'forbidden-key', }),
   bad('9', 'a YAML tag', { source: `${document()}dns_servers: !!js/function "x"\n`, code: 'yaml-tag', path: '/dns_servers', }),
-  bad('2', 'a tab as indentation, told of the line before', { source: document({ nodes: 'nodes:\n\t- address: 10.0.0.1\n    user: cke' }), code: 'yaml-syntax', says: /not with tabs/, }),
+  bad('2', 'a tab as indentation, which the YAML parser reports on the previous line', { source: document({ nodes: 'nodes:\n\t- address: 10.0.0.1\n    user: cke' }), code: 'yaml-syntax', says: /not with tabs/, }),
   bad('2', 'pasted with its Markdown fence', { source: `\`\`\`yaml\n${document()}\`\`\`\n`, code: 'yaml-syntax', says: /remove the lines/, }),
-  bad('79', 'larger than a record once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /aliases repeat too much/, }),
+  bad('79', 'too large to store once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /aliases repeat too much/, }),
 ];
 
 describe('the text itself is bad', () => {

@@ -17,13 +17,13 @@ const podSubnet = (text: string) => document({ x: `pod_subnet: ${text}` });
 const refusals = [
   { question: '34: service subnet changed', from: document(), to: document({ service_subnet: 'service_subnet: 10.97.0.0/16' }), code: 'immutable-field', path: '/service_subnet', says: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
   { question: '35: cluster domain changed', from: document(kubeletDomain('cluster.local')), to: document(kubeletDomain('example.com')), code: 'immutable-field', path: '/options/kubelet/config/clusterDomain', says: /cluster\.local → example\.com/ },
-  { question: '35: cluster domain declared where the default held', from: document(), to: document(kubeletDomain('example.com')), code: 'immutable-field', path: '/options/kubelet/config/clusterDomain', says: /cluster\.local → example\.com/ },
-  { question: '38: a minor skipped', from: version('1.33.5'), to: version('1.35.0'), code: 'minor-skipped', path: '/kubernetes_version', says: /1\.33 → 1\.34 → 1\.35/ },
-  { question: '38: three minors skipped', from: version('1.33.5'), to: version('1.37.3'), code: 'minor-skipped', path: '/kubernetes_version', says: /1\.33 → 1\.34 → 1\.35 → 1\.36 → 1\.37$/ },
-  { question: '39: a minor back', from: version('1.34.4'), to: version('1.33.9'), code: 'downgrade', path: '/kubernetes_version', says: /downgrade refused/ },
-  { question: '39: a patch back', from: version('1.34.4'), to: version('1.34.3'), code: 'downgrade', path: '/kubernetes_version', says: /downgrade refused/ },
-  { question: '39: a patch of etcd back', from: etcd('v3.6.16'), to: etcd('v3.6.15'), code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15.* images: \{etcd: "quay\.io\/coreos\/etcd:v3\.6\.16"\}$/ },
-  { question: '39: a minor of etcd back, and nobody has told etcd', from: etcd('v3.7.4'), to: etcd('v3.6.16'), code: 'downgrade', path: '/images/etcd', says: /etcdctl downgrade enable 3\.6/ },
+  { question: '35: cluster domain changed from the default', from: document(), to: document(kubeletDomain('example.com')), code: 'immutable-field', path: '/options/kubelet/config/clusterDomain', says: /cluster\.local → example\.com/ },
+  { question: '38: a minor version skipped', from: version('1.33.5'), to: version('1.35.0'), code: 'minor-skipped', path: '/kubernetes_version', says: /1\.33 → 1\.34 → 1\.35/ },
+  { question: '38: three minor versions skipped', from: version('1.33.5'), to: version('1.37.3'), code: 'minor-skipped', path: '/kubernetes_version', says: /1\.33 → 1\.34 → 1\.35 → 1\.36 → 1\.37$/ },
+  { question: '39: a minor version downgrade', from: version('1.34.4'), to: version('1.33.9'), code: 'downgrade', path: '/kubernetes_version', says: /downgrade refused/ },
+  { question: '39: a patch downgrade', from: version('1.34.4'), to: version('1.34.3'), code: 'downgrade', path: '/kubernetes_version', says: /downgrade refused/ },
+  { question: '39: a patch downgrade of etcd', from: etcd('v3.6.16'), to: etcd('v3.6.15'), code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15.* images: \{etcd: "quay\.io\/coreos\/etcd:v3\.6\.16"\}$/ },
+  { question: '39: a minor version downgrade of etcd without etcdctl downgrade enable', from: etcd('v3.7.4'), to: etcd('v3.6.16'), code: 'downgrade', path: '/images/etcd', says: /etcdctl downgrade enable 3\.6/ },
   { question: '39: etcd pinned to an older patch than the default', from: version('1.36.8'), to: `${etcd('v3.6.15')}kubernetes_version: 1.36.8\n`, code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15/ },
   { question: '55: removes 2 of 3 control planes', from: three, to: document(nodes(cp(1))), code: 'control-plane-majority', path: '/nodes', says: /1 < quorum 2/ },
   { question: '55: demotes 2 of 3 control planes', from: three, to: document(nodes(cp(1), 'address: 10.0.0.2, user: cke', 'address: 10.0.0.3, user: cke')), code: 'control-plane-majority', path: '/nodes', says: /10\.0\.0\.2, 10\.0\.0\.3/ },
@@ -31,7 +31,7 @@ const refusals = [
   { question: '56: replaces the only one', from: document(fleet(1)), to: document(nodes(cp(7))), code: 'control-plane-majority', path: '/nodes', says: /0 < quorum 1/ },
   { question: 'the cluster’s name changed', from: document(), to: document({ name: 'name: other' }), code: 'immutable-field', path: '/name', says: /demo → other/ },
   { question: 'the pod subnet changed', from: podSubnet('10.244.0.0/16'), to: podSubnet('10.245.0.0/16'), code: 'immutable-field', path: '/pod_subnet', says: /10\.244/ },
-  { question: 'the pod subnet taken out', from: podSubnet('10.244.0.0/16'), to: document(), code: 'immutable-field', path: '/pod_subnet', says: /→ nothing/ },
+  { question: 'the pod subnet removed', from: podSubnet('10.244.0.0/16'), to: document(), code: 'immutable-field', path: '/pod_subnet', says: /→ nothing/ },
   { question: 'a name moves to another machine', from: document(nodes(cp(1), 'address: 10.0.0.8, hostname: w-1, user: cke')), to: document(nodes(cp(1), 'address: 10.0.0.9, hostname: w-1, user: cke')), code: 'node-identity', path: '/nodes/1/address', says: /moves from 10\.0\.0\.8 to 10\.0\.0\.9/ },
   { question: 'a machine gets another name', from: document(nodes(cp(1), 'address: 10.0.0.8, hostname: w-1, user: cke')), to: document(nodes(cp(1), 'address: 10.0.0.8, hostname: w-2, user: cke')), code: 'node-identity', path: '/nodes/1/hostname', says: /w-1 becomes w-2/ },
   { question: 'etcd’s data moved', from: document(), to: document(options('etcd', 'volume_name: other')), code: 'immutable-field', path: '/options/etcd/volume_name', says: /without its data/ },
@@ -42,22 +42,22 @@ const allowances = [
   { question: 'one of three control planes replaced', from: three, to: document(nodes(cp(1), cp(2), cp(4))) },
   { question: 'from three control planes to five', from: document(fleet(3)), to: document(fleet(5)) },
   { question: 'from five control planes to three', from: document(fleet(5)), to: document(fleet(3)) },
-  { question: 'one patch of etcd up', from: etcd('v3.6.15'), to: etcd('v3.6.16') },
-  { question: 'one minor of etcd up', from: etcd('v3.6.16'), to: etcd('v3.7.4') },
-  { question: 'one minor up', from: version('1.33.5'), to: version('1.34.4') },
-  { question: 'a pod subnet where there was none', from: document(), to: podSubnet('10.244.0.0/16') },
-  { question: 'a worker gone', from: document(fleet(1, 2)), to: document(fleet(1, 1)) },
+  { question: 'a patch upgrade of etcd', from: etcd('v3.6.15'), to: etcd('v3.6.16') },
+  { question: 'an upgrade of etcd by one minor version', from: etcd('v3.6.16'), to: etcd('v3.7.4') },
+  { question: 'an upgrade of Kubernetes by one minor version', from: version('1.33.5'), to: version('1.34.4') },
+  { question: 'a pod subnet declared for the first time', from: document(), to: podSubnet('10.244.0.0/16') },
+  { question: 'a worker removed', from: document(fleet(1, 2)), to: document(fleet(1, 1)) },
 ];
 
-describe('may the declaration be changed so?', () => {
-  test.each(refusals)('$question: no', ({ from, to, code, path, says }) => {
+describe('which changes to a declaration are allowed', () => {
+  test.each(refusals)('$question: refused', ({ from, to, code, path, says }) => {
     const problems = judgeChange(accepted(from), accepted(to));
     const found = problems.find((problem) => problem.code === code && problem.path === path);
     expect(found, JSON.stringify(problems)).toBeDefined();
     expect(`${found?.got} ${found?.want} ${found?.hint}`).toMatch(says);
   });
 
-  test.each(allowances)('$question: yes', ({ from, to }) => {
+  test.each(allowances)('$question: accepted', ({ from, to }) => {
     expect(judgeChange(accepted(from), accepted(to))).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseDeclaration } from './parse.ts';
 
-/** A file as an operator of CKE has it: every field that CKE documents, in its own words and types. */
+/** A cluster.yml as a CKE operator would write it: every field that CKE documents, with CKE's names and types. */
 const cluster = `
 name: tutorial
 nodes:

@@ -11,7 +11,7 @@ const around = (nodes: string) => `# our cluster\nname:   demo\n${nodes}service_
 
 test.each([
   [
-    'entries on lines of their own',
+    'nodes in block style',
     `nodes:
 - address: 10.0.0.1   # rack 4
   hostname: cp-1
@@ -36,7 +36,7 @@ test.each([
 `,
   ],
   [
-    'one node a line, and an SSH port',
+    'nodes in flow style, one with an SSH port',
     `nodes:
   - {address: 10.0.0.1, hostname: cp-1, user: cke}
   - { address: 10.0.0.2, user: cke, ssh: { port: 2222 } }
@@ -47,7 +47,7 @@ test.each([
 `,
   ],
   [
-    'an SSH port on a line of its own, and lines that Windows ends',
+    'a file with Windows line endings and an SSH port in block style',
     `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\r\n  - { address: 10.0.0.2, user: cke }\r\n`,
     `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\n      host_key: "${first}"\r\n  - { address: 10.0.0.2, user: cke, ssh: { host_key: "${second}" } }\r\n`,
   ],
@@ -60,7 +60,7 @@ test.each([
     'an alias',
     'nodes:\n  - &one { address: 10.0.0.1, hostname: cp-1, user: cke }\n  - { <<: *one, address: 10.0.0.2, hostname: cp-2 }\n',
   ],
-  ['an empty ssh', 'nodes:\n  - { address: 10.0.0.1, hostname: cp-1, user: cke, ssh: {} }\n'],
-])('a text with %s is left to a person', (_, nodes) => {
+  ['an empty ssh mapping', 'nodes:\n  - { address: 10.0.0.1, hostname: cp-1, user: cke, ssh: {} }\n'],
+])('a file with %s is not edited automatically', (_, nodes) => {
   expect(declareHostKeys(around(nodes), new Map([['cp-1', first!]]))).toBeUndefined();
 });

@@ -12,31 +12,31 @@ function optionsWith(component: string, fields: string) {
   return accepted(document({ ...second, ...options(component, fields) })).options;
 }
 
-describe('which generation a cluster has', () => {
-  test('a new one: that of this release', () => expect(accepted(document()).defaults).toBe(newestDefaults));
-  test('one without a number on record: the first', () =>
+describe('which generation of defaults a cluster uses', () => {
+  test('a new cluster uses the newest generation', () => expect(accepted(document()).defaults).toBe(newestDefaults));
+  test('a cluster with no recorded generation uses the first', () =>
     expect(openDeclaration({ text: document() })).toMatchObject({ declaration: { defaults: 1 } }));
   test.each([
-    ['the file names none: the one in force', document(), 2],
-    ['the file names one: that one', document({ defaults: 'defaults: 1' }), 1],
-  ])('one with the second on record, and %s', (_, text, defaults) => {
+    ['keeps it if the file names no generation', document(), 2],
+    ['switches to the generation that the file names', document({ defaults: 'defaults: 1' }), 1],
+  ])('a cluster recorded with the second generation %s', (_, text, defaults) => {
     const inForce = { kubernetesVersion: '1.37.3', defaults: 2 };
     expect(openDeclaration({ text, ...inForce })).toMatchObject({ declaration: { defaults } });
     expect(parseDeclaration(text, inForce)).toMatchObject({ declaration: { defaults } });
   });
-  test.each([0, newestDefaults + 1, '"2"', 1.5])('%s is refused', (value) =>
+  test.each([0, newestDefaults + 1, '"2"', 1.5])('generation %s is refused', (value) =>
     expect(refused(document({ defaults: `defaults: ${value}` }))).toMatchObject([{ path: '/defaults' }]),
   );
 });
 
 describe('what the second generation fills in', () => {
-  test('the first fills in nothing', () => {
+  test('the first generation fills in nothing', () => {
     const { options: plain } = accepted(document({ defaults: 'defaults: 1' }));
     expect(plain.kubelet.config).toBeUndefined();
     expect(plain['kube-api']).toMatchObject({ extra_args: [], audit_log_enabled: false });
   });
 
-  test('an audit policy that API servers take', () => {
+  test('the default audit policy is valid for API servers', () => {
     const { audit_log_policy } = accepted(document(second)).options['kube-api'];
     expect(auditPolicyFinding(audit_log_policy)).toBeUndefined();
     expect(parse(audit_log_policy)).toMatchObject({
@@ -44,24 +44,24 @@ describe('what the second generation fills in', () => {
     });
   });
 
-  test('a flag of the file replaces ours, and keeps its index', () => {
+  test('a flag in the file replaces the default flag, and keeps its index', () => {
     const { extra_args } = optionsWith('kube-api', 'extra_args: ["--v=2", "--tls_cipher_suites=A"]')['kube-api'];
     expect(extra_args).toEqual(['--v=2', '--tls_cipher_suites=A', '--service-account-extend-token-expiration=false']);
   });
 
-  test('a field of a configuration replaces ours, and the others stay', () => {
+  test('a declared configuration field replaces its default, and the other defaults stay', () => {
     const config = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, podPidsLimit: 100';
     const { kubelet } = optionsWith('kubelet', `config: {${config}}`);
     expect(kubelet.config).toMatchObject({ podPidsLimit: 100, seccompDefault: true });
   });
 
-  test('auditing can be switched off, and needs no policy', () => {
+  test('auditing can be switched off, and uses the default policy if none is declared', () => {
     expect(optionsWith('kube-api', 'audit_log_enabled: false')['kube-api'].audit_log_enabled).toBe(false);
     expect(optionsWith('kube-api', 'audit_log_enabled: true')['kube-api'].audit_log_policy).toContain('Metadata');
     expect(optionsWith('kube-api', 'audit_log_policy: ""')['kube-api'].audit_log_policy).toContain('Metadata');
   });
 
-  test('a declaration that was printed with every default means the same', () => {
+  test('a declaration printed with all defaults filled in parses to the same options', () => {
     const { options: filledIn } = accepted(document(second));
     const printed = document({ ...second, options: `options: ${JSON.stringify(filledIn)}` });
     expect(accepted(printed).options).toEqual(filledIn);
