@@ -33,13 +33,13 @@ afterEach(async () => {
 
 interface Answer {
   manner?: Manner;
-  /** Of HTTP; nothing listens without one. */
+  /** The HTTP status. If it is omitted, nothing listens on the port. */
   status?: number;
   /** Name of the certificate; kubelets have none. */
   certificate?: 'own' | 'other';
 }
 
-/** What the manager thinks of a component whose health port, on the loopback interface, answers like this. */
+/** The health that the manager reports for a component whose health port, on the loopback interface, gives this answer. */
 async function healthOf(component: 'kubelet' | 'kube-scheduler', { manner = 'accepts', status, certificate }: Answer) {
   const sshd = await startSshd(manner);
   const nodes = createNodes({
@@ -68,17 +68,17 @@ async function healthOf(component: 'kubelet' | 'kube-scheduler', { manner = 'acc
 }
 
 test.each([
-  ['serves', { status: 200 }, { state: 'healthy' }],
-  ['is sick', { status: 500 }, { state: 'unhealthy', because: '/healthz answers 500' }],
+  ['is healthy', { status: 200 }, { state: 'healthy' }],
+  ['is unhealthy', { status: 500 }, { state: 'unhealthy', because: '/healthz answers 500' }],
   ['does not listen yet', {}, { state: 'unhealthy', because: 'nothing listens on port 10248 yet' }],
-  ['can’t be asked, since sshd forwards no ports', { manner: 'accepts, without ports' }, { state: 'healthy' }],
+  ['can’t be probed because sshd forwards no ports', { manner: 'accepts, without ports' }, { state: 'healthy' }],
 ] as const)('a kubelet on the loopback interface that %s', async (_, input, expected) => {
   expect(await healthOf('kubelet', input)).toEqual(expected);
 });
 
 test.each([
-  ['serves', { status: 200, certificate: 'own' }, { state: 'healthy' }],
-  ['is sick', { status: 500, certificate: 'own' }, { state: 'unhealthy', because: '/healthz answers 500' }],
+  ['is healthy', { status: 200, certificate: 'own' }, { state: 'healthy' }],
+  ['is unhealthy', { status: 500, certificate: 'own' }, { state: 'unhealthy', because: '/healthz answers 500' }],
   [
     'has the certificate of another node',
     { status: 200, certificate: 'other' },

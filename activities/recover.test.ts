@@ -24,7 +24,7 @@ beforeEach(() => void (record = done));
 
 interface Scene {
   etcd?: EtcdObservation;
-  /** Nodes whose data and process are there. */
+  /** Nodes that still have their etcd data and a running etcd process. */
   intact?: string[];
   /** Whether something writes to the database. */
   writes?: 'yes';
@@ -67,8 +67,8 @@ function sceneWith({ etcd = gone, intact = ['cp-1'], writes }: Scene = {}) {
 
 const order = { cluster: declaration.name, from: 'cp-1', by: 'alice' };
 
-describe('etcd is restored from the data of the member that is left', () => {
-  test('they become a snapshot on this machine, from which a restore is ordered', async () => {
+describe('etcd is restored from the data of the surviving member', () => {
+  test('the data is saved as a snapshot on this machine, and a restore from that snapshot is recorded', async () => {
     const activities = sceneWith();
     expect(await activities.lookAtSurvivors(order)).toEqual([
       {
@@ -89,7 +89,7 @@ describe('etcd is restored from the data of the member that is left', () => {
     expect(record.restore.before).toEqual({ 'cp-1': 'm-1', 'cp-2': 'm-2', 'cp-3': 'm-3' });
   });
 
-  test('before a snapshot is restored the same is told, whoever has data, and also once more', async () => {
+  test('a snapshot restore also lists the members, needs no survivor, is refused with a quorum, and can be repeated', async () => {
     const { from: _from, ...restore } = order;
     const told = await sceneWith({ intact: [] }).lookAtSurvivors(restore);
     expect(told.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);
@@ -100,7 +100,7 @@ describe('etcd is restored from the data of the member that is left', () => {
     expect(await sceneWith({ etcd: observation.etcd }).lookAtSurvivors(restore)).toHaveLength(3);
   });
 
-  test('a snapshot that is not there is noticed before anybody is asked', async () => {
+  test('a missing or incomplete snapshot file is noticed before anyone is asked to confirm', async () => {
     const { from: _from, ...restore } = order;
     const look = (name: string) => sceneWith().lookAtSurvivors({ ...restore, place: join(snapshots, name) });
     await expect(look('nope.db')).rejects.toThrow("nope.db can't be restored: there is no such file");
@@ -110,7 +110,7 @@ describe('etcd is restored from the data of the member that is left', () => {
     expect(await look('a.db')).toHaveLength(3);
   });
 
-  test('once: an attempt after the restore was ordered copies nothing', async () => {
+  test('a retry copies nothing if the restore is already recorded', async () => {
     await sceneWith().beginRecovery(order);
     const [ordered, files] = [record, readdirSync(join(snapshots, declaration.name))];
     await sceneWith({ intact: [] }).beginRecovery(order);
@@ -121,9 +121,9 @@ describe('etcd is restored from the data of the member that is left', () => {
 
 test.each<[string, Scene, string]>([
   ['the quorum is alive', { etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }, '3 of 3 voters are in sync'],
-  ['its data are gone', { intact: [] }, 'cp-1 has no data'],
-  ['its database changes meanwhile', { writes: 'yes' }, 'changes while it is copied'],
-])('nothing is ordered while %s', async (_, scene, because) => {
+  ['the chosen member has no data', { intact: [] }, 'cp-1 has no data'],
+  ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changes while it is copied'],
+])('no restore is recorded if %s', async (_, scene, because) => {
   await expect(sceneWith(scene).beginRecovery(order)).rejects.toThrow(because);
   expect(record).toBe(done);
 });

@@ -38,7 +38,7 @@ function complaintOfFile(path: string): string {
   return 'no complaint';
 }
 
-describe('what is read', () => {
+describe('valid settings', () => {
   test('file paths are relative to the settings file, one Vault address becomes a list', () => {
     expect(load(good)).toEqual({
       temporal: { address: '127.0.0.1:7233', namespace: 'default' },
@@ -54,7 +54,7 @@ describe('what is read', () => {
   });
 });
 
-describe('what is refused, and in which words', () => {
+describe('invalid settings are refused with a specific message', () => {
   test.each<[string, string, RegExp]>([
     [
       'a misspelt key',
@@ -67,9 +67,13 @@ describe('what is refused, and in which words', () => {
       good.replace('https://10.0.0.5:2379', 'http://10.0.0.5:2379'),
       /\/etcd\/endpoints\/0: want an https/u,
     ],
-    ['no address of Vault', good.replace('https://10.0.0.5:8200', 'vault'), /\/vault\/address: want an https/u],
+    [
+      'a Vault address that is not a URL',
+      good.replace('https://10.0.0.5:8200', 'vault'),
+      /\/vault\/address: want an https/u,
+    ],
     ['an address without port', good.replace('127.0.0.1:7233', 'temporal'), /\/temporal\/address: want host:port/u],
-    ['a port that is none', good.replace('7233', '99999'), /\/temporal\/address: want a port up to 65535/u],
+    ['a port that is out of range', good.replace('7233', '99999'), /\/temporal\/address: want a port up to 65535/u],
     [
       'both address and addresses',
       good.replace("address: 'https", "addresses: ['https://v:1'], address: 'https"),
@@ -77,7 +81,7 @@ describe('what is refused, and in which words', () => {
     ],
     ['not YAML', 'temporal: [', /the settings of cke have/u],
     [
-      'a manifest of Kubernetes',
+      'a Kubernetes manifest',
       'kind: Deployment\n---\nkind: Service\n',
       /got {4}several YAML documents, want one: is this the settings file\?\n/u,
     ],
@@ -86,22 +90,25 @@ describe('what is refused, and in which words', () => {
     expect(complaintOf(text)).toMatch(wanted);
   });
 
-  test('all problems at once', () => {
+  test('all problems are reported at once', () => {
     expect(complaintOf('temporal: { address: x }\nvault: {}\n')).toMatch(/have 4 problems/u);
   });
 
-  test('a file that was named and is not there', () => {
+  test('an explicitly named file that does not exist', () => {
     const path = join(directory, 'absent.yaml');
     const says =
       /absent\.yaml: .* cannot be read[^]*got +there is no such file\n[^]*fix +name the settings file with --config/u;
     expect(complaintOfFile(path)).toMatch(says);
   });
 
-  test.skipIf(existsSync('/etc/cke/cke.yaml'))('where no file was named, logging in is the first cure', () => {
-    expect(complaintOfFile('/etc/cke/cke.yaml')).toMatch(/fix +cke-client login FILE/u);
-  });
+  test.skipIf(existsSync('/etc/cke/cke.yaml'))(
+    'if the default file is missing, the first suggested fix is to log in',
+    () => {
+      expect(complaintOfFile('/etc/cke/cke.yaml')).toMatch(/fix +cke-client login FILE/u);
+    },
+  );
 });
 
-test('nobody is told to turn a cluster.yaml into settings', () => {
+test('a cluster.yaml given as settings is recognised as a cluster declaration', () => {
   expect(complaintOf('name: prod\nnodes: []')).toContain('declares a cluster');
 });

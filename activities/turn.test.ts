@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createTurn, hasLostTurn, takingTurn } from './turn.ts';
 
-/** What an attempt hears at the end when it beats, or asks, at these seconds. */
+/** Whether an activity attempt still has its turn (the right to act) after heartbeats or checks at these seconds. */
 async function askedAt(...seconds: number[]): Promise<string> {
   const clock = { now: 0 };
   const turn = createTurn(() => clock.now);
@@ -14,13 +14,13 @@ async function askedAt(...seconds: number[]): Promise<string> {
   });
 }
 
-describe('an attempt has its turn (E-04)', () => {
+describe('an activity attempt keeps its turn, which is its right to act (E-04)', () => {
   test.each<[string, number[], string]>([
-    ['while it beats', [2, 4, 6, 8], 'kept'],
-    ['late by a moment', [2, 8], 'kept'],
+    ['while heartbeats are regular', [2, 4, 6, 8], 'kept'],
+    ['when a heartbeat is slightly late', [2, 8], 'kept'],
     ['not after it was frozen', [2, 30], 'lost'],
-    ['nor when its beat came first after that', [2, 30, 30.1], 'lost'],
+    ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
   ])('%s', async (_, seconds, wanted) => expect(await askedAt(...seconds)).toBe(wanted));
 
-  test('outside of activities nobody has one to lose', () => expect(hasLostTurn()).toBe(false));
+  test('code outside an activity has no turn to lose', () => expect(hasLostTurn()).toBe(false));
 });

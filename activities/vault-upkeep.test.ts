@@ -12,7 +12,7 @@ secrets_encryption: ${encryption}
 
 const revision = { revision: 1, by: 'ann@bastion', at: '2026-01-01T00:00:00Z' };
 
-/** The authorities that Vault is told to tidy when it is asked for the plugin's and another one. */
+/** Requests tidying of the server CA and of the KMS plugin’s CA. Returns the CAs that Vault is actually told to tidy. */
 async function tidied(stored: string | undefined): Promise<string[]> {
   const told: string[] = [];
   const upkeep = vaultUpkeepActivities({
@@ -27,9 +27,13 @@ async function tidied(stored: string | undefined): Promise<string[]> {
 }
 
 test.each([
-  ['the provider is kms: the CA of plugins too', text(byVault), ['server', 'vault-kms']],
-  ['another provider: Vault has no such CA', text('{provider: secretbox}'), ['server']],
-  ['nothing was applied yet', undefined, ['server']],
+  ['with the kms provider, the KMS plugin’s CA is tidied too', text(byVault), ['server', 'vault-kms']],
+  [
+    'with another provider, the KMS plugin’s CA does not exist and is skipped',
+    text('{provider: secretbox}'),
+    ['server'],
+  ],
+  ['before the first apply, the KMS plugin’s CA is skipped', undefined, ['server']],
 ])('%s', async (_, stored, wanted) => {
   expect(await tidied(stored)).toEqual(wanted);
 });

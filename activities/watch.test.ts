@@ -21,7 +21,7 @@ function startWatch(ports: Partial<WatchPorts>) {
   return { environment, ended: environment.run(() => activities.watchCluster({ cluster: 'prod', begun: 'at first' })) };
 }
 
-test('a CertificateSigningRequest that awaits its certificate wakes the cluster', async () => {
+test('a CertificateSigningRequest that awaits its certificate wakes the cluster’s workflow', async () => {
   const woken = Promise.withResolvers<string[]>();
   const because = 'CertificateSigningRequest alice awaits its certificate';
   const { environment, ended } = startWatch({

@@ -17,7 +17,7 @@ const upgrade: PendingApproval = {
 };
 const other = { ...upgrade, fingerprint: '3f9c2a71ffffffffffff' };
 
-describe('which question does an operator mean?', () => {
+describe('finding the pending approval that an operator means', () => {
   test.each([
     ['the whole fingerprint', upgrade.fingerprint, [upgrade, other]],
     ['enough of its digits', '3f9c2a71d', [upgrade, other]],
@@ -27,16 +27,16 @@ describe('which question does an operator mean?', () => {
   });
 
   test.each([
-    ['digits that several begin with', '3f9c2a71', [upgrade, other], 'match only one pending approval'],
+    ['a prefix that several fingerprints share', '3f9c2a71', [upgrade, other], 'match only one pending approval'],
     ['too few digits', '3f9c', [upgrade], 'match only one pending approval'],
-    ['another fingerprint', '00000000000000000000', [upgrade], 'does not wait for an answer'],
-    ['when nothing waits', upgrade.fingerprint, [], 'does not wait for an answer'],
-  ])('not answered: %s', (_case, given, pending, because) => {
+    ['an unknown fingerprint', '00000000000000000000', [upgrade], 'does not wait for an answer'],
+    ['no approval is pending', upgrade.fingerprint, [], 'does not wait for an answer'],
+  ])('refused: %s', (_case, given, pending, because) => {
     expect(() => wholeFingerprint(given, pending)).toThrow(because);
   });
 });
 
-test('a question is shown with who asked, until when, and the literal commands', () => {
+test('a pending approval is shown with its requester, its expiry, and the commands to approve or reject it', () => {
   expect(pendingText(upgrade, 'prod')).toBe(
     [
       'upgrade: kubernetes, v1.33.4 → v1.34.1 (version-upgrade; now on cp-1, cp-2): kubernetes goes from v1.33.4 to v1.34.1',

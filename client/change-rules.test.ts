@@ -15,7 +15,7 @@ const session = {
   temporal: async () => undefined,
 } as unknown as Session;
 
-test('a version that nothing runs yet is taken back; while an operation runs, the refusal says how', async () => {
+test('a version that nothing runs yet can be reverted; during an operation this is refused, with a hint to pause', async () => {
   const accepted = { ...wished, kubernetes_version: '1.37.99' };
   state = 'idle';
   expect(await changeProblems(session, { accepted, wished })).toEqual([]);
@@ -25,7 +25,7 @@ test('a version that nothing runs yet is taken back; while an operation runs, th
   ]);
 });
 
-test('a declaration that is older than what runs can be put right, also over a minor', async () => {
+test('a declared version older than the running version can be corrected, even if the correction skips a minor', async () => {
   state = 'idle';
   const accepted = { ...wished, kubernetes_version: '1.34.4' };
   expect(await changeProblems(session, { accepted, wished })).toEqual([]);
@@ -35,7 +35,7 @@ test('a declaration that is older than what runs can be put right, also over a m
   );
 });
 
-test('control planes whose machines are gone, with the quorum of etcd, are exchanged all at once', async () => {
+test('all control planes can be replaced at once if their machines are given as lost and etcd has no quorum', async () => {
   const lost = ['cp-1', 'cp-2', 'cp-3'];
   const nodes = wished.nodes.map((node, index) =>
     lost.includes(node.name) ? { ...node, name: `new-${index}`, address: `192.0.2.${index + 1}` } : node,

@@ -12,16 +12,16 @@ import { lifetimeHours } from './options.ts';
 import { plain } from './paint.ts';
 import { reportText } from './report.ts';
 
-describe('which cluster?', () => {
-  test('the named one, or the only one', () => {
+describe('choosing the cluster', () => {
+  test('the named cluster is chosen, or else the only cluster', () => {
     expect(choose('a', ['a', 'b'])).toBe('a');
     expect(choose(undefined, ['a'])).toBe('a');
   });
 
   test.each<[string, string | undefined, string[], RegExp]>([
-    ['several and none named', undefined, ['a', 'b'], /which cluster\? There are several/u],
+    ['several clusters exist and none is named', undefined, ['a', 'b'], /which cluster\? There are several/u],
     ['a mistyped name', 'prdo', ['prod', 'test'], /did you mean prod\?/u],
-    ['none at all', undefined, [], /no cluster has been declared yet/u],
+    ['no cluster exists', undefined, [], /no cluster has been declared yet/u],
   ])('%s', (_, named, known, text) => {
     expect(() => choose(named, known)).toThrow(text);
   });
@@ -41,7 +41,7 @@ describe('how long is a kubeconfig valid?', () => {
   });
 });
 
-test('what changes between two declarations?', () => {
+test('the difference between two declarations lists removed, added and changed nodes and fields', () => {
   const before = { ...declarationOf('examples/demo.yaml'), kubernetes_version: '1.34.4' };
   const [first, ...others] = before.nodes;
   const after = {
@@ -65,7 +65,7 @@ test('what changes between two declarations?', () => {
   expect(changesBetween(before, before)).toEqual({ removed: [], lines: [] });
 });
 
-test('a change in a pool has the pool’s name', () => {
+test('a change in a pool is listed under the pool’s name', () => {
   const declaration = declarationOf('examples/demo.yaml');
   const settings = { extra_args: [], extra_binds: [], extra_env: {} };
   const pool = { name: 'gpu', labels: {}, taints: [], kubelet: settings, 'kube-proxy': settings };
@@ -77,7 +77,7 @@ test('a change in a pool has the pool’s name', () => {
   ]);
 });
 
-test('a kubeconfig is what kubectl reads', () => {
+test('a kubeconfig has the format that kubectl reads', () => {
   const texts = { authority: 'CA', certificate: 'CERT', privateKey: 'KEY' };
   const text = kubeconfigText({ cluster: 'prod', server: 'https://10.0.0.11:6443', user: 'alice', ...texts });
   expect(parse(text)).toMatchObject({
@@ -98,7 +98,7 @@ const report = {
   epoch: 5,
 };
 
-test('how did it end?', () => {
+test('a report shows the outcome, the finished and failed steps, and the waits', () => {
   expect(reportText(report)).toBe(
     [
       'failed: 1 step done, 1 step failed (revision 2)',
@@ -113,7 +113,7 @@ test('how did it end?', () => {
   );
 });
 
-test('what was done, and why?', () => {
+test('history shows what was done, and why', () => {
   const entry = { at: '2026-01-01T00:00:00Z', because: 'kubelet died on w-1', requestedBy: 'event', report };
   const look = { now: Date.parse('2026-01-01T00:02:00Z') };
   expect(historyText([entry], { ...look, detail: 'summary' })).toContain(
@@ -124,7 +124,7 @@ test('what was done, and why?', () => {
   expect(steps).toContain('✗ run kubelet on w-1: it crashed 3 times (CrashLoop)');
 });
 
-test('a bad check has its cure below', () => {
+test('a failed check is shown with its fix on the next line', () => {
   const complaint = {
     code: 'VaultSealed' as const,
     message: 'Vault is sealed',

@@ -62,10 +62,10 @@ const login = (context: string) =>
     credentials: new Map([['prod', { roleId: 'a-role-id', secretId: 'a-secret-id' }]]),
   });
 
-describe('one file from the manager', () => {
-  test('opens it from another machine, with a key of its own', () => {
+describe('a login file from the manager', () => {
+  test('gives access to the manager from another machine, with the user’s own key', () => {
     const text = loginFileText(login('manager'), 'For alice');
-    // A terminal of docker compose ends lines like this.
+    // Output captured from a docker compose terminal has CRLF line endings.
     saveContext(readLoginFile(text.replaceAll('\n', '\r\n'), 'login.cke'));
     const path = clientSettingsPath({});
     const settings = loadSettings(path);
@@ -80,7 +80,7 @@ describe('one file from the manager', () => {
     expect(statSync(settings.etcd.key_file).mode & 0o777).toBe(0o600);
   });
 
-  test('its certificate is signed by the manager for a client, and ends', () => {
+  test('has a client certificate that is signed by the manager and expires', () => {
     const own = new X509Certificate(certificate.certificate);
     expect(own.verify(new X509Certificate(readFileSync(join(manager, 'ca.crt'))).publicKey)).toBe(true);
     expect(own.subject).toContain('CN=alice');
@@ -93,7 +93,7 @@ describe('one file from the manager', () => {
     expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/not a login file/u);
   });
 
-  test('whoever is told to have one made gets one that leads to the manager', () => {
+  test('if the file is invalid, the suggested command creates a login file that includes the manager’s SSH address', () => {
     const fix = expect.stringMatching(
       /login-file YOUR-NAME --role YOUR-ROLE --ssh YOUR-NAME@MANAGER --vault-token-stdin >/u,
     ) as unknown;
@@ -121,13 +121,13 @@ describe('several managers', () => {
     expect(clientSettingsPath({})).toBe(join(home, 'cke-client/contexts/prod/cke.yaml'));
   });
 
-  test('--config and CKE_CONFIG win', () => {
+  test('--config and CKE_CONFIG take precedence over logins', () => {
     expect(clientSettingsPath({ config: 'a.yaml' })).toBe('a.yaml');
     vi.stubEnv('CKE_CONFIG', 'b.yaml');
     expect(clientSettingsPath({})).toBe('b.yaml');
   });
 
-  test('a login is that of its person by whatever path it is named', () => {
+  test('the user of a login is recognised through any path to its settings file', () => {
     const folder = join(home, 'cke-client');
     const personOf = (config: string) => loggedInPerson({ config }, loadSettings(config));
     for (const path of ['contexts/prod', 'current', 'contexts/../current'])
@@ -138,13 +138,13 @@ describe('several managers', () => {
     expect(personOf(own)).toBeUndefined();
   });
 
-  test('without a login it is the machine that counts', () => {
+  test('without a current login, the machine’s settings file is used', () => {
     removeContext('staging');
     expect(clientSettingsPath({})).toBe('/etc/cke/cke.yaml');
     expect(listContexts().map(({ name }) => name)).toEqual(['prod']);
   });
 
-  test('an expired login is reported before any server is asked, with the command for the same role', () => {
+  test('an expired login is reported before any server is contacted, with the command to renew it for the same role', () => {
     expect(clientSettings({}).ssh).toBe('alice@manager.example.com');
     vi.useFakeTimers({ now: Date.now() + 8 * 86_400_000 });
     const complaint: unknown = expect.objectContaining({
@@ -158,7 +158,7 @@ describe('several managers', () => {
   test.each([
     ['client.crt', '', 'the certificate beside it can’t be read'],
     ['cke.yaml', 'temporal: {address: "manager:7233"}', '/etcd: is missing'],
-  ])('a damaged %s hides no other login, and is told with its cure', (file, text, got) => {
+  ])('a damaged %s is reported with its fix, and other logins are still listed', (file, text, got) => {
     writeFileSync(join(home, 'cke-client/contexts/staging', file), text);
     const contexts = listContexts();
     const [prod, staging] = contexts;
@@ -170,7 +170,7 @@ describe('several managers', () => {
     expect(() => clientSettings({}), 'the same for whatever needs it').toThrow('your login to staging is damaged');
   });
 
-  test('a mistyped name', () => {
+  test('for a mistyped context name, the closest name is suggested', () => {
     expect(() => useContext('prdo')).toThrow('there is no context prdo; did you mean prod?');
   });
 });
@@ -179,6 +179,6 @@ test.each([
   ['alice@manager.example.com', 'manager-example-com'],
   ['10.0.0.5:7233', '10-0-0-5'],
   ['mgr', 'mgr'],
-])('the manager at %s is called %s', (address, name) => {
+])('the context for the manager at %s is named %s', (address, name) => {
   expect(contextName(address)).toBe(name);
 });

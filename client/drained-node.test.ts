@@ -6,7 +6,7 @@ const old: ServingNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: 
 const fresh: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
 
 interface Story {
-  /** What Kubernetes tells, look by look; the last one stays. */
+  /** The results of successive observations of the node. The last result repeats. */
   looks: (ServingNode | CkeError)[];
   needed?: (string | undefined)[];
   fails?: string;
@@ -41,7 +41,7 @@ async function played({ looks, needed = [], fails, uncordon }: Story) {
 
 const silent = new CkeError({ code: 'KubernetesUnavailable', message: 'no API server answers', remedy: 'retry' });
 
-test('held, drained, upgraded, Ready with the new runtime, uncordoned, given back: in this order', async () => {
+test('a node is paused, drained, upgraded, Ready with the new runtime, uncordoned and resumed, in this order', async () => {
   const restarting: ServingNode = { ...fresh, ready: 'false' };
   const { did, error, last } = await played({
     looks: [old, old, silent, restarting, fresh],
@@ -53,7 +53,7 @@ test('held, drained, upgraded, Ready with the new runtime, uncordoned, given bac
   expect(last, 'it has waited for the new runtime').toEqual([fresh]);
 });
 
-test('a pod can’t be evicted: the runtime is not changed, and the node accepts pods again', async () => {
+test('if a pod can’t be evicted, the runtime is not changed and the node is uncordoned', async () => {
   const { did, error } = await played({ looks: [{ ...old, pods: ['default/web'] }] });
   expect(did).toEqual(['hold', 'may it stop?', 'evict', 'uncordon', 'give back']);
   expect(error).toMatchObject({
@@ -61,12 +61,12 @@ test('a pod can’t be evicted: the runtime is not changed, and the node accepts
   });
 });
 
-test('an upgrade that fails leaves the node drained and held: no pod comes to a broken runtime', async () => {
+test('a failed upgrade leaves the node drained and paused, so no pod is scheduled onto a broken runtime', async () => {
   const { did } = await played({ looks: [old], fails: 'no network' });
   expect(did.slice(-2)).toEqual(['may it stop?', 'upgrade']);
 });
 
-test('no API server answers when a drain has failed: the node is given back, and the first error is shown', async () => {
+test('if no API server answers after a failed drain, the node is resumed and the drain’s error is shown', async () => {
   const uncordon = () => Promise.reject(silent);
   const { did, error } = await played({ looks: [{ ...old, pods: ['default/web'] }], uncordon });
   expect(did.at(-1)).toBe('give back');

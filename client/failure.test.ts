@@ -29,16 +29,16 @@ function grpc(code: number, details: string): ServiceError {
   return new ServiceError('Failed to do it', { cause });
 }
 
-describe('what does a person read when …', () => {
+describe('the error that a user sees when …', () => {
   test.each<[string, unknown, string, RegExp]>([
     [
-      'a check of ours refuses',
+      'one of this program’s own checks fails',
       ckeError(),
       'VaultSealed',
       /^Vault is sealed \(VaultSealed\)\n {2}got {4}sealed\n {2}fix {4}vault operator unseal$/u,
     ],
     [
-      'an activity failed deep inside',
+      'an activity failed, and its error is wrapped in other errors',
       wrapped(inActivity),
       'DockerDenied',
       /^cp-2 .*refused.*\n {2}got .*\n {2}fix {4}usermod/u,
@@ -75,7 +75,7 @@ describe('what does a person read when …', () => {
       /did not come in time/u,
     ],
     [
-      'a person terminated it',
+      'someone terminated the workflow',
       wrapped(new TerminatedFailure('by hand')),
       'TemporalUnavailable',
       /terminated in Temporal/u,
@@ -95,7 +95,7 @@ describe('what does a person read when …', () => {
     ],
     ['a role does not allow a request', grpc(7, 'denied'), 'TemporalUnavailable', /ask for a login with a role/u],
     [
-      'a thing nobody foresaw',
+      'an unexpected error occurs',
       new TypeError('x is not a function\n    at y.ts:3'),
       'InvalidRequest',
       /^unexpected: x is not a function \(InvalidRequest\)\n/u,
@@ -107,7 +107,7 @@ describe('what does a person read when …', () => {
   });
 });
 
-test('which errors may pass, and which are an answer?', () => {
+test('an unavailable server and a timeout count as transient errors; other errors are final', () => {
   expect([grpc(14, ''), grpc(4, ''), grpc(5, ''), grpc(7, '')].map(isPassing)).toEqual([true, true, false, false]);
   expect(isPassing(ckeError())).toBe(false);
 });

@@ -26,7 +26,7 @@ const nodes = [controlPlane(1), controlPlane(2), controlPlane(3), '{ address: 10
 const three = declared(nodes);
 const strict = declared(nodes, 'ssh: { require_host_keys: true }');
 
-/** cp-1 was met before; a plan meets cp-2, and cp-3 is away. */
+/** The host key of cp-1 is already pinned. Running a plan pins the key of cp-2; cp-3 is unreachable. */
 const pinned = new Set<string>();
 const session = {
   temporal: async () => ({}),
@@ -46,7 +46,7 @@ afterEach(() => vi.resetAllMocks());
 
 const confirm = (wished = three, accepted?: typeof three) => confirmHostKeys(session, { text: '', wished, accepted });
 
-test('new control planes: a person sees the fingerprint of each that answers, and says yes', async () => {
+test('the user is asked to confirm the fingerprint of each new control plane that answers', async () => {
   vi.mocked(askPerson).mockResolvedValue('yes');
   await confirm();
   const [[question] = ['']] = vi.mocked(askPerson).mock.calls;
@@ -61,14 +61,14 @@ test.each(['no', ''])('the answer %j stops the apply', async (answer) => {
 });
 
 test.each([
-  ['nobody is there', async () => vi.mocked(canAsk).mockReturnValue(false), confirm],
-  ['all are known', async () => undefined, () => confirm(three, three)],
+  ['there is no terminal', async () => vi.mocked(canAsk).mockReturnValue(false), confirm],
+  ['no control plane is new', async () => undefined, () => confirm(three, three)],
   [
     'the key is declared',
     async () => undefined,
     () => confirm(declared([controlPlane(1, `, ssh: { host_key: ${line} }`)])),
   ],
-])('nothing is asked where %s', async (_, prepare, act) => {
+])('there is no prompt if %s', async (_, prepare, act) => {
   await prepare();
   await act();
   expect(askPlan).not.toHaveBeenCalled();
@@ -94,23 +94,23 @@ describe('ssh.require_host_keys', () => {
     expect(askPerson).not.toHaveBeenCalled();
   });
 
-  test('a person may still say yes to the keys that servers show', async () => {
+  test('the user can still confirm the keys that servers present', async () => {
     vi.mocked(askPerson).mockResolvedValue('yes');
     const known = controlPlane(3, `, ssh: { host_key: ${line} }`);
     await confirm(declared([controlPlane(1), controlPlane(2), known], 'ssh: { require_host_keys: true }'));
     expect(askPerson).toHaveBeenCalledOnce();
   });
 
-  test('no yes counts for a key that nobody has seen', async () => {
+  test('the key of an unreachable node cannot be confirmed', async () => {
     vi.mocked(askPerson).mockResolvedValue('yes');
     await expect(confirm(strict)).rejects.toThrow('nobody has seen the SSH host keys of cp-3');
     expect(askPerson).not.toHaveBeenCalled();
   });
 
-  test('not declared: with --yes the first keys count, and nobody waits for them', async () => {
+  test('without this setting, --yes trusts the keys seen at first contact and does not wait to fetch them', async () => {
     await withYes(three);
     expect(askPlan).not.toHaveBeenCalled();
   });
 
-  test('existing control planes need none', () => withYes(strict, three));
+  test('existing control planes need no declared host key', () => withYes(strict, three));
 });

@@ -15,30 +15,34 @@ const report = (done: string[]): OperationReport => ({
 const ended = (lastFinishedAt: string, done: string[]) => ({ lastFinishedAt, lastReport: report(done) });
 
 test.each<[string, Parameters<typeof noted>[1][], string[]]>([
-  ['the very first operation', [{}, {}, ended('t1', ['bootstrap etcd'])], ['bootstrap etcd']],
+  ['the cluster’s first operation is included', [{}, {}, ended('t1', ['bootstrap etcd'])], ['bootstrap etcd']],
   [
-    'what was done before I asked is not mine',
+    'an operation that ended before the request is left out',
     [ended('t1', ['old']), ended('t1', ['old']), ended('t2', ['new'])],
     ['new'],
   ],
   [
-    'the event that my declaration was, began one before',
+    'an earlier operation that the new declaration triggered is included',
     [ended('t1', []), ended('t2', ['a']), ended('t3', ['b'])],
     ['a', 'b'],
   ],
   [
-    'a quick operation followed the one that did the work',
+    'the work is included even if a quick operation without work followed it',
     [ended('t1', []), { ...ended('t3', []), lastWork: { finishedAt: 't2', done: ['a'] } }],
     ['a'],
   ],
   [
-    'work from before I asked',
+    'work from before the request is left out',
     ['t2', 't3'].map((at) => ({ ...ended(at, []), lastWork: { finishedAt: 't1', done: ['old'] } })),
     [],
   ],
-  ['it was done before the first look', [ended('t2', ['quick'])], ['quick']],
-  ['Temporal was silent for a while', [ended('t1', []), undefined, ended('t2', ['a'])], ['a']],
-])('what was done while I waited? %s', (_, samples, done) => {
+  ['work that finished before the first status query is included', [ended('t2', ['quick'])], ['quick']],
+  [
+    'work is included even if Temporal did not answer for a while',
+    [ended('t1', []), undefined, ended('t2', ['a'])],
+    ['a'],
+  ],
+])('steps reported after waiting: %s', (_, samples, done) => {
   const account = samples.reduce(noted, {});
   const last = samples.at(-1)?.lastReport ?? report([]);
   expect(withEarlier(account, last).done).toEqual(done);

@@ -13,12 +13,12 @@ test.each([
   ['a declaration', () => demandFile(undefined, {}), 'cluster.yaml'],
   ['a login', () => demandFile(undefined, {}, 'login.cke'), 'login.cke'],
   ['manifests', () => givenSources([], {}), 'manifests/web.yaml'],
-])('where %s is missing, the example is one', (_, call, example) => {
+])('if the file for %s is missing, the error gives a matching example', (_, call, example) => {
   const fix = `name the file, e.g. ${example}, or - for standard input`;
   expect(call).toThrow(expect.objectContaining({ complaint: expect.objectContaining({ fix }) }));
 });
 
-test('several sources are named in both ways', () => {
+test('sources given as arguments and with -f are combined', () => {
   expect(givenSources(['a.yaml'], { file: ['b.yaml'] })).toEqual(['a.yaml', 'b.yaml']);
   expect(() => givenSources([], {})).toThrow('a file is needed');
 });

@@ -8,7 +8,7 @@ const width = 60;
 const commands = allCommands(program()).map((command): [string, string] => [pathOf(command), helpOf(command)]);
 
 describe('what --help says', () => {
-  test.each(commands)('%s: its examples are accepted, and one is about it', async (path, help) => {
+  test.each(commands)('%s: all examples parse, and at least one uses this command', async (path, help) => {
     const typed = examplesIn(help).flatMap((line) => typedCommands(line));
     const parsed = await Promise.all(typed.map(parsedLine));
     expect(parsed.some(({ command }) => `${command} `.startsWith(`${path} `))).toBe(true);
@@ -25,7 +25,7 @@ test.each([
   ["VAULT_TOKEN=$(cat t) cke-client init a --x='b c'  # why", [['init', 'a', '--x=b c']]],
   ['cke-client a && cke-client b | jq', [['a'], ['b']]],
   ['ssh-keygen -t ed25519', []],
-])('commands in %s', (line, words) => {
+])('the cke-client commands are extracted from %s', (line, words) => {
   expect(typedCommands(line)).toEqual(words);
 });
 

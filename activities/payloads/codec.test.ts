@@ -9,7 +9,7 @@ const secret = { node: 'cp-1', text: 'canary-3f9c2a' };
 const payload = (): Payload => defaultPayloadConverter.toPayload(secret) ?? {};
 const clear = (one: Payload | undefined) => defaultPayloadConverter.fromPayload(one ?? {});
 
-/** A machine with a file, and a Vault that may be away. */
+/** The machine’s key file, and a Vault that may be unavailable. */
 const world: { file: PayloadKeys | undefined; vault: PayloadKeys | 'sealed' | undefined; asked: number } = {
   file: undefined,
   vault: undefined,
@@ -37,8 +37,8 @@ beforeEach(() => {
   Object.assign(world, { file: { current: 'a', keys: { a: key('a') } }, vault: 'sealed', asked: 0 });
 });
 
-describe('what goes to Temporal', () => {
-  test('is it unreadable there, and the same when it comes back?', async () => {
+describe('payloads sent to Temporal', () => {
+  test('a payload is unreadable in Temporal, and decodes to the original', async () => {
     const [sealed] = await machine().encode([payload()]);
     const stored = Buffer.from(sealed?.data ?? []).toString('latin1') + JSON.stringify(sealed?.metadata);
     expect(stored).not.toContain('canary');
@@ -46,21 +46,21 @@ describe('what goes to Temporal', () => {
     expect(Buffer.from(sealed?.metadata?.['encryption-key-id'] ?? []).toString()).toBe('a');
   });
 
-  test('can a workflow end that has no result?', async () => {
-    // The sandbox gives an empty array where there is no data.
+  test('the empty result of a workflow can be encoded and decoded', async () => {
+    // For a payload without data, the workflow sandbox passes an empty array.
     const nothing = JSON.parse('{"data":[]}') as Payload;
     const [sealed] = await machine().encode([{ ...defaultPayloadConverter.toPayload(undefined), ...nothing }]);
     expect(clear((await machine().decode([sealed ?? {}]))[0])).toBeUndefined();
   });
 
-  test('are two payloads of the same content different, and one that is sealed not sealed again?', async () => {
+  test('equal payloads get different ciphertexts, and an encrypted payload is not encrypted again', async () => {
     const codec = machine();
     const [one, two] = await codec.encode([payload(), payload()]);
     expect(Buffer.from(one?.data ?? []).equals(Buffer.from(two?.data ?? []))).toBe(false);
     expect((await codec.encode([one ?? {}]))[0]).toBe(one);
   });
 
-  test('is an older history, which is in clear, still read?', async () => {
+  test('an unencrypted payload from an older history can still be read', async () => {
     const old = payload();
     expect((await machine().decode([old]))[0]).toBe(old);
   });
@@ -77,13 +77,13 @@ describe('what goes to Temporal', () => {
 });
 
 describe('keys', () => {
-  test('Vault is sealed: does the machine go on by its copy, without asking?', async () => {
+  test('while Vault is sealed, the machine uses its local copy of the keys and does not call Vault', async () => {
     const codec = machine();
     await codec.decode(await codec.encode([payload()]));
     expect(world.asked).toBe(0);
   });
 
-  test('rotated elsewhere: is the new key fetched once, kept, and are old payloads still read?', async () => {
+  test('after a rotation on another machine, the new key is fetched once and saved, and old payloads stay readable', async () => {
     const codec = machine();
     const [old] = await codec.encode([payload()]);
     const both: PayloadKeys = { current: 'b', keys: { a: key('a'), b: key('b') } };
@@ -99,7 +99,7 @@ describe('keys', () => {
     expect(Buffer.from(next?.metadata?.['encryption-key-id'] ?? []).toString()).toBe('b');
   });
 
-  test('init on this machine while the worker runs: is the new file noticed?', async () => {
+  test('a running worker notices a key file that init writes on the same machine', async () => {
     world.file = undefined;
     const codec = machine();
     await expect(codec.encode([payload()])).rejects.toThrow('sealed');
@@ -111,7 +111,7 @@ describe('keys', () => {
     expect(Buffer.from(next?.metadata?.['encryption-key-id'] ?? []).toString()).toBe('d');
   });
 
-  test('a key that nobody has: is the cure named?', async () => {
+  test('if neither the file nor Vault has the key of a payload, the error names the key', async () => {
     const [sealed] = await machine().encode([payload()]);
     Object.assign(world, {
       file: { current: 'z', keys: { z: key('z') } },

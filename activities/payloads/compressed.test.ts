@@ -4,7 +4,7 @@ import { compressed, decompressed } from './compressed.ts';
 
 const payloadOf = (value: unknown) => defaultPayloadConverter.toPayload(value) ?? {};
 
-test('a large payload is compressed, and comes back as it was', async () => {
+test('a large payload is compressed, and decompresses to the original', async () => {
   const nodes = Array.from({ length: 20_000 }, (_, index) => ({ node: `worker-${index}`, because: 'it is missing' }));
   const payload = payloadOf(nodes);
   const small = await compressed(payload);
@@ -14,7 +14,7 @@ test('a large payload is compressed, and comes back as it was', async () => {
   expect(Object.keys(back.metadata ?? {})).toEqual(Object.keys(payload.metadata ?? {}));
 });
 
-test('an ordinary one stays as older releases read it', async () => {
+test('a payload of ordinary size is not compressed, so older releases can read it', async () => {
   const payload = payloadOf({ node: 'cp-1' });
   expect(await compressed(payload)).toBe(payload);
   expect(await decompressed(payload)).toBe(payload);

@@ -7,7 +7,7 @@ import { awaitHealthyActivity } from './await-healthy.ts';
 
 const mandate = { cluster: 'demo', revision: 1, epoch: 1, node: 'cp-1', component: 'kube-apiserver' } as const;
 
-/** Waits for an API server that stands there like this, with no patience left. */
+/** Waits for an API server with this container state and health. The time limit for waiting has already passed. */
 function wait(container: Partial<InspectedContainer> | undefined, health: Health): Promise<unknown> {
   const docker = {
     inspect: async () => container && { id: 'id', exitCode: 0, restarts: 0, ...container },
@@ -28,19 +28,19 @@ function wait(container: Partial<InspectedContainer> | undefined, health: Health
 const hooks: Health = { state: 'unhealthy', because: '/readyz answers 500: poststarthook/rbac/bootstrap-roles' };
 
 test.each<[string, Partial<InspectedContainer>, Health]>([
-  ['its post-start hooks still run', { state: 'running' }, hooks],
+  ['its post-start hooks are still running', { state: 'running' }, hooks],
   ['it does not answer yet', { state: 'running' }, { state: 'unknown', because: 'port 6443: no answer in time' }],
-  ['Docker starts it again', { state: 'restarting', restarts: 1, exitCode: 1 }, hooks],
-])('an API server is slow, %s: it has not failed', async (_, container, health) => {
+  ['Docker is restarting it', { state: 'restarting', restarts: 1, exitCode: 1 }, hooks],
+])('a slow API server does not fail the step when %s', async (_, container, health) => {
   await expect(wait(container, health)).resolves.toBeUndefined();
 });
 
 test.each<[string, Partial<InspectedContainer> | undefined, object]>([
   ['keeps crashing', { state: 'restarting', restarts: 3, exitCode: 1 }, { code: 'CrashLoop' }],
-  ['has ended', { state: 'exited', exitCode: 1 }, { code: 'CrashLoop' }],
+  ['has exited', { state: 'exited', exitCode: 1 }, { code: 'CrashLoop' }],
   ['could not be started', { state: 'created', startFailure: 'no such mount' }, { code: 'NotHealthy' }],
   ['is gone', undefined, { code: 'NotHealthy', message: 'kube-apiserver on cp-1 is not healthy: it is not there' }],
-])('an API server %s: fails at once', async (_, container, complaint) => {
+])('the step fails at once when the API server %s', async (_, container, complaint) => {
   await expect(wait(container, hooks)).rejects.toMatchObject({ complaint });
 });
 

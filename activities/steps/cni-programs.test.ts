@@ -10,12 +10,12 @@ const cilium = `  kubelet:
 
 interface Node {
   options?: string;
-  /** In /opt/cni/bin. */
+  /** The programs that already exist in /opt/cni/bin. */
   programs: string[];
   registry?: 'out of reach';
 }
 
-/** What is done to a node before its kubelet starts. */
+/** The actions taken on a node before its kubelet starts. */
 async function doneTo({ options = '', programs, registry }: Node): Promise<string[]> {
   const declaration = declare({ workers: 1, options });
   const done: string[] = [];
@@ -44,16 +44,28 @@ async function doneTo({ options = '', programs, registry }: Node): Promise<strin
 const installed = ['pull', declare().images['cni-plugins']];
 const bridgePrograms = ['loopback', 'bridge', 'host-local'];
 
-describe('are CNI programs brought to a node?', () => {
+describe('installing CNI programs on a node', () => {
   test.each<[string, Node, unknown[]]>([
-    ['a fresh one', { programs: [] }, installed],
-    ['one with the runtime’s own program', { programs: ['loopback'] }, []],
-    ['one that lacks a declared program', { options: bridge, programs: ['loopback', 'bridge'] }, installed],
-    ['one that has all declared ones', { options: bridge, programs: bridgePrograms }, []],
-    ['a program that its network plug-in brings is not waited for', { options: cilium, programs: ['loopback'] }, []],
-    ['no registry, and a network plug-in to come', { programs: [], registry: 'out of reach' }, []],
+    ['installed on a fresh node', { programs: [] }, installed],
+    ['not installed on a node that has loopback, the program that the runtime needs', { programs: ['loopback'] }, []],
     [
-      'no registry, and everything is there',
+      'installed on a node that lacks a declared program',
+      { options: bridge, programs: ['loopback', 'bridge'] },
+      installed,
+    ],
+    ['not installed on a node that has all declared programs', { options: bridge, programs: bridgePrograms }, []],
+    [
+      'not installed for a missing program that the network plug-in installs itself',
+      { options: cilium, programs: ['loopback'] },
+      [],
+    ],
+    [
+      'an unreachable registry is no error if a network plug-in will be installed later',
+      { programs: [], registry: 'out of reach' },
+      [],
+    ],
+    [
+      'an unreachable registry is no error if all programs exist',
       { options: bridge, programs: bridgePrograms, registry: 'out of reach' },
       [],
     ],
@@ -61,7 +73,7 @@ describe('are CNI programs brought to a node?', () => {
     expect(await doneTo(node)).toEqual(expected);
   });
 
-  test('no registry, and a declared program is missing: it is named with the cure', async () => {
+  test('if the registry is unreachable and a declared program is missing, the error names the program and the fix', async () => {
     const refusal = await doneTo({ options: bridge, programs: ['loopback'], registry: 'out of reach' }).catch(
       (error: unknown) => error,
     );

@@ -21,7 +21,7 @@ const mayRemove = (etcd: ObservedEtcd) =>
     graceSeconds: 10,
   });
 
-/** A worker that starts at second 0 and asks at once: for how long it waits, and what it is told then. */
+/** Simulates a worker that starts at second 0 and checks the rule `may` at once. Returns the seconds waited and the verdict. */
 async function asked(may: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
   let now = 0;
   const steadiness = createSteadiness(() => now * 1000);
@@ -35,17 +35,17 @@ async function asked(may: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: numb
   return { after: now, verdict: may(seen) };
 }
 
-describe('a worker that has just started is to change etcd’s members, and remembers nothing', () => {
+describe('a worker that has just started, and has no earlier observations, must change etcd’s membership', () => {
   const three = etcdWith({ synced: 3 });
   const oneDown = etcdWith({ synced: 2, down: 1 });
 
-  test('an addition waits until the voters have been seen steady', async () =>
+  test('adding a member waits until the voters have been observed to be stable', async () =>
     expect(await asked(mayAdd, () => three)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
 
-  test('a member that is down gets its time to come back, then it may be removed', async () =>
+  test('a member that is down may be removed only after its grace period', async () =>
     expect(await asked(mayRemove, () => oneDown)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
 
-  test('a rule that never allows it is not waited for without end', async () =>
+  test('the wait ends even if the rule never allows the change', async () =>
     expect(
       await asked(
         () => refusedForNow('I-04', 'not yet'),
@@ -53,7 +53,7 @@ describe('a worker that has just started is to change etcd’s members, and reme
       ),
     ).toMatchObject({ after: 19 }));
 
-  test('what waiting does not change is refused at once', async () =>
+  test('a refusal that waiting cannot change is returned at once', async () =>
     expect(
       await asked(
         () => refused('I-12', 'it is there already'),
@@ -62,18 +62,18 @@ describe('a worker that has just started is to change etcd’s members, and reme
     ).toMatchObject({ after: 0, verdict: { rule: 'I-12' } }));
 });
 
-describe('a member was slow to answer just when another is to be touched', () => {
+describe('other members are slow to answer just when a member is about to be restarted', () => {
   const three = etcdWith({ synced: 3 });
   const blind = etcdWith({ synced: 1, down: 2 });
   const mayRestart = (etcd: ObservedEtcd) => mayRestartVoter({ etcd, memberId: '1' });
 
-  test('it is waited for', async () =>
+  test('the restart waits until the slow members answer', async () =>
     expect(await asked(mayRestart, (second) => (second < 3 ? blind : three))).toEqual({
       after: 3,
       verdict: { kind: 'allowed' },
     }));
 
-  test('one that stays away is a reason', async () =>
+  test('the restart is refused if the slow members never answer', async () =>
     expect(await asked(mayRestart, () => blind)).toMatchObject({
       after: 19,
       verdict: { kind: 'refused', rule: 'I-03' },

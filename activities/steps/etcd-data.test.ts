@@ -18,17 +18,17 @@ const portsOf = (dataVersion: string | undefined) =>
   }) as unknown as EtcdPorts;
 
 test.each<[question: string, runs: string, data: string | undefined, says: string | undefined]>([
-  ['it was told to go back', 'v3.7.4', '3.6.0', undefined],
-  ['its data are newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
-  ['it does not tell', 'v3.7.4', undefined, 'the member does not report its data version'],
-  ['it goes up: nothing is asked', 'v3.6.15', undefined, undefined],
+  ['its data has been downgraded to 3.6', 'v3.7.4', '3.6.0', undefined],
+  ['its data is newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
+  ['it does not report its data version', 'v3.7.4', undefined, 'the member does not report its data version'],
+  ['this is an upgrade, which needs no check', 'v3.6.15', undefined, undefined],
 ])('may a member be replaced by etcd 3.6 when %s?', async (_question, runs, data, says) => {
   const asked = demandReadableData(portsOf(data), declaration, { node: 'cp-1', image: etcd(runs) });
   if (says === undefined) await expect(asked).resolves.toBeUndefined();
   else await expect(asked).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk', got: says } });
 });
 
-test('a member that runs is asked before it is stopped', async () => {
+test('the data version of a running member is checked before the member is stopped', async () => {
   const labels = { 'cke.spec': JSON.stringify({ container: { image: etcd('v3.7.4') } }) };
   const place = {
     declaration,

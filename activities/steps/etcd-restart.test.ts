@@ -12,7 +12,7 @@ function start(scene: Partial<Scene>) {
 }
 
 describe('a member that has stopped', () => {
-  test('is started as it stands on its own data', async () => {
+  test('is started in its existing container, with its own data', async () => {
     const { happened, done } = start({ container: 'exited' });
     await done;
     expect(happened).toEqual(['start "etcd-id"']);
@@ -20,9 +20,9 @@ describe('a member that has stopped', () => {
 
   test.each<[string, Partial<Scene>, string]>([
     ['when its directory has been emptied (W-05)', { container: 'exited', directory: 'empty' }, 'is empty'],
-    ['when nobody can look at its directory (W-05)', { container: 'exited', directory: 'unknown' }, 'cannot observe'],
+    ['when its directory cannot be observed (W-05)', { container: 'exited', directory: 'unknown' }, 'cannot observe'],
     ['when it was made for a first start (W-06)', { container: 'exited', spec: '--initial-cluster=a' }, 'settled spec'],
-    ['when it is gone', {}, 'is gone'],
+    ['when its container is gone', {}, 'is gone'],
   ])('is not started %s', async (_, scene, says) => {
     const { happened, done } = start(scene);
     await expect(done).rejects.toThrow(says);

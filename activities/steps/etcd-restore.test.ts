@@ -72,8 +72,8 @@ function sceneWith(scene: Scene = {}) {
 
 const volume = '/var/lib/etcd-cke';
 
-describe('a data directory is made of a snapshot', () => {
-  test('beside its name, and gets the name when it is whole; that of before is not touched (W-09)', async () => {
+describe('restoring a data directory from a snapshot', () => {
+  test('the directory is built under a temporary name and renamed when complete; that of before is not touched (W-09)', async () => {
     const { ports, happened } = sceneWith();
     await restoreDirectory(ports, mandate);
     expect(happened).toEqual([
@@ -86,25 +86,25 @@ describe('a data directory is made of a snapshot', () => {
     ]);
   });
 
-  test('once: an attempt that finds it whole takes the copy away, and does nothing else', async () => {
+  test('a retry that finds the directory complete only removes the copy of the snapshot', async () => {
     const { ports, happened } = sceneWith({ directory: 'intact' });
     await restoreDirectory(ports, mandate);
     expect(happened).toEqual([`clear ${volume}/m-2.db`]);
   });
 
-  test('not of another file than the one that the other members have', async () => {
+  test('a snapshot file that differs from the file that the other members used is refused', async () => {
     const { ports, happened } = sceneWith({ digest: 'another' });
     await expect(restoreDirectory(ports, mandate)).rejects.toThrow('has changed since the restore began');
     expect(happened).toEqual([]);
   });
 
-  test('or not at all: what etcdutl said is told, and nothing gets its name', async () => {
+  test('if etcdutl fails, its output is reported and the directory is not renamed', async () => {
     const { ports, happened } = sceneWith({ exitCode: 1 });
     await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { got: 'no space left' } });
     expect(happened.join()).not.toContain('rename');
   });
 
-  test('only where a person has ordered it', async () => {
+  test('nothing is stopped or restored unless an operator has requested the restore', async () => {
     const { ports, happened } = sceneWith({ ordered: 'no' });
     await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
     await expect(stopForRestore(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
@@ -112,7 +112,7 @@ describe('a data directory is made of a snapshot', () => {
   });
 });
 
-test('before a restore nothing of the old cluster is left running: its API server first, then its member', async () => {
+test('before a restore, the node’s old API server is stopped and removed, then its old etcd member', async () => {
   const { ports, happened } = sceneWith();
   await stopForRestore(ports, mandate);
   expect(happened).toEqual(['stop kube-apiserver-id', 'remove kube-apiserver-id', 'stop etcd-id', 'remove etcd-id']);

@@ -6,6 +6,6 @@ test.each<[waited: number, pause: number]>([
   [1_000, 200],
   [3_000, 600],
   [45_000, 1_000],
-])('after %i ms a step looks again in %i ms', (waited, pause) => {
+])('after waiting %i ms, a step checks again in %i ms', (waited, pause) => {
   expect(pauseAfter(waited)).toBe(pause);
 });

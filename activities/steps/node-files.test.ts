@@ -7,7 +7,7 @@ import { nodeFileActivities } from './node-files.ts';
 const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'worker-1' };
 const issued = { certificate: 'certificate', privateKey: 'key', issued: { kind: 'kubelet' } };
 
-/** The text of the configuration that a node gets whose resolvers are listed at `resolvers`. */
+/** The kubelet configuration text for a node whose DNS resolvers are listed in the file `resolvers`. */
 async function configurationOn({ resolvers, options = '' }: { resolvers: string; options?: string }): Promise<string> {
   const declaration = declare({ workers: 1, options });
   const node = declaration.nodes.find(({ name }) => name === mandate.node)!;
@@ -34,11 +34,19 @@ const declared = `  kubelet:
     config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, resolvConf: /etc/pods.conf}`;
 
 test.each([
-  ['the node’s own behind systemd-resolved', { resolvers: resolved }, `resolvConf: ${resolved} # found on the node`],
-  ['those of /etc/resolv.conf, which the kubelet takes by itself', { resolvers: '/etc/resolv.conf' }, undefined],
-  ['those that the user declares', { resolvers: resolved, options: declared }, 'resolvConf: /etc/pods.conf'],
   [
-    'those that the user names by a flag',
+    'the node’s upstream resolvers, if the node uses systemd-resolved',
+    { resolvers: resolved },
+    `resolvConf: ${resolved} # found on the node`,
+  ],
+  ['the resolvers in /etc/resolv.conf, which is the kubelet’s default', { resolvers: '/etc/resolv.conf' }, undefined],
+  [
+    'the resolvers that the user declares in the kubelet configuration',
+    { resolvers: resolved, options: declared },
+    'resolvConf: /etc/pods.conf',
+  ],
+  [
+    'the resolvers that the user sets with a flag',
     { resolvers: resolved, options: '  kubelet: {extra_args: [--resolv-conf=/etc/pods.conf]}' },
     'resolvConf: "/etc/pods.conf"',
   ],

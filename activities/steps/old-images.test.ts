@@ -17,11 +17,11 @@ const listed = (name: string, image: string, before?: string): ListedContainer =
 });
 
 test.each([
-  ['nothing stood there', undefined, v2, undefined],
-  ['another image ran', standing(v1), v2, v1],
-  ['another image ran, and one before it', standing(v2, v1), v3, v2],
-  ['only arguments differ: the image before it is still the one to go back to', standing(v2, v1), v2, v1],
-])('what the next container remembers: %s', (_, before, image, remembered) => {
+  ['none, if there was no container before', undefined, v2, undefined],
+  ['the image of the replaced container', standing(v1), v2, v1],
+  ['the image of the replaced container, not the image before that', standing(v2, v1), v3, v2],
+  ['the same previous image as before, if only arguments change', standing(v2, v1), v2, v1],
+])('the previous image that a new container records: %s', (_, before, image, remembered) => {
   expect(previousImage(before, image)).toBe(remembered);
 });
 
@@ -29,20 +29,25 @@ test.each([
   ['the image before the previous one', standing(v2, v1), [listed('etcd', v3, v2)], v1],
   ['nothing after the first change of the image', standing(v1), [listed('etcd', v2, v1)], undefined],
   ['nothing when only arguments differ', standing(v2, v1), [listed('etcd', v2, v1)], undefined],
-  ['nothing when it went back to an older one', standing(v2, v1), [listed('etcd', v1, v2)], undefined],
+  ['nothing after a rollback to an older image', standing(v2, v1), [listed('etcd', v1, v2)], undefined],
   [
-    'nothing that another component runs on',
+    'no image that another component runs',
     standing(v2, v1),
     [listed('rivers', v3, v2), listed('etcd-rivers', v1)],
     undefined,
   ],
   [
-    'nothing that another component may go back to',
+    'no image that another component may roll back to',
     standing(v2, v1),
     [listed('rivers', v3, v2), listed('etcd-rivers', v2, v1)],
     undefined,
   ],
-  ['nothing after a container that is not ours', { image: v1, labels: {} }, [listed('etcd', v2, v1)], undefined],
-])('what is removed: %s', (_, before, containers, image) => {
+  [
+    'nothing after replacing a container that this program did not create',
+    { image: v1, labels: {} },
+    [listed('etcd', v2, v1)],
+    undefined,
+  ],
+])('which old image is removed: %s', (_, before, containers, image) => {
   expect(needlessImage(before, containers)).toBe(image);
 });

@@ -14,7 +14,10 @@ const mandate = { cluster: 'demo', revision: 1, epoch: 7, node: 'a' };
 
 const wish: RebootRecord = { by: 'alice', at: '2026-01-01T00:00:00.000Z' };
 
-/** `rebootMachine` with a command that fails, and what it writes. The boot id `down` is that of a machine that does not answer. */
+/**
+ * Runs `rebootMachine`, by default with a command that fails, and collects the records that it writes.
+ * The boot id `down` simulates a machine that does not answer.
+ */
 function played(
   end: 'written' | 'taken back',
   reboot = 'reboot_command: [/bin/false]',
@@ -43,9 +46,9 @@ function played(
   return { call: rebootActivities(ports).rebootMachine(mandate), written };
 }
 
-test('a reboot_command that fails: the reboot is postponed, and the same attempt does not run it again', async () => {
+test('if reboot_command fails, the reboot is postponed and the activity is not retried', async () => {
   const { call, written } = played('written');
-  // Temporal tries a call again whose error has another remedy.
+  // With any remedy other than `never`, Temporal would retry the activity.
   await expect(call).rejects.toMatchObject({ complaint: { remedy: 'never', got: 'exit code 1' } });
   expect(written.map(({ begun, postponed }) => [begun?.bootId, postponed?.times, postponed?.needs])).toEqual([
     ['b-1', undefined, undefined],
@@ -53,11 +56,11 @@ test('a reboot_command that fails: the reboot is postponed, and the same attempt
   ]);
 });
 
-test('a reboot that is cancelled right before its command: the command is not run', async () => {
+test('if a reboot is cancelled right before its command, the command is not run', async () => {
   await expect(played('taken back').call).resolves.toBeUndefined();
 });
 
-test('a reboot_command that hangs is killed after the declared limit, and the message says whose, which and how long', async () => {
+test('a reboot_command that hangs is killed after the declared limit, and the message names the node, command and limit', async () => {
   const hanging = 'reboot_command: [/bin/sh, -c, "sleep 60; true"], command_timeout_seconds: 1';
   const { call, written } = played('written', hanging);
   const fix = 'make the command faster, or raise reboot.command_timeout_seconds';
@@ -74,7 +77,7 @@ test.each([
   ['has rebooted', 'b-2'],
   ['is down', 'down'],
 ])(
-  'a reboot_command that fails although the machine %s has done its work, and is not repeated',
+  'if reboot_command fails but the machine %s, the command counts as successful and is not repeated',
   async (_case, next) => {
     const marks = join(mkdtempSync(join(tmpdir(), 'cke-reboots-')), 'marks');
     const reboot = `reboot_command: [/bin/sh, -c, "echo >>${marks}; false"], command_retries: 3`;
@@ -85,7 +88,7 @@ test.each([
   },
 );
 
-test('a machine that rebooted after its reboot was postponed is not told again', async () => {
+test('the command is not run again for a machine that rebooted after its reboot was postponed', async () => {
   const told = { at: '2026-01-01T00:01:00.000Z', bootId: 'b-1' };
   const record = { ...wish, postponed: { times: 1, because: 'no answer', until: '2026-01-01T00:06:00.000Z', told } };
   vi.mocked(runCommand).mockClear();
@@ -99,10 +102,10 @@ test.each([
   ['/missing/power-cycle', 'the worker has no such program'],
   ['missing-power-cycle', 'the worker has no such program'],
   ['/etc/passwd', 'the worker may not run this file'],
-])('a reboot_command that the worker can’t run, %s: the node is not drained', async (program, got) => {
+])('the node is not drained if the worker can’t run the reboot_command %s', async (program, got) => {
   const declaration = accepted(document({ x: `reboot: {reboot_command: [${program}]}` }));
   const update = vi.fn<(...written: unknown[]) => Promise<string>>(async () => 'written');
-  // A drain would fail otherwise, since it has no ports.
+  // The ports for draining are left out, so an attempted drain would fail with a different error.
   const ports = {
     places: { at: async () => ({ declaration }) },
     fence: { mayAct: async () => undefined },

@@ -11,7 +11,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
 const calls = join(directory, 'calls');
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** A program that notes its call and goes on as `rest` says. */
+/** Creates a script that logs its call and then runs the shell code in `rest`. */
 function program(name: string, rest = ''): string {
   const path = join(directory, name);
   writeFileSync(path, `#!/bin/sh\necho "${name} $1" >>${calls}\n${rest}\n`);
@@ -31,7 +31,7 @@ interface Programs {
   success?: string;
 }
 
-/** The activities over one entry, which `record` returns as it stands. */
+/** The repair activities for a single repair entry. `record` returns the current state of that entry. */
 function repairOf({ check, command = program('reset'), success }: Programs, known: Partial<RepairRecord> = {}) {
   const operation = [
     `operation: reset, health_check_command: [${check}], repair_steps: [{repair_command: [${command}]}]`,
@@ -62,7 +62,7 @@ function repairOf({ check, command = program('reset'), success }: Programs, know
   return { ...repairActivities(ports), record: () => record, view };
 }
 
-test('a healthy machine: no command is run, and the repair has succeeded', async () => {
+test('if the machine is healthy, no repair command is run and the repair succeeds', async () => {
   const repair = repairOf({ check: program('check', 'echo true'), success: program('success') });
   await repair.checkRepair(mandate);
   expect(called()).toEqual([`check ${address}`, `success ${address}`]);
@@ -70,16 +70,16 @@ test('a healthy machine: no command is run, and the repair has succeeded', async
 });
 
 test.each([
-  ['says false', 'echo false'],
+  ['prints false', 'echo false'],
   ['fails', 'exit 255'],
-])('a health check that %s: the machine is to be repaired', async (_what, rest) => {
+])('if the health check %s, the machine is marked for repair', async (_what, rest) => {
   const repair = repairOf({ check: program('check', rest) });
   await repair.checkRepair(mandate);
   expect(repair.record()).toMatchObject({ unhealthyAt: expect.any(String) as string });
   expect(repair.record().over).toBeUndefined();
 });
 
-test('a health check that the worker can’t run says nothing of the machine', async () => {
+test('a health check that the worker can’t run does not mark the machine as unhealthy', async () => {
   const repair = repairOf({ check: join(directory, 'missing') });
   await expect(repair.checkRepair(mandate)).rejects.toThrow('health_check_command failed');
   expect(repair.record().unhealthyAt).toBeUndefined();
@@ -90,7 +90,7 @@ test('a health check that the worker can’t run says nothing of the machine', a
   });
 });
 
-test('a health check that can’t be run while a machine is watched is told, until it can be run again', async () => {
+test('if the health check can’t be run after a repair command, the problem is reported until the check runs again', async () => {
   const check = join(directory, 'late');
   const repair = repairOf({ check }, { command: { at: new Date().toISOString() } });
   await expect(repair.checkRepair(mandate)).rejects.toThrow('health_check_command failed');
@@ -101,7 +101,7 @@ test('a health check that can’t be run while a machine is watched is told, unt
   expect(repair.view()).not.toHaveProperty('needs');
 });
 
-test('a command is on record before it runs, and is not run again after a crash of the worker', async () => {
+test('a command is recorded before it runs, and is not run again after a crash of the worker', async () => {
   const repair = repairOf({ check: program('check'), command: program('reset') });
   await repair.repairMachine(mandate);
   expect(repair.record().command).toMatchObject({
@@ -115,7 +115,7 @@ test('a command is on record before it runs, and is not run again after a crash 
   expect(called()).toEqual([`reset ${address}`]);
 });
 
-test('a command that fails ends the repair, with its last output', async () => {
+test('a command that fails ends the repair, and its last output is recorded', async () => {
   const repair = repairOf({
     check: program('check'),
     command: program('reset', 'echo no power >&2; exit 3'),
@@ -126,7 +126,7 @@ test('a command that fails ends the repair, with its last output', async () => {
   expect(called()).toEqual([`reset ${address}`]);
 });
 
-test('a drain that was given up: the machine waits for another turn', async () => {
+test('if the drain is abandoned, the repair is postponed', async () => {
   const repair = repairOf({ check: program('check') }, { unhealthyAt: new Date().toISOString() });
   await repair.postponeRepair({ ...mandate, because: '1 pod is left on it' });
   expect(repair.record().postponed).toMatchObject({ times: 1, because: '1 pod is left on it' });

@@ -94,7 +94,7 @@ test.each([
   expect(records.get(key)?.refused?.because).toContain('lacks version 2');
 });
 
-test('an object that is to stay stays, though its definition was never accepted', async () => {
+test('an object with pruning disabled is not deleted, even if the API server never accepted its definition', async () => {
   const key = define('ConfigMap', 'kept', { annotations: { 'cke.cybozu.com/prune': 'disabled' } });
   calls.applyResource.mockResolvedValue({ outcome: 'refused', because: 'immutable' });
   await apply();
@@ -103,7 +103,7 @@ test('an object that is to stay stays, though its definition was never accepted'
   expect(records.has(key)).toBe(false);
 });
 
-test('objects that hang are reported while API servers answer; when these are silent the attempt fails', async () => {
+test('a timeout is reported for the object if API servers still answer; if none answers, the attempt fails', async () => {
   const key = define('ConfigMap', 'one');
   calls.applyResource.mockRejectedValue(fails('KubernetesUnavailable', 'timed out'));
   await apply();
@@ -112,7 +112,7 @@ test('objects that hang are reported while API servers answer; when these are si
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'KubernetesUnavailable' } });
 });
 
-test('restored objects are counted, new ones are not', async () => {
+test('applying an unchanged object again is counted as contested; the first apply is not', async () => {
   const key = define('ConfigMap', 'one');
   await apply();
   expect(records.get(key)).not.toHaveProperty('contested');

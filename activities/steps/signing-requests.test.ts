@@ -12,7 +12,7 @@ const mandate = { cluster: declaration.name, revision: 1, epoch: 1 };
 const sign = vi.fn();
 const answerRequest = vi.fn<(answered: { open: { name: string }; answer: object }) => Promise<void>>();
 
-/** Who asks for what, by the request's name. */
+/** The contents of each CertificateSigningRequest, by name. */
 const requests: Record<string, object> = {
   alice: { commonName: 'alice', organizations: ['viewers'], usages: ['client auth'], expirationSeconds: 3600 },
   bob: { commonName: 'bob', organizations: [], usages: ['client auth'] },
@@ -48,7 +48,7 @@ const answers = () => Object.fromEntries(answerRequest.mock.calls.map(([{ open, 
 const vaultError = (remedy: Remedy) =>
   new CkeError({ code: 'VaultFailed', message: 'Vault refused', got: 'HTTP 400: short key', remedy });
 
-test('each gets its answer, and one that is gone gets none', async () => {
+test('each request is signed or refused, and a request that no longer exists is skipped', async () => {
   await activities.signRequests({ ...mandate, names: ['alice', 'gone', 'eve'] });
   expect(answers()).toEqual({
     alice: { certificate: 'certificate of alice' },
@@ -58,13 +58,13 @@ test('each gets its answer, and one that is gone gets none', async () => {
   expect(sign).toHaveBeenCalledWith(expect.objectContaining({ csr: 'alice', seconds: 3600, issuer: 'root-2-abc' }));
 });
 
-test('what Vault never signs has failed for good', async () => {
+test('a request that Vault refuses permanently is marked as failed', async () => {
   sign.mockRejectedValue(vaultError('never'));
   await activities.signRequests({ ...mandate, names: ['alice'] });
   expect(answers()).toEqual({ alice: { failed: 'Vault refused: HTTP 400: short key' } });
 });
 
-test('one that can’t be answered now is tried again, and does not delay the others', async () => {
+test('a request that can’t be signed now is retried, and does not delay other requests', async () => {
   sign.mockRejectedValueOnce(vaultError('retry'));
   await expect(activities.signRequests({ ...mandate, names: ['alice', 'bob'] })).rejects.toThrow('Vault refused');
   expect(answers()).toEqual({ bob: { certificate: 'certificate of bob' } });

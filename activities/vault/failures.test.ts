@@ -25,14 +25,14 @@ test.each([
     /reached/,
   ],
   ['an error of another kind', new TypeError('hvs.secret'), 'VaultUnreachable', 'retry', /reached/],
-])('%s: which code, and does trying again help?', (_, rejection, code, remedy, message) => {
+])('%s: the error has the right code, and says whether a retry helps', (_, rejection, code, remedy, message) => {
   const { complaint } = vaultError(failureOf(rejection), where);
   expect(complaint).toMatchObject({ code, remedy });
   expect(complaint.message).toMatch(message);
   expect(JSON.stringify(complaint)).not.toContain('hvs.secret');
 });
 
-test('a PKI role that refuses: are Vault’s words told, in one printable line?', () => {
+test('when a PKI role refuses a request, Vault’s error message is reported on one printable line', () => {
   const failure = failureOf(refusal(400, 'common name x\nnot allowed by this role'));
   expect(vaultError(failure, roles).complaint.got).toBe('HTTP 400: common name x not allowed by this role');
 });
@@ -45,6 +45,6 @@ test.each([
   ['POST', refusal(307), 'yes'],
   ['POST', refusal(500), 'no'],
   ['GET', refusal(403), 'no'],
-])('%s that ends with %s: may another server be asked? %s', (method, rejection, expected) => {
+])('a %s request that fails with %s: may another server be tried? %s', (method, rejection, expected) => {
   expect(mayAskAnother(failureOf(rejection), method)).toBe(expected);
 });

@@ -19,7 +19,7 @@ const { privateKey } = generateKeyPairSync('ec', {
   privateKeyEncoding: pkcs8,
 });
 
-/** What is said of a key before Vault is asked. */
+/** The error that `initialiseCluster` reports for this SSH key, before any call to Vault. */
 async function complaintAbout(sshPrivateKey: string): Promise<CkeError['complaint']> {
   const error: unknown = await initialiseCluster({
     addresses: ['https://127.0.0.1:1'],
@@ -31,7 +31,7 @@ async function complaintAbout(sshPrivateKey: string): Promise<CkeError['complain
   throw error;
 }
 
-test('an SSH key in PKCS#8: is the format named, and does the cure convert the file?', async () => {
+test('for an SSH key in PKCS#8, the error names the format, and the suggested command converts the file', async () => {
   const { got, fix = '' } = await complaintAbout(privateKey);
   expect(got).toBe('a key in the format PKCS#8, which is not supported');
   const [command = ''] = /^ssh-keygen .* -f FILE/.exec(fix) ?? [];
@@ -41,11 +41,11 @@ test('an SSH key in PKCS#8: is the format named, and does the cure convert the f
   expect(ssh2.utils.parseKey(readFileSync(file))).toMatchObject({ type: 'ecdsa-sha2-nistp256' });
 });
 
-test('what is no key at all', async () => {
+test('text that is not a key is refused', async () => {
   expect(await complaintAbout('planted')).toMatchObject({ got: 'no private key' });
 });
 
-test('the public half of a key', async () => {
+test('a public key is refused', async () => {
   expect(await complaintAbout(ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256 }).public)).toMatchObject({
     got: 'a public key',
   });

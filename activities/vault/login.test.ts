@@ -5,7 +5,7 @@ import { createLogin } from './login.ts';
 
 const hour = 3_600_000;
 
-/** A Vault that gives tokens t1, t2, … of one hour, and a clock to be moved by hand. */
+/** A fake Vault that issues the tokens t1, t2, …, each valid for one hour, and a clock that the test advances. */
 function fakeVault() {
   const clock = { now: 1_000_000 };
   const calls: string[] = [];
@@ -42,22 +42,22 @@ function deny() {
   return new CkeError({ code: 'VaultDenied', message: 'denied', remedy: 'never' });
 }
 
-test('ten callers at once, before the first login: how many logins?', async () => {
+test('ten concurrent callers share the first login', async () => {
   const { calls, use } = fakeVault();
   expect(new Set(await Promise.all(Array.from({ length: 10 }, () => use())))).toEqual(new Set(['t1']));
   expect(calls).toEqual(['login']);
 });
 
-test('each cluster: a token of its own?', async () => {
+test('each cluster gets its own token', async () => {
   const { use } = fakeVault();
   expect(await use('demo')).not.toBe(await use('other'));
 });
 
 test.each([
-  ['before half of its life', 0.49 * hour, [], 't1'],
-  ['after half of its life', 0.51 * hour, ['renew-self'], 't1'],
-  ['after its end', 1.01 * hour, ['login'], 't2'],
-])('ten callers %s: what happens to the token?', async (_, elapsed, expected, token) => {
+  ['is reused before half of its lifetime', 0.49 * hour, [], 't1'],
+  ['is renewed once after half of its lifetime', 0.51 * hour, ['renew-self'], 't1'],
+  ['is replaced by one new login after it has expired', 1.01 * hour, ['login'], 't2'],
+])('with ten concurrent callers, the token %s', async (_, elapsed, expected, token) => {
   const { clock, calls, use } = fakeVault();
   await use();
   calls.length = 0;
@@ -66,7 +66,7 @@ test.each([
   expect(calls).toEqual(expected);
 });
 
-test('a token that was renewed in time for a day: one login?', async () => {
+test('one login lasts a whole day if the token is renewed in time', async () => {
   const { clock, calls, use } = fakeVault();
   for (let step = 0; step < 48; step++) {
     await use();
@@ -75,7 +75,7 @@ test('a token that was renewed in time for a day: one login?', async () => {
   expect(calls.filter((call) => call === 'login')).toHaveLength(1);
 });
 
-test('a token that was revoked, ten callers: one new login for all?', async () => {
+test('after a token is revoked, ten callers share one new login', async () => {
   const { calls, denied, use } = fakeVault();
   await use();
   denied.add('t1');
@@ -83,7 +83,7 @@ test('a token that was revoked, ten callers: one new login for all?', async () =
   expect(calls).toEqual(['login', 'login']);
 });
 
-test('revoked when its renewal is due: a new login instead?', async () => {
+test('a token that turns out to be revoked at renewal is replaced by a new login', async () => {
   const { clock, denied, use } = fakeVault();
   await use();
   denied.add('t1');
@@ -91,7 +91,7 @@ test('revoked when its renewal is due: a new login instead?', async () => {
   expect(await use()).toBe('t2');
 });
 
-test('denied with a fresh token, too: does it stop after one more try?', async () => {
+test('if a fresh token is denied too, there is no third attempt', async () => {
   const { calls, denied, use } = fakeVault();
   for (const token of ['t1', 't2', 't3']) denied.add(token);
   await expect(use()).rejects.toMatchObject({ complaint: { code: 'VaultDenied' } });
@@ -100,7 +100,7 @@ test('denied with a fresh token, too: does it stop after one more try?', async (
 
 const badPair = new CkeError({ code: 'VaultFailed', message: 'HTTP 400', remedy: 'never' });
 
-test('a pair that Vault has refused: how often is it tried in an hour, since five times lock the role for everybody?', async () => {
+test('refused AppRole credentials are tried only four times an hour, because five failures lock the role for everybody', async () => {
   const { clock, calls, refusals, use } = fakeVault();
   refusals.push(badPair);
   for (let minute = 0; minute < 60; minute++) {
@@ -110,7 +110,7 @@ test('a pair that Vault has refused: how often is it tried in an hour, since fiv
   expect(calls).toHaveLength(4);
 });
 
-test('after it init has written another pair: is that one tried at once?', async () => {
+test('new credentials that init writes after a refused login are tried at once', async () => {
   const { pair, refusals, use } = fakeVault();
   refusals.push(badPair);
   await use().catch(() => undefined);
@@ -119,7 +119,7 @@ test('after it init has written another pair: is that one tried at once?', async
   expect(await use()).toBe('t1');
 });
 
-test('403 to a login: is that reported as a lock that ends by itself?', async () => {
+test('HTTP 403 on login is reported as a temporary lockout', async () => {
   const { refusals, use } = fakeVault();
   refusals.push(deny());
   await expect(use()).rejects.toMatchObject({

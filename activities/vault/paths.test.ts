@@ -3,11 +3,11 @@ import { CkeError } from '../../cluster/errors.ts';
 import { authorityMount, identityName, secretPath } from './paths.ts';
 import { clusterPolicy } from './policy.ts';
 
-test.each(['', '../x', 'a/b', 'A', 'a.b', 'x'.repeat(64)])('may a cluster be called %j?', (cluster) => {
+test.each(['', '../x', 'a/b', 'A', 'a.b', 'x'.repeat(64)])('the cluster name %j is refused', (cluster) => {
   expect(() => authorityMount(cluster, 'server')).toThrow(CkeError);
 });
 
-test('may the worker neither wrap nor unwrap, and is what it may change of the transit key and of the plugin’s login named?', () => {
+test('the worker’s policy allows no encrypt or decrypt, and limits the changes to the transit key and the plugin’s login', () => {
   const policy = clusterPolicy('demo', 'default');
   expect(policy).not.toMatch(/encrypt\/|decrypt\/|rewrap|export|datakey/);
   expect(policy).toContain('allowed_parameters = {\n    "min_decryption_version" = []\n  }');
@@ -18,7 +18,7 @@ test('may the worker neither wrap nor unwrap, and is what it may change of the t
   ]);
 });
 
-test('does everything of a cluster lie under its own prefix, with every path of its policy?', () => {
+test('a cluster’s mounts, secrets and policy paths are all under its own prefix', () => {
   expect(authorityMount('demo', 'etcd-peer')).toBe('cke/demo/ca-etcd-peer');
   expect(secretPath('demo', 'ssh')).toBe('cke/demo/secrets/data/ssh');
   expect(identityName('demo')).toBe('cke-demo');

@@ -23,7 +23,7 @@ test.each(certificateKinds)(
   },
 );
 
-test('which certificates end soon, whatever somebody asks for?', () => {
+test('only the etcd root and administrator roles limit the lifetime that can be requested', () => {
   const limited = preparedRoles.flatMap(({ name, parameters }) =>
     parameters.max_ttl === 0 ? [] : [`${name}: ${parameters.max_ttl / 3600} h`],
   );
@@ -40,7 +40,7 @@ test.each([
   expect(roleName({ kind: 'admin', organizations })).toMatch(name);
 });
 
-test('groups in another order have the same role, and other groups have another', () => {
+test('the same groups in any order share a role, and different groups get different roles', () => {
   const names = [['ops', 'dev'], ['dev', 'ops'], ['dev'], ['ops,dev']].map((organizations) =>
     roleName({ kind: 'admin', organizations }),
   );

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { sharedReading } from './shared-reading.ts';
 
-test('callers during a read get the same answer, later ones a new one', async () => {
+test('callers that arrive during a read share its result; a later caller starts a new read', async () => {
   let key = 'old';
   const read = vi.fn(async (cluster: string) => `${cluster}: ${key}`);
   const shared = sharedReading(read);
@@ -12,7 +12,7 @@ test('callers during a read get the same answer, later ones a new one', async ()
   expect(await shared('demo')).toBe('demo: new');
 });
 
-test('an error goes to all callers of the read, and is not kept', async () => {
+test('all callers that share a read get its error, and the error is not cached', async () => {
   const read = vi.fn(async () => 'key').mockRejectedValueOnce(new Error('Vault is sealed'));
   const shared = sharedReading(read);
   const asked = [shared('demo'), shared('demo')];

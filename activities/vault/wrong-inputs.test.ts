@@ -43,39 +43,39 @@ function settingsWith(vault: string): string {
   return file;
 }
 
-describe('63: a key for encryption at rest', () => {
+describe('63: an invalid key for encryption at rest is refused', () => {
   test.each([
-    ['of 16 bytes', Buffer.alloc(16).toString('base64')],
-    ['of 33 bytes', Buffer.alloc(33).toString('base64')],
-    ['that is no base64', '!'.repeat(44)],
-    ['that is empty', ''],
+    ['a key of 16 bytes', Buffer.alloc(16).toString('base64')],
+    ['a key of 33 bytes', Buffer.alloc(33).toString('base64')],
+    ['a key that is not base64', '!'.repeat(44)],
+    ['an empty key', ''],
   ])('%s', (_what, secret) => {
     const stored = { provider: 'secretbox', keys: [{ name: 'key-1', secret }] };
     expect(encryptionSecret.safeParse(stored).success).toBe(false);
   });
 });
 
-describe('66: an address of Vault', () => {
+describe('66: an unsafe Vault address is refused', () => {
   test.each([
-    ['in clear text', 'http://vault.example.com:8200', /https/],
-    ['that is a file', 'file:///etc/passwd', /https/],
-    ['with a password', 'https://me:hunter22@vault.example.com', /without a user/],
-    ['of the metadata service', 'https://169.254.169.254', /link-local/],
-    ['of the metadata service, as one number', 'https://2852039166', /link-local/],
-    ['of the metadata service, in IPv6', 'https://[fe80::a9fe:a9fe]', /link-local/],
-    ['of the metadata service, by name', 'https://metadata.google.internal', /link-local/],
+    ['a plain HTTP address', 'http://vault.example.com:8200', /https/],
+    ['a file URL', 'file:///etc/passwd', /https/],
+    ['an address with a password', 'https://me:hunter22@vault.example.com', /without a user/],
+    ['the metadata service', 'https://169.254.169.254', /link-local/],
+    ['the metadata service, as one number', 'https://2852039166', /link-local/],
+    ['the metadata service, in IPv6', 'https://[fe80::a9fe:a9fe]', /link-local/],
+    ['the metadata service, by name', 'https://metadata.google.internal', /link-local/],
   ])('%s', (_what, vault, says) => {
     const complaint = complaintOf(() => loadSettings(settingsWith(vault)));
     expect(complaint.got).toMatch(says);
     expect(JSON.stringify(complaint)).not.toContain('hunter22');
   });
 
-  test('one that is right is accepted', () => {
+  test('a valid value is accepted', () => {
     expect(loadSettings(settingsWith(address)).vault.addresses).toEqual([address]);
   });
 });
 
-describe('67: the CA of Vault', () => {
+describe('67: an invalid CA certificate for Vault is refused', () => {
   test.each([
     ['truncated', (pem: string) => pem.slice(0, -60), 'ca.crt', /truncated/],
     ['damaged', (pem: string) => pem.replace('MII', 'AAA'), 'ca.crt', /damaged/],
@@ -94,14 +94,14 @@ describe('67: the CA of Vault', () => {
     expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(/expired/) });
   });
 
-  test('one that is right is accepted', () => {
+  test('a valid value is accepted', () => {
     expect(createVaultClient({ addresses: [address], caFile: at('ca.crt') })).toBeDefined();
   });
 });
 
-describe('68: a name that leads out of its place in Vault', () => {
+describe('68: a name that would escape its path in Vault is refused', () => {
   test.each(['../root', 'kubelet/../../root', 'kubelet%2f..%2froot', 'kubelet?list=true', 'a//b', ''])(
-    'a role %j',
+    'the role name %j',
     async (role) => {
       const client = createVaultClient({ addresses: [address], caFile: at('ca.crt') });
       const path = `cke/demo/ca-kubernetes/issue/${role}`;
@@ -110,11 +110,11 @@ describe('68: a name that leads out of its place in Vault', () => {
     },
   );
 
-  test('a cluster', () => {
+  test('a cluster name', () => {
     expect(complaintOf(() => authorityMount('../root', 'server')).code).toBe('InvalidRequest');
   });
 });
 
-test.each(['49h', '876000h', '0m', '-1h', '1y', ''])('69: a kubeconfig for %j', (text) => {
+test.each(['49h', '876000h', '0m', '-1h', '1y', ''])('69: the kubeconfig lifetime %j is refused', (text) => {
   expect(() => lifetimeHours(text)).toThrow();
 });

@@ -17,7 +17,7 @@ afterEach(() => void vi.restoreAllMocks());
 const before = document(fleet(1, 2));
 const after = document(fleet(1, 1));
 
-/** What apply says until it asks whether a node may be removed. */
+/** What `apply` prints before it asks for confirmation to remove a node. */
 async function saidBy(text: string, template: object | undefined): Promise<string> {
   const session = { store: () => ({ inventory: { template: async () => template } }) } as unknown as Session;
   let said = '';
@@ -33,7 +33,7 @@ async function saidBy(text: string, template: object | undefined): Promise<strin
   return said;
 }
 
-test('apply says that the inventory stands still after it, before it changes anything', async () => {
+test('before it changes anything, apply warns that the declaration stops updates from the inventory', async () => {
   const warning = 'warning: demo follows an inventory, and this declaration stops its updates';
   expect(await saidBy(after, {})).toContain(warning);
   expect(await saidBy(after, undefined)).not.toContain('inventory');

@@ -17,7 +17,7 @@ const running = (version: string): NodeView[] => [
   },
 ];
 
-test('support has ended: a warning with the edit that helps, and nothing bad', () => {
+test('ended support is a warning, not a failure, and shows the edit that fixes it', () => {
   const result = supportCheck(running('v1.34.4'), now);
   expect(result.state).toBe('ok');
   expect(checkLine(result, plain)).toBe(
@@ -35,17 +35,17 @@ test.each([
     'v1.38.0',
     '!    kubernetes          Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
   ],
-])('API servers run %s', (version, line) => {
+])('the support check when API servers run %s', (version, line) => {
   expect(checkLine(supportCheck(running(version), now), plain)).toBe(line);
 });
 
-test('no API server is seen: not checked, and still well', () => {
+test('if no API server is observed, support is not checked and the verdict is still good', () => {
   const result = supportCheck([], now);
   expect(checkLine(result, plain)).toBe('-    kubernetes          not checked: no API server was observed');
   expect(verdict([result])).toBe('All is well.');
 });
 
-test('failures come before warnings', () => {
+test('the verdict reports failures rather than warnings', () => {
   const bad: CheckResult = {
     check: 'vault',
     state: 'bad',
@@ -54,7 +54,7 @@ test('failures come before warnings', () => {
   expect(verdict([supportCheck(running('v1.34.4'), now), bad])).toBe('1 check bad.');
 });
 
-test('old container runtimes are one warning with its command, and nothing bad', () => {
+test('old container runtimes cause a single warning with the command to upgrade them, and no failure', () => {
   const cure = commands('dnf upgrade containerd.io');
   const results = runtimeChecks([{ nodes: ['w-1', 'w-2'], runtime: 'containerd 1.7.24', system: 'Rocky', cure }]);
   expect(results.map((result) => checkLine(result, plain))).toEqual([

@@ -75,18 +75,18 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-test('plan tells how long the declared version is supported, and has nothing to do', async () => {
+test('plan reports how long the declared version is supported, and still exits with 0', async () => {
   await planCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
   expect(JSON.parse(printed)).toMatchObject({ support: { ...ended, newer: ['1.35.12', '1.36.8', '1.37.3'] } });
   expect(process.exitCode).toBe(0);
 });
 
-test('status tells how long what runs is supported', async () => {
+test('status reports how long the running version is supported', async () => {
   await statusCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
   expect(JSON.parse(printed)).toMatchObject({ support: ended });
 });
 
-test('doctor has a check for it', async () => {
+test('doctor checks for the end of support', async () => {
   expect(await checkNodes(session, 'demo')).toContainEqual(
     expect.objectContaining({ check: 'kubernetes', state: 'ok', detail: '1.34.4: support ended 52 days ago' }),
   );

@@ -25,7 +25,7 @@ const answered = (at: string, answer: 'approved' | 'rejected'): ApprovalRecord =
   answer: { answer, by: 'bob@bastion', at, ...(answer === 'rejected' && { reason: 'not today' }) },
 });
 
-test('an answer is listed with the operation that followed', () => {
+test('an approval or rejection is listed with the operation that followed it', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
   const answers = [
     answered('2026-01-01T00:30:00.000Z', 'approved'),
@@ -42,7 +42,7 @@ test('an answer is listed with the operation that followed', () => {
   expect(text).toContain('bob@bastion rejected upgrade: etcd, v3.6.15 → v3.6.16: not today');
 });
 
-test('history shows who took a kubeconfig, and the name in it', () => {
+test('history shows who obtained a kubeconfig, and for which user', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
   const taken = (at: string) => ({
     at,
@@ -62,7 +62,7 @@ test('history shows who took a kubeconfig, and the name in it', () => {
     expect(historyText(told, { now: 0, detail })).toMatch(/alice@bastion obtained a kubeconfig for bob \(viewers\)/);
 });
 
-test('history shows who replaced the SSH key, and the key that opens the nodes now', () => {
+test('history shows who replaced the SSH key, and the fingerprint of the new key', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
   const did = (time: string, change: 'used' | 'alone') => ({
     at: `2026-01-01T${time}:00.000Z`,

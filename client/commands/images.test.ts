@@ -20,7 +20,7 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-test('images pull --digests prints what cluster.yaml takes, and pulls nothing', async () => {
+test('images pull --digests prints pinned images that are valid in cluster.yaml, and pulls nothing', async () => {
   vi.mocked(inSession).mockImplementation(async (_, command) => command({} as Session));
   vi.mocked(readGiven).mockResolvedValue({ file: 'cluster.yaml', text: document() });
   vi.mocked(judgeFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });

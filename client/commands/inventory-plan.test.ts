@@ -15,7 +15,7 @@ const run: InventoryRun = {
   reasons: ['add worker 10.0.0.9'],
 };
 
-/** A cluster without an inventory. Nothing can be written. */
+/** A session for a cluster without an inventory. Its store has no write methods. */
 const session = {
   temporal: async () => ({}),
   store: () => ({
@@ -39,7 +39,7 @@ afterEach(() => {
 
 const plan = (...words: string[]) => program().parseAsync(['inventory', 'plan', ...words], { from: 'user' });
 
-test('inventory plan -f: what a template would do, before it is set', async () => {
+test('inventory plan -f shows what a template would do, before the template is set', async () => {
   await plan('-f', template);
   expect(process.exitCode).toBe(2);
   expect(printed).toContain(`  add worker 10.0.0.9\nNext: cke-client inventory set ${template}\n`);
@@ -48,7 +48,7 @@ test('inventory plan -f: what a template would do, before it is set', async () =
   expect(askInventoryPlan).not.toHaveBeenCalled();
 });
 
-test('without a file and without an inventory, the error says how to look first', async () => {
+test('without a file and without an inventory, the error says how to preview a template', async () => {
   await expect(plan('--cluster', 'production')).rejects.toMatchObject({
     complaint: {
       message: 'production has no inventory',

@@ -7,14 +7,14 @@ const named = accepted(document({ certificates: 'certificates: {sans: [k8s.examp
 
 test.each([
   ['a load balancer that the declaration names', named, 'https://k8s.example.com:6443'],
-  ['its address', named, 'https://[fd00::10]:6443'],
+  ['a load balancer by its declared address', named, 'https://[fd00::10]:6443'],
   ['a control plane by its name', plain, 'https://cp-1:6443'],
   ['a control plane by its address', plain, 'https://10.0.0.11:6443'],
-])('%s: nothing to warn of', (_, declaration, server) => {
+])('%s: no warning', (_, declaration, server) => {
   expect(unnamedServer(declaration, server)).toBeUndefined();
 });
 
-test('a name that no certificate has: does the warning show the field to add?', () => {
+test('for a server name that no certificate contains, the warning shows the field to add', () => {
   expect(unnamedServer(plain, 'https://k8s.example.com:6443')).toMatch(
     /do not name k8s\.example\.com.*certificates: \{sans: \[k8s\.example\.com\]\}/,
   );

@@ -44,7 +44,7 @@ afterEach(() => {
 
 const run = (line: string) => program().parseAsync(line.split(' '), { from: 'user' });
 
-test('a second repair of a machine is refused, and the same one asked for again is not', async () => {
+test('a second, different repair of a machine is refused; requesting the same repair again is accepted', async () => {
   const order = { address: '10.0.0.21', machineType: 'a', source: 'person', step: 0 } as const;
   records = { repairs: { '10.0.0.21': { ...asked, ...order, operation: 'harmless' } } };
   await expect(run('repair add worker-1 --operation fails')).rejects.toMatchObject({
@@ -55,7 +55,7 @@ test('a second repair of a machine is refused, and the same one asked for again 
   expect(startCampaign).toHaveBeenCalledOnce();
 });
 
-test('a reboot that a person cancels ends the waiting for it: it is told as cancelled, exit code 1', async () => {
+test('--wait stops waiting for a reboot that someone cancels, reports the cancellation, and exits with 1', async () => {
   records = { reboots: { 'worker-1': asked } };
   vi.mocked(stateOfCampaign).mockImplementation(async (_, id) => (id.endsWith('worker-1') ? 'cancelled' : 'over'));
   vi.mocked(sayWhoCancelled).mockResolvedValue('cancelled by bob');
@@ -74,7 +74,7 @@ test.each([
   ['reboot worker-1', 'demo: to be rebooted: worker-1\n'],
   ['repair list', 'no machine is to be repaired\n'],
   ['repair add worker-1 --operation fails', 'demo: to be repaired: worker-1\n'],
-])('%s says that a person has paused the queue, also an empty one', async (line, out) => {
+])('%s warns that the queue is paused, even if the queue is empty', async (line, out) => {
   const pause = { by: 'bob', at, because: 'backups run' };
   records = { rebootPause: pause, repairPause: pause };
   await run(line);
@@ -89,6 +89,6 @@ test.each([
   ['reboot --all worker-1', { want: 'names of nodes or --all, not both' }],
   ['reboot', { want: 'names of nodes, or --all' }],
   ['repair add worker-1 --operation x', { message: 'demo: repair.repair_procedures has no operation x' }],
-])('%s is refused with what is wanted', async (line, complaint) => {
+])('%s is refused, and the error says what is wrong', async (line, complaint) => {
   await expect(run(line)).rejects.toMatchObject({ complaint });
 });

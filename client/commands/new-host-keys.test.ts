@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 
 let files = 0;
-/** The file that `cke-client new` has written. */
+/** Runs `cke-client new`, and returns the text of the file that it wrote. */
 async function written(...flags: string[]): Promise<string> {
   const file = join(directory, `${(files += 1)}.yaml`);
   const nodes = ['--control-planes', '10.0.0.1', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
@@ -32,7 +32,7 @@ async function written(...flags: string[]): Promise<string> {
   return readFileSync(file, 'utf8');
 }
 
-test('host keys are shown before they are written, and a person says whether they are right', async () => {
+test('host keys are shown for confirmation before they are written', async () => {
   vi.mocked(askPerson).mockResolvedValue('yes');
   const text = await written();
   expect(askPerson).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`10.0.0.1  ${fingerprint('a')}`));
@@ -49,7 +49,7 @@ test.each([
   expect(told).toContain(because);
 });
 
-test('with --yes nobody is asked, and what is trusted is told', async () => {
+test('with --yes there is no prompt, and the trusted keys are printed', async () => {
   const text = await written('--yes');
   expect(askPerson).not.toHaveBeenCalled();
   expect(text).toContain(`host_key: ${fingerprint('b')}`);

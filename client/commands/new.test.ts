@@ -17,7 +17,7 @@ const nodes = ['--control-planes', '10.0.0.1', '--workers', '10.0.0.2'];
 test('a file that can’t be written completely is removed', () => {
   const file = join(directory, 'full.yaml');
   const words = [execPath, run, 'new', file, '--name', 'prod', ...nodes, '--ssh-user', 'cke', '--no-host-keys'];
-  // A limit of 0 for the size of files fails as a full disk does: the file is made, and takes no text.
+  // A file size limit of 0 simulates a full disk: the file is created, but writing to it fails.
   const { stderr, status } = spawnSync('sh', ['-c', 'ulimit -f 0; exec "$@"', 'sh', ...words], { encoding: 'utf8' });
   expect(stderr).toMatch(/full\.yaml cannot be written/);
   expect(status).toBe(1);
@@ -36,14 +36,14 @@ test.each([
   });
 });
 
-test('a file behind a list of addresses: is its place told?', async () => {
+test('if the file name follows a list of addresses, the error says where to put the file name', async () => {
   const line = 'new --name prod --control-planes 10.0.0.1 --workers 10.0.0.2 prod.yaml';
   await expect(parsedLine(line.split(' '))).rejects.toThrow(
     /put the file before the lists: cke-client new prod\.yaml --control-planes/,
   );
 });
 
-test('when nothing was written, is the next step about the flags?', async () => {
+test('if invalid flags prevent writing the file, the suggested fix is to rerun with other flags', async () => {
   const words = ['-', '--name', 'prod', '--control-planes', 'a,b,c', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
   const said = await newCommand()
     .parseAsync(words, { from: 'user' })

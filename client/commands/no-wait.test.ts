@@ -33,7 +33,7 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-/** A campaign that goes on for ever, and says these things one after the other, the last one again and again. */
+/** Fakes a campaign (a long-running workflow) that never ends. Queries return `said` in order, then repeat the last item. */
 function goesOn(...said: object[]): { asked: () => number } {
   let asked = 0;
   const handle = {
@@ -68,7 +68,7 @@ test.each<[string, object[], string]>([
     ],
     'cke-client status --watch --cluster demo',
   ],
-])('%s --no-wait: returns once it has begun, and says how to watch it', async (line, said, watch) => {
+])('%s --no-wait returns once the work has begun, and says how to watch it', async (line, said, watch) => {
   const campaign = goesOn(...said);
   await run(line);
   expect(process.exitCode).toBe(0);
@@ -77,14 +77,14 @@ test.each<[string, object[], string]>([
   for (const words of typedCommands(watch)) await parsedLine(words);
 });
 
-test('a rotation that can’t begin yet is not waited for either', async () => {
+test('--no-wait also returns if a rotation can’t begin yet', async () => {
   goesOn({ stage: 'beginning', missing: ['Vault is sealed'], more: 0 });
   await run('certificates rotate-ca etcd-peer --output json');
   expect(JSON.parse(printed)).toMatchObject({ stage: 'beginning', missing: ['Vault is sealed'] });
 });
 
 test.each(['destroy', 'images pull', 'etcd backup', 'certificates rotate-ca etcd-peer'])(
-  '%s waits when nobody says otherwise',
+  '%s waits by default',
   async (line) => {
     expect((await parsedLine(line.split(' '))).options).toMatchObject({ wait: true });
   },

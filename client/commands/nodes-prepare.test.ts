@@ -23,36 +23,36 @@ const lacking: PreparedNode = { node: 'server-2', ran: [], state: 'lacking', lac
 const said = { file: 'cluster.yaml', cluster: 'first' };
 
 test.each([
-  ['all are ready', [ready], {}, 'cke-client apply cluster.yaml'],
+  ['all nodes are ready', [ready], {}, 'cke-client apply cluster.yaml'],
   [
-    'all are ready, perhaps before init',
+    'all nodes are ready, and init may not have run yet',
     [ready],
     { sshKey: 'key' },
     'cke-client init first --ssh-key key (if not yet run), then cke-client apply cluster.yaml',
   ],
   [
-    'one lacks something, perhaps before init',
+    'a node lacks something, and init may not have run yet',
     [ready, lacking],
     { sshKey: 'key' },
     'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --ssh-key key',
   ],
   [
-    'names have blanks',
+    'file names contain spaces',
     [ready],
     { file: 'my cluster.yaml', sshKey: 'my key' },
     "cke-client init first --ssh-key 'my key' (if not yet run), then cke-client apply 'my cluster.yaml'",
   ],
   [
-    'a runtime is old still',
+    'a runtime is still old',
     [lacking],
     { upgradeRuntime: true } as const,
     'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --upgrade-runtime',
   ],
-])('what comes next when %s', (_, nodes, given, next) => {
+])('the suggested next command when %s', (_, nodes, given, next) => {
   expect(preparedText(nodes, { ...said, ...given }).split('\n')[1]).toBe(`Next: ${next}`);
 });
 
-test('host keys that the file lacks are printed as the file needs them', () => {
+test('host keys that the file lacks are printed in the file’s syntax', () => {
   const text = preparedText([{ ...ready, hostKey: 'SHA256:abc' }, lacking], said);
   expect(text).toMatch(
     /^Add these host keys to cluster.yaml, once .*ssh-keygen -lf .*\n {4}ssh: \{ host_key: "SHA256:abc" \} # server-1\n1 of 2/u,
@@ -61,7 +61,7 @@ test('host keys that the file lacks are printed as the file needs them', () => {
 
 const fingerprint = `SHA256:${'A'.repeat(43)}`;
 
-/** What `nodes prepare` prints about cp-1, whose key is stored and not declared. */
+/** What `nodes prepare` prints about cp-1, whose host key is stored but not declared. */
 async function preparing(look: NodeLook, flags: string[] = []): Promise<string> {
   const session = { store: () => ({ hostKeys: { get: async () => fingerprint } }) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
@@ -77,7 +77,7 @@ async function preparing(look: NodeLook, flags: string[] = []): Promise<string> 
 test.each<[string, string[], 'written' | 'not written', boolean]>([
   ['are written into the file after a yes', [], 'written', false],
   ['are printed after a no', [], 'not written', true],
-  ['are printed with --yes, which vouches for none', ['--yes'], 'written', true],
+  ['are only printed with --yes, because --yes does not confirm host keys', ['--yes'], 'written', true],
 ])('host keys that the file lacks %s', async (_, flags, answer, arePrinted) => {
   vi.mocked(offerHostKeys).mockResolvedValue(answer);
   const printed = await preparing({ state: 'ready' }, flags);
@@ -85,7 +85,7 @@ test.each<[string, string[], 'written' | 'not written', boolean]>([
   expect(printed.includes(`host_key: "${fingerprint}"`)).toBe(arePrinted);
 });
 
-test('the stored host key is not offered for a server that shows another one', async () => {
+test('the stored host key is not offered for a server that presents a different key', async () => {
   vi.mocked(offerHostKeys).mockResolvedValue('not written');
   const error = { code: 'NodeHostKeyChanged', message: 'another host key', remedy: 'never' } as const;
   const printed = await preparing({ state: 'unknown', error });

@@ -18,7 +18,7 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-test('plan judges a file as apply does when machines are given up', async () => {
+test('plan --lost validates a file the same way as apply --lost', async () => {
   const session = { temporal: async () => ({}) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
   let printed = '';

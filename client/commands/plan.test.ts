@@ -32,7 +32,7 @@ const scheduler: Plan = {
   waits: [],
 };
 
-test('nothing to do: says so, exit code 0', () => {
+test('a plan with nothing to do says so: exit code 0', () => {
   expect(planText(nothing, look)).toBe('Nothing to do: the cluster is as declared.');
   expect(planExitCode(nothing)).toBe(0);
 });
@@ -53,7 +53,7 @@ test('changed add-ons are changes, too: exit code 2', () => {
   expect(planExitCode({ ...nothing, addons })).toBe(2);
 });
 
-test('what would happen, where, why, how disruptive: exit code 2', () => {
+test('each step is shown with its nodes, reason and disruption: exit code 2', () => {
   expect(planText(scheduler, look)).toBe(
     [
       'DISRUPTION  RISK  STEP                NODES       REASON',
@@ -71,7 +71,7 @@ test('what would happen, where, why, how disruptive: exit code 2', () => {
   expect(planExitCode(scheduler)).toBe(2);
 });
 
-test('the end of support is shown with the edit that helps, newer versions in one line; the exit code stays', () => {
+test('the end of support is shown with its fix, and newer versions on one line; the exit code is not affected', () => {
   const support = supportOf({ major: 1, minor: 34, patch: 2 }, Date.parse('2026-12-18T17:00:00Z'));
   expect(planText({ ...scheduler, support }, look)).toContain(
     [
@@ -86,18 +86,18 @@ test('the end of support is shown with the edit that helps, newer versions in on
   expect(planExitCode(idle)).toBe(0);
 });
 
-test('the newest version: nothing is said of versions', () => {
+test('on the newest version, the plan does not mention versions', () => {
   const support = supportOf({ major: 1, minor: 37, patch: 3 }, Date.parse('2026-12-18T17:00:00Z'));
   expect(planText({ ...nothing, support }, look)).toBe('Nothing to do: the cluster is as declared.');
 });
 
-test('only obstacles: exit code 3', () => {
+test('a plan with blockers and no steps: exit code 3', () => {
   const stuck = { ...scheduler, steps: [] };
   expect(planText(stuck, look)).toContain('No step is possible now: 1 obstacle, 0 waits.');
   expect(planExitCode(stuck)).toBe(3);
 });
 
-test('steps that need approval, and what follows, with risk and disruption: exit code 2', () => {
+test('steps that need approval and later rounds are shown with risk and disruption: exit code 2', () => {
   const asks: Parameters<typeof planText>[0] = {
     ...nothing,
     phase: 'waiting',
@@ -139,7 +139,7 @@ test('steps that need approval, and what follows, with risk and disruption: exit
   expect(planExitCode(asks)).toBe(2);
 });
 
-test('old container runtimes are listed, but are no change: exit code 0', () => {
+test('old container runtimes are listed, but do not count as a change: exit code 0', () => {
   const old = {
     nodes: ['w-1'],
     runtime: 'containerd 1.7.24',

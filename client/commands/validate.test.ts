@@ -43,7 +43,7 @@ describe('cke-client validate', () => {
     expect(process.exitCode).toBe(0);
   });
 
-  test('a name with a blank is quoted in what to do next', async () => {
+  test('a file name with a space is quoted in the suggested next command', async () => {
     const file = join(directory, 'my cluster.yaml');
     writeFileSync(file, document());
     await validate(file);
@@ -73,7 +73,7 @@ describe('cke-client validate', () => {
     expect(process.exitCode).toBe(1);
   });
 
-  test('prints data for programs', async () => {
+  test('prints JSON with --output json', async () => {
     await validate(written('name: a\n'), '--output', 'json');
     expect(JSON.parse(printed)).toMatchObject({
       outcome: 'refused',
@@ -82,7 +82,7 @@ describe('cke-client validate', () => {
     expect(process.exitCode).toBe(1);
   });
 
-  test.each(['utf-16le', 'utf-16be'])('a file in %s, as PowerShell writes it', async (encoding) => {
+  test.each(['utf-16le', 'utf-16be'])('accepts a file in %s, as PowerShell writes it', async (encoding) => {
     const bytes = Buffer.from(`\u{feff}${readFileSync(example, 'utf8')}`, 'utf16le');
     const file = join(directory, 'cluster.yaml');
     writeFileSync(file, encoding === 'utf-16le' ? bytes : bytes.swap16());
@@ -90,7 +90,7 @@ describe('cke-client validate', () => {
     expect(printed).toContain('valid: cluster demo');
   });
 
-  test('a file that is not there', async () => {
+  test('fails for a file that does not exist', async () => {
     await expect(validate(join(directory, 'none.yaml'))).rejects.toMatchObject({ name: 'DeclarationMissing' });
   });
 });

@@ -3,7 +3,7 @@ import { supportedVersions, versionsText } from './versions.ts';
 
 const versions = supportedVersions(Date.parse('2026-12-18T17:00:00Z'));
 
-test('which versions are supported, until when, and what do they need?', () => {
+test('the text lists the supported versions, their end of support, and their requirements', () => {
   const text = versionsText(versions);
   expect(text).toContain(
     [
@@ -22,7 +22,7 @@ test('which versions are supported, until when, and what do they need?', () => {
   );
 });
 
-test('a script gets every minor with its numbers', () => {
+test('the data for scripts has every minor, with its versions and end of support', () => {
   expect(versions.map(({ minor }) => minor)).toEqual(['1.33', '1.34', '1.35', '1.36', '1.37']);
   expect(versions[1]).toEqual({
     minor: '1.34',

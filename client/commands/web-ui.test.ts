@@ -13,7 +13,7 @@ import { forwardsTo } from './web-ui.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-web-ui-'));
 const keys = { current: 'a', keys: { a: Buffer.alloc(32, 'a').toString('base64') } };
 
-/** A manager whose Vault does not answer; this machine has a copy of the keys. */
+/** Writes settings for a manager whose Vault does not answer. This machine has a local copy of the payload keys. */
 function settings(temporal: object): string[] {
   const [ca_file, cert_file, key_file] = ['ca.crt', 'ca.crt', 'ca.key'];
   const text = {
@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterEach(() => vi.restoreAllMocks());
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('the link opens the codec server, also while Vault is sealed; nothing else is on standard output', async () => {
+test('the link is valid for the codec server even while Vault is unavailable; nothing else is on standard output', async () => {
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => (printed += String(text)) !== '');
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -55,7 +55,7 @@ test('the link opens the codec server, also while Vault is sealed; nothing else 
   expect(await isPass(pass, 'link', keyring)).toBe(true);
 });
 
-test('settings without a Web UI: is the missing setting named?', async () => {
+test('if the settings lack the codec server, the error names the missing setting', async () => {
   const call = webUiCommand().parseAsync(settings({ ui: 'http://127.0.0.1:8080' }), { from: 'user' });
   await expect(call).rejects.toThrow('temporal.codec_server is missing');
   expect(await codeOf(call)).toBe('SettingsInvalid');

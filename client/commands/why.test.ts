@@ -35,7 +35,7 @@ const report = {
   failed: [{ step: 'run kube-proxy on w-1', message: 'it crashed 4 times' }],
 };
 
-test('a crashing component: its message, its drift, and what names the node', () => {
+test('a crashing component is shown with its log and drift, and with the blockers and failures that name its node', () => {
   const text = storyText(storyOf('w-1', view, report));
   expect(text).toContain('COMPONENT   STATE       UP          RESTARTS  HEALTH               COMPARED');
   expect(text).toContain(
@@ -46,13 +46,13 @@ test('a crashing component: its message, its drift, and what names the node', ()
   expect(text).toContain('run kube-proxy on w-1\n    it crashed 4 times');
 });
 
-test('a node whose name begins alike is not blamed', () => {
+test('problems of w-1 are not attributed to w-10, whose name has the same prefix', () => {
   const story = storyOf('w-10', view, report);
   expect(story).toMatchObject({ blockers: [], failed: [] });
   expect(storyText(story)).toContain('Everything on it is as declared.');
 });
 
-test('a blocker for many nodes is told for one that it does not name, where the same component is not well', () => {
+test('a blocker that covers many nodes is also shown for a node it does not name, if the same component is unhealthy there', () => {
   const because =
     'kube-proxy on w-3 is held back: kube-proxy on w-2 keeps crashing; the same on 40 others, such as w-4';
   const blocker = { gate: 'rollout', code: 'NotHealthy' as const, node: 'w-3', because, others: 40 };
@@ -61,15 +61,15 @@ test('a blocker for many nodes is told for one that it does not name, where the 
   expect(storyOf('w-10', view, many).blockers).toEqual([]);
 });
 
-test('a mistyped node: the near one is named', () => {
+test('for a mistyped node name, the closest name is suggested', () => {
   expect(() => storyOf('w1', view, report)).toThrow('declares no node w1; did you mean w-1?');
 });
 
-test('by address too', () => {
+test('a node can also be given by its address', () => {
   expect(storyOf('10.0.0.30', view, undefined).node.name).toBe('w-10');
 });
 
-test('a node that is not declared any more, and not cleaned yet, is explained, too', () => {
+test('a node that is no longer declared, but not cleaned yet, is also explained', () => {
   const gone = { ...view.nodes[1]!, name: 'cp-9', address: '10.0.0.19', role: 'control-plane' as const };
   const story = storyOf('cp-9', { ...view, leaving: [gone] }, undefined);
   expect(storyText(story)).toContain('It is not declared any more, and not cleaned yet.');

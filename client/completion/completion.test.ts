@@ -4,7 +4,7 @@ import { program } from '../program.ts';
 import { completionScript } from './scripts.ts';
 import { flagValues } from './tree.ts';
 
-/** What is typed, with the last word unfinished, and what is offered. */
+/** Pairs of typed words (the last word is unfinished) and the expected completions. */
 const typed: [string[], string[]][] = [
   [['cert'], ['certificates']],
   [['nodes', 'p'], ['prepare']],
@@ -18,7 +18,7 @@ const typed: [string[], string[]][] = [
   [['why', ''], []],
 ];
 
-describe('what do shells offer?', () => {
+describe('completions that shells offer', () => {
   test.each(typed)('bash: cke-client %j', (words, offered) => {
     const script = `${completionScript(program(), 'bash')}
       COMP_WORDS=(cke-client "$@"); COMP_CWORD=$#; _cke_client; printf '%s\\n' "\${COMPREPLY[@]}"`;
@@ -39,7 +39,7 @@ describe('what do shells offer?', () => {
   });
 });
 
-test('files are offered for flags that name one', () => {
+test('file names are offered for flags that take a file', () => {
   const files = flagValues(program()).filter(({ value }) => value === 'file');
   expect(files.map(({ flag }) => flag)).toEqual(
     expect.arrayContaining(['--config', '-f', '--file', '--out', '--ssh-key']),

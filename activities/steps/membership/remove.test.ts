@@ -22,7 +22,7 @@ describe('a member is removed right away', () => {
   test.each<[string, Removal, Partial<Scene>]>([
     ['when it has failed and is not declared', { node: 'cp-9', memberId: '9', manner: 'failed-voter' }, {}],
     [
-      'when its data are lost, although its node is declared',
+      'when its data is lost, although its node is declared',
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
       { etcd: emptied, directory: 'empty' },
     ],
@@ -48,7 +48,7 @@ describe('a member is not removed', () => {
       'cp-3 is declared as a control plane',
     ],
     [
-      'when its data are there again (W-05)',
+      'when its data is back (W-05)',
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
       { etcd: emptied, directory: 'intact' },
       'its data directory is intact',

@@ -12,7 +12,7 @@ const stillListed = { ...three, members: [...three.members, memberOf(9, { sync: 
 
 const scene = (change: Partial<Scene> = {}) => sceneWith({ etcd: three, memberships: { [node]: removed }, ...change });
 
-describe('what is left of a member', () => {
+describe('cleaning up after a removed member', () => {
   test('its directory is renamed into the trash, and nothing is deleted (W-02)', async () => {
     const { ports, happened } = scene();
     await trashDirectory(ports, place);
@@ -21,8 +21,8 @@ describe('what is left of a member', () => {
 
   test.each<[string, Partial<Scene>]>([
     ['while the member is listed (W-01)', { etcd: stillListed }],
-    ['while a container uses it (W-07)', { container: 'running' }],
-    ['when nobody can look at it', { directory: 'unknown' }],
+    ['while a container uses the directory (W-07)', { container: 'running' }],
+    ['when the directory cannot be observed', { directory: 'unknown' }],
     [
       'when its member is not on record as removed (W-08)',
       { memberships: { [node]: { ...removed, state: 'settled' } } },
@@ -39,7 +39,7 @@ describe('what is left of a member', () => {
     expect(happened).toEqual([]);
   });
 
-  test('its process is not stopped while another member is on the node, as an old record does not know (W-08)', async () => {
+  test('its process is not stopped while the node has a newer member that the old record does not mention (W-08)', async () => {
     const later = { ...three, members: [...three.members, memberOf(10, { node })] };
     const { ports, happened } = scene({ etcd: later, container: 'running' });
     await expect(stopRemovedMember(ports, place)).rejects.toThrow('member 10 is still in the member list');
