@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
 import { asFailure } from './activity.ts';
 
-test('a complaint becomes a failure with its code as type and its cure as details', () => {
+test('a CkeError becomes an ApplicationFailure, with its code as the type and its fix in the details', () => {
   const failure = asFailure(
     new CkeError({ code: 'NodeHostKeyChanged', message: 'cp-1: another host key', fix: 'look', remedy: 'never' }),
   );
@@ -20,11 +20,11 @@ test.each([
   ['a Vault token', new Error('denied for hvs.CAESIJabcdef'), 'hvs.CAES'],
   ['a key', new Error('bad -----BEGIN PRIVATE KEY-----MIIE'), 'MIIE'],
   ['a second line', new Error('first\nsecret'), 'secret'],
-])('%s in an unforeseen error does not reach a history', (_name, error, secret) => {
+])('%s in an unexpected error does not reach the workflow history', (_name, error, secret) => {
   expect(asFailure(error).message).not.toContain(secret);
 });
 
-test('what may be tried again is given up at the last attempt, in the same words', () => {
+test('a retryable error becomes non-retryable on the last attempt, and keeps its type', () => {
   const sealed = new CkeError({ code: 'VaultSealed', message: 'Vault is sealed', remedy: 'retry' });
   expect(asFailure(sealed, 'may retry')).toMatchObject({ type: 'VaultSealed', nonRetryable: false });
   expect(asFailure(sealed, 'last attempt')).toMatchObject({ type: 'VaultSealed', nonRetryable: true });

@@ -24,15 +24,15 @@ const former = (name: string) => [name, { address: '10.9.9.9', user: 'u', contro
 
 interface Scene {
   etcd?: EtcdObservation;
-  /** Nodes whose etcd runs. */
+  /** Nodes on which etcd is running. */
   running?: string[];
-  /** Beside those of the control planes. */
+  /** Memberships in addition to those of the declared control planes. */
   memberships?: Record<string, Membership>;
-  /** Declared control planes that have members, where not all do: new machines have none. */
+  /** The declared control planes that have an etcd member (default: all). New machines have no member. */
   own?: string[];
   /** Nodes that can't be reached. */
   silent?: string[];
-  /** Address of a service with the declared bucket. */
+  /** The endpoint of the S3 service that hosts the declared bucket. */
   bucket?: string;
 }
 
@@ -90,8 +90,8 @@ function backedUpTo(endpoint: string) {
   return { etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };
 }
 
-describe('a restore is ordered', () => {
-  test('what is left of the old members delays nothing: it is cleaned up later', async () => {
+describe('when a restore is requested', () => {
+  test('leftovers of old members do not delay the restore: they are cleaned up later', async () => {
     const { order, record } = sceneWith({ memberships: { 'cp-9': { ...settled('m-9'), state: 'removed' } } });
     await order();
     const facts = converged(declare());
@@ -102,7 +102,7 @@ describe('a restore is ordered', () => {
     expect(steps.map(({ kind }) => kind)).toContain('bootstrap-etcd');
   });
 
-  test('a second order with the same data at another place continues from that place', async () => {
+  test('a second request with the same snapshot at another path continues the restore from the new path', async () => {
     const { order, record } = sceneWith({});
     await order();
     const before = record();
@@ -114,11 +114,11 @@ describe('a restore is ordered', () => {
   });
 });
 
-describe('from the bucket of the backups', () => {
+describe('a restore from the backup bucket', () => {
   const inBucket = 's3://b/test/2026-01-01.db';
   const downloads = join(home, declaration.name);
 
-  test('the snapshot is there until the members have its data, also for an attempt after the first one', async () => {
+  test('the downloaded snapshot is kept until the members have its data, and a retry reuses it', async () => {
     const service = await startBucketService();
     service.objects.set('test/2026-01-01.db', readFileSync(place));
     const { order, record, conclude } = sceneWith({ bucket: service.endpoint });
@@ -140,19 +140,19 @@ describe('from the bucket of the backups', () => {
   });
 });
 
-describe('onto new machines, while the old ones don’t answer', () => {
+describe('a restore onto new machines while the old machines don’t answer', () => {
   const old = ['old-1', 'old-2', 'old-3'];
   const memberships = Object.fromEntries(old.map((name) => [name, settled(name)]));
   const scene = () => sceneWith({ own: [], silent: old, memberships });
 
-  test('not before a person says that they are gone: they may have the quorum', async () => {
+  test('is refused until a person declares the old machines lost, because they may still have a quorum', async () => {
     await expect(scene().order(place, ['old-1'])).rejects.toThrow("etcd runs on old-2, old-3, but can't be queried");
   });
 
   const seen = { state: 'unreachable', code: 'NodeUnreachable', because: 'silent' } as const;
   const departing = Object.fromEntries(old.map((name) => [name, { seen }]));
 
-  test('then etcd starts on the new ones', async () => {
+  test('starts etcd on the new machines once the old machines are declared lost', async () => {
     const { order, record } = scene();
     await order(place, old);
     const facts = converged(declare());
@@ -164,18 +164,18 @@ describe('onto new machines, while the old ones don’t answer', () => {
     expect(restore?.targets.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
   });
 
-  test('also when one of the old members is left, and stays', async () => {
+  test('also starts when one old member survives and stays declared', async () => {
     const { 'old-1': _left, ...others } = memberships;
     const { order, record } = sceneWith({ own: ['cp-1'], running: ['cp-1'], silent: old, memberships: others });
     await order(place, ['old-2', 'old-3']);
-    // What is left of the others is put away when they come back: they are members of nothing.
+    // The lost members no longer belong to any cluster. Their leftovers are cleaned up when their machines come back.
     expect(record()).toMatchObject({
       state: 'started',
       memberships: { 'cp-1': { state: 'first-start' }, 'old-2': { state: 'removed' }, 'old-3': { state: 'removed' } },
     });
   });
 
-  test('and the restored Node objects of the old ones are deleted', () => {
+  test('is followed by deleting the restored Node objects of the old machines', () => {
     const facts = converged(declare());
     const { kubernetes, records } = facts.observation;
     if (kubernetes.state !== 'observed' || records.etcd.state === 'never') throw new Error('the cluster is converged');
@@ -192,7 +192,7 @@ describe('onto new machines, while the old ones don’t answer', () => {
 });
 
 describe('75: a restore is refused', () => {
-  test('while a machine that is given up as lost is still declared: the error says what to do', async () => {
+  test('while a machine that was given up as lost is still declared: the error says what to do', async () => {
     const lost = ['cp-2', 'cp-3'];
     await expect(sceneWith({ running: ['cp-1'], silent: lost }).order(place, lost)).rejects.toMatchObject({
       complaint: { code: 'InvalidRequest', fix: expect.stringContaining('apply cluster.yaml --lost cp-2 cp-3') },
@@ -206,12 +206,12 @@ describe('75: a restore is refused', () => {
     return etcd;
   };
 
-  test('while the others are a quorum: a machine that is off is no reason to restore', async () => {
+  test('while the remaining members have a quorum: one machine that is off is no reason to restore', async () => {
     const { order } = sceneWith({ etcd: observedWithout('cp-2'), running: ['cp-1', 'cp-3'], silent: ['cp-2'] });
     await expect(order()).rejects.toThrow('the cluster is healthy: 2 of 3 voters are in sync');
   });
 
-  test('while control planes are off: the error names all of them, and the way on without them', async () => {
+  test('while control planes are off: the error names all of them, and says how to continue without them', async () => {
     await expect(sceneWith({ running: ['cp-1'], silent: ['cp-2', 'cp-3'] }).order()).rejects.toMatchObject({
       complaint: {
         message: expect.stringContaining('cp-2 is silent; cp-3 is silent'),
@@ -222,18 +222,21 @@ describe('75: a restore is refused', () => {
     });
   });
 
-  test('while members run that only this worker can’t reach', async () => {
+  test('while members are running but this worker can’t reach them', async () => {
     const { order } = sceneWith({ etcd: observedWithout('cp-2', 'cp-3'), running: ['cp-1', 'cp-2', 'cp-3'] });
     await expect(order()).rejects.toThrow('is not restored');
   });
 
-  test.each(['first-start', 'settled'] as const)('while the quorum runs beside a learner (%s)', async (state) => {
-    const memberships = { 'cp-4': { ...settled('m-4'), state } };
-    const { order } = sceneWith({ running: ['cp-1', 'cp-2'], memberships });
-    await expect(order()).rejects.toThrow('is not restored');
-  });
+  test.each(['first-start', 'settled'] as const)(
+    'while a quorum of voters is running and there is also a learner (%s)',
+    async (state) => {
+      const memberships = { 'cp-4': { ...settled('m-4'), state } };
+      const { order } = sceneWith({ running: ['cp-1', 'cp-2'], memberships });
+      await expect(order()).rejects.toThrow('is not restored');
+    },
+  );
 
-  test('while the quorum runs on nodes that leave', async () => {
+  test('while a quorum is running on nodes that are leaving the cluster', async () => {
     const memberships = { 'old-1': settled('o-1'), 'old-2': settled('o-2'), 'old-3': settled('o-3') };
     const { order } = sceneWith({ running: ['cp-1', 'old-1', 'old-2', 'old-3'], memberships });
     await expect(order()).rejects.toThrow('is not restored');

@@ -6,7 +6,7 @@ import { campaignActivities } from './campaigns.ts';
 test.each([
   ['worker-1', 'it was rebooted'],
   ['worker-9', 'it has left the cluster'],
-])('the reboot of %s is not wanted any more: %s', async (node, because) => {
+])('the reboot of %s is no longer needed: %s', async (node, because) => {
   const ports = {
     declarations: { get: async () => ({ declaration: declare(), revision: 1 }) },
     store: { records: { all: async () => ({ reboots: {} }) } },
@@ -15,7 +15,7 @@ test.each([
   expect(look).toEqual({ stage: 'done', because, isNext: false });
 });
 
-test('a repair that is asked for while another one of the machine goes on is refused', async () => {
+test('a repair request is refused while a different repair of the same machine is queued or running', async () => {
   const steps = 'health_check_command: [check], repair_steps: [{repair_command: [reset]}]';
   const procedure = `{machine_types: [a], repair_operations: [{operation: fails, ${steps}}]}`;
   const declaration = accepted(document({ repair: `repair: {repair_procedures: [${procedure}]}` }));

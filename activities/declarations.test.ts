@@ -9,13 +9,13 @@ import { ifAccepted } from './planned-change.ts';
 const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
 const stored = { revision: 3, text, by: 'alice', at: '2026-01-01T00:00:00Z' };
 
-test('an accepted declaration is opened whatever rules came later', async () => {
+test('an accepted declaration can still be loaded, even if it breaks rules that were added later', async () => {
   const { declaration } = await acceptedDeclarations({ get: async () => stored }).get('demo', 'latest');
   expect(declaration).toMatchObject({ name: 'demo', certificates: { lifetime_hours: 1_000_000 } });
   expect(ifAccepted({ cluster: 'demo', latest: stored, text })).toMatchObject({ revision: 3 });
 });
 
-test('a revision is parsed once, and again when its text has changed with a restored backup', async () => {
+test('a revision is parsed only once, unless restoring a backup has changed its text', async () => {
   const inForce = { ...stored };
   const declarations = acceptedDeclarations({ get: async () => ({ ...inForce }) });
   const { declaration } = await declarations.get('demo', 'latest');
@@ -25,13 +25,13 @@ test('a revision is parsed once, and again when its text has changed with a rest
   expect(restored).toMatchObject({ revision: 3, declaration: { dns_exporter: true } });
 });
 
-test('a new declaration is judged by today’s rules', async () => {
+test('a new declaration is validated against today’s rules', async () => {
   const wished = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
   expect(await codeOf((async () => judgeDeclaration(wished))())).toBe('DeclarationRefused');
   expect(await codeOf((async () => ifAccepted(wished))())).toBe('DeclarationRefused');
 });
 
-test('a node is replaced in a declaration that a later rule refuses: is only the edit judged?', async () => {
+test('when a node is replaced in a declaration that breaks a later rule, only the edit is validated', async () => {
   const edited = text.replace('10.0.0.11', '10.0.0.12');
   const declaration = judgeEdit({ cluster: 'demo', latest: stored, text: edited });
   expect(declaration.nodes[0]).toMatchObject({ address: '10.0.0.12' });
@@ -51,16 +51,16 @@ test.each([
   { question: 'a new cluster', latest: undefined, text: plain, version: defaultKubernetesVersion },
   { question: 'a cluster of release 0.1.0', latest: { text: plain }, text: `${plain}dns_exporter: true\n`, version: '1.34.4' },
   { question: 'a cluster that is edited', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: `${plain}dns_exporter: true\n`, version: '1.36.8' },
-  { question: 'the accepted text once more', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: plain, version: '1.36.8' },
-  { question: 'the line is taken out', latest: { text: named('1.35.12'), kubernetesVersion: '1.35.12' }, text: plain, version: '1.35.12' },
-  { question: 'the line is taken out of what release 0.1.0 accepted', latest: { text: named('1.35.0') }, text: plain, version: '1.35.0' },
-  { question: 'the line comes', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: named('1.37.3'), version: '1.37.3' },
+  { question: 'the accepted text is applied again', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: plain, version: '1.36.8' },
+  { question: 'kubernetes_version is removed', latest: { text: named('1.35.12'), kubernetesVersion: '1.35.12' }, text: plain, version: '1.35.12' },
+  { question: 'kubernetes_version is removed after release 0.1.0 accepted it', latest: { text: named('1.35.0') }, text: plain, version: '1.35.0' },
+  { question: 'a version is declared', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: named('1.37.3'), version: '1.37.3' },
 ])('$question: Kubernetes $version', ({ latest, text: wished, version }) => {
   const next = { cluster: 'demo', latest: latest && { ...stored, ...latest }, text: wished };
   expect(ifAccepted(next).declaration.kubernetes_version).toBe(version);
 });
 
-test('the images that a text names are judged by the version in force', () => {
+test('images named in a declaration are validated against the cluster’s current Kubernetes version', () => {
   const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });
   const latest = { ...stored, text: plain };
   expect(judgeDeclaration({ cluster: 'demo', latest, text: pinned }).images.kubelet).toMatch('v1.34.7');

@@ -7,9 +7,9 @@ const startToCloseTimeoutMs = 60_000;
 const mandate = { cluster: 'demo', epoch: 7 };
 
 interface Attempt {
-  /** How old it is. */
+  /** The age of the activity attempt, in seconds. */
   seconds: number;
-  /** How old it is once the epoch was read. */
+  /** The age of the attempt in seconds after the epoch has been read. */
   secondsThen?: number;
   cancelled?: 'yes';
   newest?: number;
@@ -18,7 +18,7 @@ interface Attempt {
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }));
 afterEach(() => void vi.useRealTimers());
 
-/** What the fence says to an attempt; time passes only while the epoch is read. */
+/** Returns the fence's verdict on an activity attempt. Time passes only while the epoch is read. */
 function ask({ seconds, secondsThen = seconds, cancelled, newest = mandate.epoch }: Attempt): Promise<string> {
   const begun = Date.now();
   const info = { startToCloseTimeoutMs, currentAttemptScheduledTimestampMs: begun };
@@ -39,13 +39,21 @@ function ask({ seconds, secondsThen = seconds, cancelled, newest = mandate.epoch
     );
 }
 
-describe('may an attempt still act', () => {
+describe('an activity attempt', () => {
   test.each<[string, Attempt, RegExp]>([
-    ['when it is young?', { seconds: 1 }, /it may act/],
-    ['just before the last five seconds (E-04)?', { seconds: 54 }, /it may act/],
-    ['in its last five seconds (E-04)?', { seconds: 55 }, /is outdated/],
-    ['when it was cancelled (E-04)?', { seconds: 1, cancelled: 'yes' }, /is outdated/],
-    ['when it grew too old while the epoch was read (E-04)?', { seconds: 1, secondsThen: 55 }, /is outdated/],
-    ['when a newer operation has begun (E-02)?', { seconds: 1, newest: 8 }, /a newer operation has taken over/],
+    ['may act when it has just started', { seconds: 1 }, /it may act/],
+    ['may act until five seconds before its timeout (E-04)', { seconds: 54 }, /it may act/],
+    ['may not act in the last five seconds before its timeout (E-04)', { seconds: 55 }, /is outdated/],
+    ['may not act after it was cancelled (E-04)', { seconds: 1, cancelled: 'yes' }, /is outdated/],
+    [
+      'may not act if it became too old while the epoch was read (E-04)',
+      { seconds: 1, secondsThen: 55 },
+      /is outdated/,
+    ],
+    [
+      'may not act after a newer operation has begun (E-02)',
+      { seconds: 1, newest: 8 },
+      /a newer operation has taken over/,
+    ],
   ])('%s', async (_, attempt, says) => expect(await ask(attempt)).toMatch(says));
 });

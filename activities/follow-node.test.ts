@@ -3,7 +3,7 @@ import { followNode, reconnectPause } from './follow-node.ts';
 import type { FollowEvents } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
-/** A node whose connection stands or is refused in turn; after the last turn it is left. */
+/** Follows a node whose connection attempts go as listed in `turns`, then stops. Returns the reasons of the raised alarms. */
 async function reasonsOf(
   turns: readonly ('stands, then breaks' | 'refused')[],
   begun: 'at first' | 'again' = 'at first',
@@ -77,9 +77,14 @@ const refused = authenticationRefused(
 );
 
 test.each([
-  ['a reboot of two minutes is noticed within 15 s', silent, 2 * minute, 15_000],
-  ['who is gone for an hour is tried once a minute', silent, 60 * minute, minute],
-  ['who refuses the key is asked more often: another key may be in Vault', refused, 60 * minute, 10_000],
+  ['a node that is back after a reboot of two minutes is noticed within 15 s', silent, 2 * minute, 15_000],
+  ['a node that has been down for an hour is retried once a minute', silent, 60 * minute, minute],
+  [
+    'a node that refuses the SSH key is retried more often, because Vault may have a new key',
+    refused,
+    60 * minute,
+    10_000,
+  ],
 ])('%s', (_what, error, silentMilliseconds, pause) => {
   expect(reconnectPause(error, silentMilliseconds, 0)).toBe(pause);
   expect(reconnectPause(error, silentMilliseconds, 1)).toBeLessThan(pause);

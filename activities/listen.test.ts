@@ -6,7 +6,7 @@ import { listenAt } from './listen.ts';
 const first = createServer();
 afterAll(() => first.close());
 
-test('a port that another process has is named with its setting', async () => {
+test('the error for a port that is in use names the setting and the address', async () => {
   await listenAt(first, { setting: 'metrics.address', address: '127.0.0.1:0' });
   const address = `127.0.0.1:${(first.address() as AddressInfo).port}`;
   await expect(listenAt(createServer(), { setting: 'metrics.address', address })).rejects.toMatchObject({

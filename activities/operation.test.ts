@@ -34,29 +34,29 @@ function operation(pause?: { by: string; because: string; at: string }, round: P
   return activities.observeAndDecide({ cluster: 'test', setAside: [], requestedBy: 'timer', ...round });
 }
 
-test('every look reads whether the cluster is paused, and says by whom (E-07)', async () => {
+test('every observation reads whether the cluster is paused, and reports who paused it (E-07)', async () => {
   const pause = { by: 'alice', because: 'a move', at: '2026-01-01T00:00:00Z' };
   expect((await operation(pause)).paused).toEqual({ by: 'alice', because: 'a move' });
   expect((await operation()).paused).toBeUndefined();
 });
 
 test.each<[string, Partial<Round>, number]>([
-  ['a person asks for an operation', { requestedBy: 'alice' }, 1],
-  ['its next looks', { requestedBy: 'alice', epoch: 8 }, 0],
-  ['the interval has passed', { requestedBy: 'timer' }, 0],
-  ['something happened', { requestedBy: 'event' }, 0],
-])('%s: are nodes that refused the key asked again at once?', async (_what, round, times) => {
+  ['are retried at once when a person requests an operation', { requestedBy: 'alice' }, 1],
+  ['are not retried at once in later rounds of that operation', { requestedBy: 'alice', epoch: 8 }, 0],
+  ['are not retried at once when the timer starts an operation', { requestedBy: 'timer' }, 0],
+  ['are not retried at once when an event starts an operation', { requestedBy: 'event' }, 0],
+])('nodes that refused the SSH key %s', async (_what, round, times) => {
   mayBeCured.mockClear();
   await operation(undefined, round);
   expect(mayBeCured).toHaveBeenCalledTimes(times);
 });
 
 test.each([
-  ['a person asks', 'askAll', { requestedBy: 'alice' }],
-  ['the interval has passed', 'askAll', { requestedBy: 'timer' }],
-  ['something happened', 'askChanged', { requestedBy: 'event' }],
+  ['an operation requested by a person', 'askAll', { requestedBy: 'alice' }],
+  ['an operation started by the timer', 'askAll', { requestedBy: 'timer' }],
+  ['an operation started by an event', 'askChanged', { requestedBy: 'event' }],
   ['a later round', 'askChanged', { requestedBy: 'alice', epoch: 8 }],
-] as const)('%s: the look is %s', async (_what, way, round) => {
+] as const)('%s observes the nodes with %s', async (_what, way, round) => {
   await operation(undefined, round);
   expect(vi.mocked(observeCluster).mock.lastCall?.[2]?.lookAtNode).toBe(quiet[way]);
 });

@@ -7,7 +7,7 @@ import type { BackupRecord } from '../../cluster/etcd/backup.ts';
 import { drillActivities } from './drill.ts';
 import { placeHere } from './snapshot-file.ts';
 
-/** What the restored etcd has. */
+/** The number of keys in the restored etcd, by prefix. */
 const found = { '/registry/pods/': 2 };
 vi.mock('./throw-away-etcd.ts', () => ({ inThrowAwayEtcd: async () => found }));
 
@@ -43,7 +43,7 @@ async function drillOn(before: BackupRecord) {
   return record.drill;
 }
 
-test('a drill that had no keys of the cluster to compare with says so', async () => {
+test('a restore drill reports when it had no key counts from the cluster to compare with', async () => {
   expect(await drillOn({ kept, counted: { place, keys: found } })).not.toHaveProperty('uncompared');
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
   expect(await drillOn({ kept })).toMatchObject(nothingCounted);
@@ -51,7 +51,7 @@ test('a drill that had no keys of the cluster to compare with says so', async ()
   expect(await drillOn({ kept, counted: ofAnother })).toMatchObject(nothingCounted);
 });
 
-test('a drill that is skipped leaves on record when one last passed', async () => {
+test('a skipped restore drill keeps the time of the last passed drill on record', async () => {
   const passed = { outcome: 'passed', at, place, keys: 2 } as const;
   expect(await drillOn({ kept: [], drill: passed })).toMatchObject({ outcome: 'skipped', passedAt: at });
 });

@@ -13,7 +13,7 @@ afterEach(() => service?.stop());
 
 const credentials = { accessKeyId: 'id', secretAccessKey: 'key' };
 
-/** Copies one snapshot a day into a bucket that keeps two. */
+/** Copies one snapshot per day into a bucket with a retention of two snapshots. */
 async function copyDays(days: number, habits: Habits) {
   service = await startBucketService(habits);
   const { endpoint, objects } = service;
@@ -28,7 +28,7 @@ async function copyDays(days: number, habits: Habits) {
 }
 
 test.each<Habits>([{ checksums: 'refused' }, { checksums: 'required' }])(
-  'a snapshot is copied, and old copies are deleted, where checksum headers are $checksums',
+  'a snapshot is copied and old copies are deleted when checksum headers are $checksums',
   async (habits) => {
     const { results, stored } = await copyDays(3, habits);
     expect(results.at(-1)).toEqual({
@@ -42,19 +42,19 @@ test.each<Habits>([{ checksums: 'refused' }, { checksums: 'required' }])(
   },
 );
 
-test('a copy that arrived counts, though the old ones may not be deleted', async () => {
+test('an upload succeeds even if deleting the old copies is denied', async () => {
   const { results, stored } = await copyDays(3, { mayDelete: 'no' });
   expect(results.at(-1)).toMatchObject({ dropped: [], undeleted: 'AccessDenied: Access Denied' });
   expect(stored).toHaveLength(3);
 });
 
-test('a refusal names the bucket and what the service said', async () => {
+test('the error for a refused upload names the bucket and quotes the S3 service', async () => {
   await expect(copyDays(1, { uploads: 'refused' })).rejects.toMatchObject({
     complaint: { message: expect.stringContaining('the bucket b at http'), got: 'QuotaExceeded: the bucket is full' },
   });
 });
 
-test('who may not read a snapshot is told the status of the answer', async () => {
+test('the error for a denied read of a snapshot includes the HTTP status', async () => {
   service = await startBucketService({ mayRead: 'no' });
   const target = { endpoint: service.endpoint, region: 'us-east-1' };
   await expect(sizeInS3({ target, credentials, place: 's3://b/a.db' })).rejects.toMatchObject({

@@ -17,21 +17,21 @@ function written(bytes: Buffer): string {
   return path;
 }
 
-describe('a file that is to be restored', () => {
-  test('is read by its path, or by the place that a backup has on this machine', async () => {
+describe('a snapshot file to restore from', () => {
+  test('is opened by its path, or by HOST:PATH if the host is this machine', async () => {
     const path = written(whole);
     const digest = createHash('sha256').update(whole).digest('hex');
     expect(await openSnapshotFile(path)).toEqual({ path, bytes: whole.length, digest });
     expect((await openSnapshotFile(`${hostname()}:${path}`)).digest).toBe(digest);
   });
 
-  test('is refused when a byte of it is another one', async () => {
+  test('is refused when one byte is corrupted', async () => {
     const damaged = Buffer.from(whole);
     damaged[0] = 0;
     await expect(openSnapshotFile(written(damaged))).rejects.toThrow('its checksum does not match its content');
   });
 
-  test('is refused when it was copied out of a data directory: that has no checksum', async () => {
+  test('is refused when it was copied from a data directory, because such a copy has no checksum', async () => {
     await expect(openSnapshotFile(written(body))).rejects.toThrow('no checksum at its end');
   });
 
@@ -39,7 +39,7 @@ describe('a file that is to be restored', () => {
     ['elsewhere:/a.db', /not on this worker's machine/],
     ['s3://bucket/a.db', /not on this worker's machine/],
     [join(directory, 'absent.db'), /there is no such file/],
-  ])('%s: it is not here', async (place, says) => {
+  ])('is refused when it is not on this machine: %s', async (place, says) => {
     await expect(openSnapshotFile(place)).rejects.toThrow(says);
   });
 });

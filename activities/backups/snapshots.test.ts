@@ -15,7 +15,7 @@ writeFileSync(path, 'a snapshot');
 const at = '2026-01-01T00:00:00.000Z';
 const taken: Backup = { at, clusterId: 'c', revision: '10', bytes: 10, place: placeHere(path) };
 
-test('until the stored snapshot is copied, the failure and that the copy is tried again are on record', async () => {
+test('a failed upload of a snapshot is recorded, with a note about the retry, until an upload succeeds', async () => {
   const service = await startBucketService({ uploads: 'refused' });
   const s3 = { endpoint: service.endpoint, bucket: 'b', region: 'r', prefix: '', credentials_secret: 's' };
   const declaration = { name: 'demo', etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };

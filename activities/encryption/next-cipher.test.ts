@@ -5,7 +5,7 @@ import type { Stored } from '../store/value.ts';
 import { wantAnotherVersion } from './another-version.ts';
 import { nextCipher } from './next-cipher.ts';
 
-/** A Vault whose transit key has so many versions, and what was asked of it. */
+/** A fake Vault whose transit key has `latest` versions. It records the requests to create a key or a version. */
 function vaultWith(latest: number) {
   const asked: string[] = [];
   return {
@@ -31,21 +31,21 @@ test.each<
     asked: string[],
   ]
 >([
-  ['from keys of our own to Vault', byVault, ['secretbox key-3'], 1, 'kms v1', []],
-  ['to Vault once more, later', byVault, ['secretbox key-3'], 4, 'kms v4', []],
-  ['another version', byVault, ['kms v1'], 1, 'kms v2', ['a version after 1']],
-  ['another version, which somebody has made already', byVault, ['kms v1'], 2, 'kms v2', ['a version after 1']],
-  ['nothing declared: as it is', '', ['kms v1'], 1, 'kms v2', ['a version after 1']],
-  ['back', secretbox, ['kms v2'], 2, 'secretbox key-4', ['key-4']],
-  ['in clear', '{provider: none}', ['kms v2'], 2, 'identity', []],
-])('%s: with what are Secrets written next?', async (_, encryption, settled, latest, to, asked) => {
+  ['from secretbox to KMS', byVault, ['secretbox key-3'], 1, 'kms v1', []],
+  ['from secretbox to KMS, with a transit key that was rotated before', byVault, ['secretbox key-3'], 4, 'kms v4', []],
+  ['a KMS key rotation', byVault, ['kms v1'], 1, 'kms v2', ['a version after 1']],
+  ['a KMS key rotation when the new version exists already', byVault, ['kms v1'], 2, 'kms v2', ['a version after 1']],
+  ['no provider is declared, so the current provider stays', '', ['kms v1'], 1, 'kms v2', ['a version after 1']],
+  ['from KMS back to secretbox', secretbox, ['kms v2'], 2, 'secretbox key-4', ['key-4']],
+  ['from KMS to no encryption', '{provider: none}', ['kms v2'], 2, 'identity', []],
+])('the next cipher for Secrets: %s', async (_, encryption, settled, latest, to, asked) => {
   const vault = vaultWith(latest);
   const next = await nextCipher({ declaration: declare({ encryption }), record: { generation: 3, settled }, vault });
   expect(next).toEqual({ to, generation: to.startsWith('secretbox') ? 4 : 3 });
   expect(vault.asked).toEqual(asked);
 });
 
-test('a data key was wrapped at the moment of the rotation: does the change go on with one more version?', async () => {
+test('if a data key was wrapped at the moment of the rotation, the change continues with one more key version', async () => {
   const change = { stage: 'rewriting', to: 'kms v2', by: 'ann', since: '2026-01-01T00:00:00Z' } as const;
   let stored: Stored<EncryptionRecord> = {
     value: { generation: 1, settled: ['kms v1'], change: { ...change, progress: { done: 3, of: 9 } } },

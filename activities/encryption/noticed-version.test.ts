@@ -14,12 +14,12 @@ const notYet = 'the API server on cp-2 does not know of kms v2 yet: it polls its
 const notSeen = "can't check whether the API server on cp-3 knows kms v2: no answer";
 
 test.each<[question: string, known: KmsKeyId[], without: string[], expected: string | undefined]>([
-  ['all know it', ['2', '2', '2'].map(hashOf), [], undefined],
-  ['one knows the version before', ['2', '1', '2'].map(hashOf), [], notYet],
-  ['one was never told of any', [hashOf('2'), { state: 'known', hash: '' }, hashOf('2')], [], notYet],
-  ['one does not answer', [hashOf('2'), hashOf('2'), silent], [], notSeen],
-  ['one that a person has excepted does not answer', [hashOf('2'), hashOf('2'), silent], ['cp-3'], undefined],
-])('%s: do all API servers write with the new version?', async (_, known, without, expected) => {
+  ['all know the new version', ['2', '2', '2'].map(hashOf), [], undefined],
+  ['one API server knows only the previous version', ['2', '1', '2'].map(hashOf), [], notYet],
+  ['one API server knows no version', [hashOf('2'), { state: 'known', hash: '' }, hashOf('2')], [], notYet],
+  ['one API server does not answer', [hashOf('2'), hashOf('2'), silent], [], notSeen],
+  ['an API server that a person has excluded does not answer', [hashOf('2'), hashOf('2'), silent], ['cp-3'], undefined],
+])('checking that all API servers write with the new key version: %s', async (_, known, without, expected) => {
   const declaration = declare({ encryption: byVault });
   const own = { ca: '', certificate: '', privateKey: '' };
   const credentials = { etcd: async () => own, kubernetes: async () => own };

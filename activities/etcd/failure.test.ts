@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { classifyEtcdError, type EtcdFailureKind } from './failure.ts';
 
-/** The texts of etcd 3.5 and 3.6, as the library hands them on. */
+/** Error messages of etcd 3.5 and 3.6, as the client library passes them on. */
 const cases: [text: string, kind: EtcdFailureKind][] = [
   ['9 FAILED_PRECONDITION: etcdserver: unhealthy cluster', 'wait'],
   ['14 UNAVAILABLE: etcdserver: unhealthy cluster', 'wait'],
@@ -36,11 +36,11 @@ const cases: [text: string, kind: EtcdFailureKind][] = [
   ['something that nobody has seen yet', 'unknown'],
 ];
 
-test.each(cases)('%s: is it done, refused, or unknown? %s', (text, kind) => {
+test.each(cases)('the error "%s" is classified as %s', (text, kind) => {
   expect(classifyEtcdError(new Error(text)).kind).toBe(kind);
 });
 
-test('does an operator read the words alone, without codes?', () => {
+test('the operator sees only etcd’s message, without the gRPC code or a stack trace', () => {
   const { because } = classifyEtcdError(
     new Error('14 UNAVAILABLE: etcdserver: no leader\n    at Object.callErrorFromStatus'),
   );

@@ -7,7 +7,7 @@ import { createProber } from './probe.ts';
 /** The answer of the member on 10.0.0.N, whose id is N. */
 interface Told {
   clusterId?: string;
-  /** Ids in its list. */
+  /** The ids in the member list that this member returns. */
   lists: number[];
 }
 
@@ -50,8 +50,8 @@ function look(told: [Told, Told, Told], knownMembers?: string[]) {
 
 const all = { lists: [1, 2, 3] };
 
-describe('the members report one cluster, or nothing is known (I-14)', () => {
-  test('all report the same', async () => {
+describe('etcd counts as observed only if the members agree on one cluster (I-14)', () => {
+  test('all members are in sync when they report the same cluster and member list', async () => {
     const seen = await look([all, all, all]);
     expect(seen).toMatchObject({
       state: 'observed',
@@ -59,18 +59,18 @@ describe('the members report one cluster, or nothing is known (I-14)', () => {
     });
   });
 
-  test('one lists other members', async () => {
+  test('etcd is unobservable when one member reports a different member list', async () => {
     const seen = await look([all, all, { lists: [1, 2, 3, 4] }]);
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('and cp-3 lists') as string });
   });
 
-  test('one is a cluster of its own: it is out of sync, and the others are ours', async () => {
+  test('a member that forms its own cluster is out of sync, and the other two count as our cluster', async () => {
     const seen = await look([all, all, { clusterId: '5', lists: [3] }]);
     expect(seen).toMatchObject({ state: 'observed', clusterId: '77' });
     expect(seen.state === 'observed' && seen.members[2]).toMatchObject({ sync: 'unsynced' });
   });
 
-  test('only a cluster with none of our members answers', async () => {
+  test('etcd is unobservable when the only cluster that answers has none of our members', async () => {
     const foreign = { clusterId: '5', lists: [3] };
     const seen = await look([foreign, foreign, foreign], ['1', '2']);
     expect(seen).toMatchObject({
@@ -79,7 +79,7 @@ describe('the members report one cluster, or nothing is known (I-14)', () => {
     });
   });
 
-  test('two clusters have the same number of answering members', async () => {
+  test('etcd is unobservable when two clusters have the same number of answering members', async () => {
     const own = (number: number) => ({ clusterId: String(number), lists: [number] });
     const seen = await look([own(1), own(2), own(3)]);
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('two clusters') as string });

@@ -6,7 +6,7 @@ const endpoint = 'https://10.0.0.1:2379';
 const silence = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
 const refusal = new EtcdCallError(endpoint, { kind: 'unavailable', because: 'connect ECONNREFUSED' });
 
-/** What a prober says of a member in each look, and how often that one was called. */
+/** Probes one member once per moment. Returns the state from each probe, and the total number of calls to the member. */
 async function looks(...moments: { calls: Error | 'answers'; connects: boolean }[]) {
   let [now] = moments;
   let calls = 0;
@@ -29,22 +29,22 @@ const off = { calls: silence, connects: false };
 const frozen = { calls: silence, connects: true };
 const on = { calls: 'answers' as const, connects: true };
 
-test('a machine that was silent and can’t be connected to is not waited for again', async () => {
+test('a member that timed out is not called again while its machine accepts no connection', async () => {
   expect(await looks(off, off, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 2 });
 });
 
-test('one that can be connected to is asked each time, with the whole deadline', async () => {
+test('a member that times out but accepts connections is called every time, with the full deadline', async () => {
   expect(await looks(frozen, frozen, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
 });
 
-test('one that is back answers, and is asked at once from then on', async () => {
+test('a member that is back answers, and from then on is called without a connection check', async () => {
   expect(await looks(off, on, { calls: 'answers', connects: false })).toEqual({
     said: ['silent', 'answered', 'answered'],
     calls: 6,
   });
 });
 
-test('one that refuses was not silent', async () => {
+test('a refused connection does not count as a timeout, so the member is called every time', async () => {
   const down = { calls: refusal, connects: false };
   expect(await looks(down, down)).toEqual({ said: ['refused', 'refused'], calls: 4 });
 });

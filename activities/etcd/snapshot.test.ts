@@ -36,7 +36,7 @@ const reach = {
   credentials: { ca: '', certificate: '', privateKey: '' },
 };
 
-/** Takes one, and tells what lies in its directory then. */
+/** Takes a snapshot. Returns its size or the error, and the files in the snapshot directory afterwards. */
 async function take({ blobs, revision = '100', alarms = [] }: Taking): Promise<{ said: string; files: string[] }> {
   stream.blobs = blobs;
   const order = {
@@ -53,18 +53,18 @@ async function take({ blobs, revision = '100', alarms = [] }: Taking): Promise<{
   return { said, files: await readdir(join(directory, 'demo')) };
 }
 
-test('a snapshot that arrived whole is kept', async () => {
+test('a complete snapshot is kept', async () => {
   const { said, files } = await take({ blobs: [content.subarray(0, 1000), content.subarray(1000), checksum] });
   expect(said).toBe(`${512 * 40 + 32} bytes`);
   expect(files).toEqual([expect.stringMatching(/revision-100\.db$/u)]);
 });
 
 test.each<[string, Taking, RegExp]>([
-  ['that broke off', { blobs: [content.subarray(0, 9_000)] }, /there is no checksum at its end/],
-  ['with another checksum', { blobs: [content, randomBytes(32)] }, /its checksum does not match its content/],
-  ['of a revision below the one before', { blobs: [content, checksum], revision: '89' }, /is below 90/],
-  ['taken while a store was full', { blobs: [content, checksum], alarms: ['NOSPACE'] }, /NOSPACE/],
-])('a snapshot %s is not relied on, nor kept (W-10)', async (_, taking, says) => {
+  ['whose transfer was cut off', { blobs: [content.subarray(0, 9_000)] }, /there is no checksum at its end/],
+  ['with a wrong checksum', { blobs: [content, randomBytes(32)] }, /its checksum does not match its content/],
+  ['with a lower revision than the previous snapshot', { blobs: [content, checksum], revision: '89' }, /is below 90/],
+  ['taken during a NOSPACE alarm', { blobs: [content, checksum], alarms: ['NOSPACE'] }, /NOSPACE/],
+])('a snapshot %s is rejected and not kept (W-10)', async (_, taking, says) => {
   const { said, files } = await take(taking);
   expect(said).toMatch(says);
   expect(files).toEqual([]);

@@ -18,7 +18,7 @@ const etcd = (...members: EtcdMember[]): EtcdObservation => ({
   authentication: 'enabled',
 });
 
-/** Looks at the given seconds; returns what the last one says of each member. */
+/** Notes each observation at its given second. Returns each member's `sinceSeconds` after the last observation. */
 function look(...looks: [second: number, seen: EtcdObservation][]) {
   let now = 0;
   const steadiness = createSteadiness(() => now * 1000);
@@ -32,39 +32,41 @@ function look(...looks: [second: number, seen: EtcdObservation][]) {
 
 const three = etcd(member('a'), member('b'), member('c'));
 
-describe('for how long has each member been as it is?', () => {
-  test('a first look says 0 s: nothing is known of the time before', () => expect(look([5, three])).toEqual([0, 0, 0]));
+describe('how long each member has been in its current state', () => {
+  test('the first observation gives 0 s, because the past is unknown', () =>
+    expect(look([5, three])).toEqual([0, 0, 0]));
 
-  test('looks in a row add up', () => expect(look([0, three], [7, three], [12, three])).toEqual([12, 12, 12]));
+  test('the time adds up over consecutive observations', () =>
+    expect(look([0, three], [7, three], [12, three])).toEqual([12, 12, 12]));
 
-  test('the time of a member that was out of sync starts again', () =>
+  test('the timer restarts for a member that was out of sync', () =>
     expect(look([0, three], [5, etcd(member('a'), member('b', 'unknown'), member('c'))], [9, three])).toEqual([
       9, 0, 9,
     ]));
 
-  test('another voter restarts the time for all (I-04)', () =>
+  test('a change in the set of voters restarts the timer for all members (I-04)', () =>
     expect(look([0, three], [20, etcd(member('a'), member('b'))])).toEqual([0, 0]));
 
-  test('so does a learner that comes, or goes: its peer URL is not taken up again at once (I-12)', () => {
+  test('adding or removing a learner restarts all timers, so that its peer URL is not reused at once (I-12)', () => {
     const withLearner = etcd(member('a'), member('b'), member('c'), member('d', 'synced', 'learner'));
     expect(look([0, three], [20, withLearner])).toEqual([0, 0, 0, 0]);
     expect(look([0, withLearner], [20, withLearner], [21, three])).toEqual([0, 0, 0]);
   });
 
-  test('a promotion does, for all', () => {
+  test('promoting a learner restarts the timer for all members', () => {
     const learner = etcd(member('a'), member('b', 'synced', 'learner'));
     expect(look([0, learner], [20, learner], [21, etcd(member('a'), member('b'))])).toEqual([0, 0]);
   });
 
-  test('what is down stays down while others come and go', () => {
+  test('the timer of a member that is down keeps running when the membership changes', () => {
     const down = etcd(member('a'), member('b'), member('c', 'unsynced'));
     expect(look([0, down], [30, etcd(member('a'), member('c', 'unsynced'))])).toEqual([0, 30]);
   });
 
-  test('two looks further apart than 90 s prove nothing', () =>
+  test('the timers restart when two observations are more than 90 s apart', () =>
     expect(look([0, three], [100, three])).toEqual([0, 0, 0]));
 
-  test('a gap in the observations restarts the time of members in sync, not of those that are down', () => {
+  test('a gap in the observations restarts the timers of members in sync, but not of members that are down', () => {
     const silence: EtcdObservation = { state: 'unobservable', because: 'silence' };
     const down = etcd(member('a'), member('b'), member('c', 'unknown'));
     expect(look([0, three], [5, silence], [10, three])).toEqual([0, 0, 0]);

@@ -9,7 +9,7 @@ const repair = `repair: {repair_procedures: [{machine_types: [r640], repair_oper
 const wish = { by: 'alice', at: '2026-01-01T00:00:00Z' };
 const begun = { at: '2026-01-01T00:01:00Z', bootId: 'b-1' };
 
-/** Two nodes are unreachable for a minute: one was told to reboot, the other waits for its turn to. */
+/** Two nodes have been unreachable for a minute. The first has begun its reboot; the second is still queued for a reboot. */
 async function asked(most: number) {
   const machines = [1, 2].map((number) => machine(number, { type: 'r640', state: 'unreachable', secondsInState: 60 }));
   const [first = '', second = ''] = machines.map(({ address }) => address);
@@ -29,13 +29,13 @@ async function asked(most: number) {
   return { wishes, second, orders };
 }
 
-test('a node that was told to reboot is given time; one that only waits to be rebooted is not', async () => {
+test('a rebooting node gets a grace period before a repair; a node that is only queued for a reboot does not', async () => {
   const { wishes, second, orders } = await asked(5);
   expect(wishes).toEqual([second]);
   const order = { machine: 'worker-2', operation: 'unreachable', machineType: 'r640', by: 'inventory' };
   expect(orders).toEqual([{ cluster: 'prod', ...order }]);
 });
 
-test('maximum_repair_queue_entries 0: nothing is ever asked for', async () => {
+test('with maximum_repair_queue_entries 0, no repair is ever requested', async () => {
   expect((await asked(0)).wishes).toEqual([]);
 });

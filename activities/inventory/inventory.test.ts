@@ -22,7 +22,7 @@ nodes:
 const cluster = 'prod';
 const person = { cluster, by: 'alice' };
 
-/** The activities with records in memory, an inventory that a test changes, and a cluster that is always as declared. */
+/** Sets up the activities with in-memory records, an inventory that tests can change, and an always converged cluster. */
 function world() {
   const revisions: StoredDeclaration[] = [];
   const state = {
@@ -67,7 +67,7 @@ function world() {
   return { state, revisions, activities: inventoryActivities(ports as unknown as InventoryPorts) };
 }
 
-test('a person has the cluster built; the schedule does not', async () => {
+test('only a person can start the first build of a cluster; a scheduled run cannot', async () => {
   const { activities, revisions } = world();
   const { run } = await activities.applyInventory({ cluster });
   expect(run).toMatchObject({ outcome: 'refused', refusal: { message: 'prod is not built yet' } });
@@ -102,7 +102,7 @@ test('removals beyond the limit wait for a person, who is notified once', async 
   expect(revisions.at(-1)?.by).toBe('inventory, approved by alice');
 });
 
-test('approved removals that were carried out before their run was recorded are no error for the next attempt', async () => {
+test('a retry succeeds if the approved removals were carried out but recording the run failed', async () => {
   const { activities, revisions, state } = world();
   await activities.applyInventory(person);
   state.machines = machines(8);
@@ -131,7 +131,7 @@ test('a lost control plane is replaced, unless the rules for etcd refuse it', as
   });
 });
 
-test('beside additions and removals, a plan says which fields of which nodes and which settings change', async () => {
+test('a plan lists the changed node fields and settings, not only additions and removals', async () => {
   const { activities, revisions, state } = world();
   const nodes = [1, 2, 3, 4, 5].map((last) => {
     const role = last <= 3 ? ', control_plane: true' : '';
@@ -163,7 +163,7 @@ test('beside additions and removals, a plan says which fields of which nodes and
   });
 });
 
-test('what a template would do can be seen before it is set', async () => {
+test('a template can be previewed before it is set', async () => {
   const { activities, revisions, state } = world();
   await activities.applyInventory(person);
   revisions.push({ revision: 2, text: revisions[0]!.text.replace('Generated', 'Edited'), by: 'bob', at: '' });
@@ -177,7 +177,7 @@ test('what a template would do can be seen before it is set', async () => {
   expect(revisions).toHaveLength(2);
 });
 
-test('a worker with a taint of others does not become a control plane; none does while taints can’t be read', async () => {
+test('a worker with a third-party taint is not promoted to control plane, nor is any worker while taints can’t be read', async () => {
   const { activities, state } = world();
   await activities.applyInventory(person);
   state.machines = machines(10).slice(1);
@@ -196,7 +196,7 @@ test('a worker with a taint of others does not become a control plane; none does
   await expect(promoted()).rejects.toThrow('can’t choose control planes, because the node taints can’t be read');
 });
 
-test('where host keys are required, only machines with one become control planes', async () => {
+test('when host keys are required, only machines with a host key become control planes', async () => {
   const { activities, revisions, state } = world();
   state.template = { text: `${text}ssh: {require_host_keys: true}\n`, replaces: 0 };
   const withKeys = (count: number) =>
@@ -215,7 +215,7 @@ test('where host keys are required, only machines with one become control planes
   });
 });
 
-test('what a person has applied since is not lost', async () => {
+test('the inventory does not overwrite a declaration that a person has applied in the meantime', async () => {
   const { activities, revisions, state } = world();
   await activities.applyInventory(person);
   const [{ text: generated } = { text: '' }] = revisions;
@@ -231,7 +231,7 @@ test('what a person has applied since is not lost', async () => {
   });
 });
 
-test('a machine that makes the declaration invalid is named', async () => {
+test('the error names the machine that makes the declaration invalid', async () => {
   const { activities, state } = world();
   state.machines = [...machines(9), machine(9, { labels: { 'not a key': '' } })];
   expect(await activities.planFromInventory(person)).toMatchObject({
@@ -240,7 +240,7 @@ test('a machine that makes the declaration invalid is named', async () => {
   });
 });
 
-test('an inventory that can’t be read is reported once, and again after it has worked', async () => {
+test('an unreadable inventory is reported once, and again only after a successful run in between', async () => {
   const { activities } = world();
   const failed = () => activities.recordFailedInventory({ cluster, because: 'ECONNREFUSED' });
   expect((await failed()).stories).toMatchObject([{ event: 'failed', lines: ['ECONNREFUSED'] }]);

@@ -24,7 +24,7 @@ interface Answer {
   body: unknown;
 }
 
-/** A server on this machine that answers each path, and what it was asked. */
+/** Starts a local HTTP server that responds with `answer`, and records the requests. */
 async function serve(answer: (path: string, origin: string) => Answer) {
   const asked: { path: string; body: string; authorization: string | undefined }[] = [];
   const server = createServer((request, response) => {
@@ -70,7 +70,7 @@ describe('sabakan', () => {
     return { asked, machines: listMachines({ ...limits, sabakan: { url: origin, ...rest } }) };
   };
 
-  test('its machines, by the first of their addresses; one without an address is left out', async () => {
+  test('machines are listed with their first address, and a machine without an address is left out', async () => {
     const status = { state: 'UNREACHABLE', duration: 12.5 };
     const found = [
       { spec, status },
@@ -99,14 +99,14 @@ describe('sabakan', () => {
     });
   });
 
-  test('variables of the template replace the usual ones', async () => {
+  test('query variables from the template replace the defaults', async () => {
     const variables = { having: { racks: [3] } };
     const { asked, machines } = await sabakan({ data: { searchMachines: [] } }, { variables });
     expect(await machines).toEqual([]);
     expect(JSON.parse(asked[0]?.body ?? '')).toMatchObject({ variables });
   });
 
-  test('its errors are reported', async () => {
+  test('GraphQL errors and invalid machines are reported', async () => {
     const { machines } = await sabakan({ errors: [{ message: 'unknown argument "rakcs"' }], data: null });
     expect(await complaintOf(machines)).toBe('the answer of the inventory can’t be used: unknown argument "rakcs"');
     const unplaced = { spec: { ...spec, rack: null }, status: { state: 'HEALTHY', duration: 1 } };
@@ -116,7 +116,7 @@ describe('sabakan', () => {
 });
 
 describe('a list of machines', () => {
-  test('from a command', async () => {
+  test('is read from the output of a command', async () => {
     const machines = [
       {
         serial: 'a1',
@@ -156,17 +156,21 @@ describe('a list of machines', () => {
 
   const one = { serial: 'a1', address: '10.0.0.1' };
   test.each([
-    ['no list', { machines: [] }, 'the answer: want a list of machines'],
-    ['no address', [one, { serial: 'a2' }], 'machine a2: address: want an IP address, such as 10.20.1.11'],
-    ['no serial number', [one, { address: '10.0.0.2' }], 'machine 2 of the list: serial: want a text'],
-    ['no date', [{ ...one, retires: '31.3.2027' }], 'machine a1: retires: want a date, such as 2027-03-31 or'],
-    ['a state of others', [{ ...one, state: 'Active' }], 'machine a1: state: want one of uninitialized, healthy, '],
-    ['a number as a label', [{ ...one, labels: { a: 1 } }], 'machine a1: labels.a: want a text'],
-    ['a field that nobody knows', [{ ...one, hostnam: 'a' }], 'machine a1: Unrecognized key: "hostnam"'],
-    ['one address twice', [one, { ...one, serial: 'a2' }], 'two machines have the address 10.0.0.1'],
-    ['one serial number twice', [one, { ...one, address: '10.0.0.2' }], 'two machines have the serial a1'],
+    ['an answer that is not a list', { machines: [] }, 'the answer: want a list of machines'],
     [
-      'too many',
+      'a machine without an address',
+      [one, { serial: 'a2' }],
+      'machine a2: address: want an IP address, such as 10.20.1.11',
+    ],
+    ['a machine without a serial number', [one, { address: '10.0.0.2' }], 'machine 2 of the list: serial: want a text'],
+    ['an invalid date', [{ ...one, retires: '31.3.2027' }], 'machine a1: retires: want a date, such as 2027-03-31 or'],
+    ['an unknown state', [{ ...one, state: 'Active' }], 'machine a1: state: want one of uninitialized, healthy, '],
+    ['a number as a label', [{ ...one, labels: { a: 1 } }], 'machine a1: labels.a: want a text'],
+    ['an unknown field', [{ ...one, hostnam: 'a' }], 'machine a1: Unrecognized key: "hostnam"'],
+    ['a duplicate address', [one, { ...one, serial: 'a2' }], 'two machines have the address 10.0.0.1'],
+    ['a duplicate serial number', [one, { ...one, address: '10.0.0.2' }], 'two machines have the serial a1'],
+    [
+      'a list of more than 5000 machines',
       Array.from({ length: 5001 }, (_, index) => ({
         serial: `${index}`,
         address: `10.1.${index >> 8}.${index & 255}`,
@@ -179,17 +183,17 @@ describe('a list of machines', () => {
   });
 
   test.each<[string, Answer, string]>([
-    ['an error', { status: 503, body: '' }, 'HTTP status 503'],
+    ['an HTTP error', { status: 503, body: '' }, 'HTTP status 503'],
     ['a redirect', { status: 302, headers: { location: 'http://127.0.0.1:1/' }, body: '' }, 'HTTP status 302'],
-    ['a page', { body: '<html>' }, 'no JSON: <html>'],
-    ['nothing', { body: '' }, 'no JSON: an empty answer'],
+    ['an HTML page', { body: '<html>' }, 'no JSON: <html>'],
+    ['an empty answer', { body: '' }, 'no JSON: an empty answer'],
     ['more than 16 MiB', { body: ' '.repeat(17 * 1024 * 1024) }, 'more than 16777216 bytes'],
-  ])('%s from an address', async (_case, answer, got) => {
+  ])('%s from the inventory URL is reported as an error', async (_case, answer, got) => {
     const { origin } = await serve(() => answer);
     expect(await complaintOf(listMachines({ ...limits, url: origin }))).toContain(got);
   });
 
-  test('a command that fails says so', async () => {
+  test('a failed command is reported with its exit code and stderr', async () => {
     const command = [execPath, '-e', 'console.error("no token"); process.exit(3)'];
     expect(await complaintOf(listMachines({ ...limits, command }))).toContain('exit code 3: no token');
   });

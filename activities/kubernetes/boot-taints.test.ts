@@ -4,7 +4,7 @@ import type { ApiRequest } from './request.ts';
 
 const booting = { key: 'booting', value: 'true', effect: 'NoExecute' as const };
 
-test('taints of others stay; one with the same key and effect gets the declared value', () => {
+test('unrelated taints are kept; a taint with the same key and effect gets the declared value', () => {
   const other = { key: 'booting', effect: 'NoSchedule' };
   expect(withTaints([other, { ...booting, value: 'x' }], [booting, { ...booting, key: 'a', value: '' }])).toEqual([
     other,
@@ -14,8 +14,8 @@ test('taints of others stay; one with the same key and effect gets the declared 
 });
 
 test.each<[node: string, live: object | undefined, patches: number]>([
-  ['has booted since its kubelet last reported', { status: { nodeInfo: { bootID: 'b-1' } } }, 1],
-  ['has not', { status: { nodeInfo: { bootID: 'b-2' } } }, 0],
+  ['has rebooted since its kubelet last reported gets the boot taints', { status: { nodeInfo: { bootID: 'b-1' } } }, 1],
+  ['has not rebooted since its kubelet last reported is not patched', { status: { nodeInfo: { bootID: 'b-2' } } }, 0],
 ])('a node that %s', async (_node, live, patches) => {
   const patched: unknown[] = [];
   const send = async ({ method, body }: ApiRequest) => (method === 'GET' ? live : patched.push(body));

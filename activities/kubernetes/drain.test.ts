@@ -10,7 +10,7 @@ interface TestPod {
   labels?: Record<string, string>;
 }
 
-/** An API server whose budgets refuse every eviction. Says which pods were deleted. */
+/** A fake API server whose PodDisruptionBudgets refuse every eviction. It records which pods were deleted. */
 function refusing(pods: TestPod[], lists: Record<string, unknown[]> = {}) {
   const deleted: string[] = [];
   const items = pods.map(({ name, namespace, owner = 'ReplicaSet' }) => ({
@@ -33,31 +33,41 @@ const system = { protected_namespaces: { matchLabels: { tier: 'system' } } };
 const kept = { protected_job_pods: { matchLabels: { keep: 'yes' } } };
 
 test.each([
-  ['nothing is declared', {}, { name: 'a', namespace: 'default' }, 'stays'],
-  ['its namespace is protected', system, { name: 'a', namespace: 'kube-system' }, 'stays'],
-  ['its namespace is not protected', system, { name: 'a', namespace: 'default' }, 'deleted'],
-  ['a Job runs in it', system, { name: 'a', namespace: 'default', owner: 'Job' }, 'stays'],
-  ['an unprotected Job runs in it', kept, { name: 'a', namespace: 'default', owner: 'Job' }, 'stays'],
+  ['stays if no protection is declared', {}, { name: 'a', namespace: 'default' }, 'stays'],
+  ['stays if its namespace is protected', system, { name: 'a', namespace: 'kube-system' }, 'stays'],
+  ['is deleted if its namespace is not protected', system, { name: 'a', namespace: 'default' }, 'deleted'],
   [
-    'an unprotected Job runs in a protected namespace',
+    'stays if it belongs to a Job and protected_job_pods is not declared',
+    system,
+    { name: 'a', namespace: 'default', owner: 'Job' },
+    'stays',
+  ],
+  [
+    'stays if it belongs to an unprotected Job and protected_namespaces is not declared',
+    kept,
+    { name: 'a', namespace: 'default', owner: 'Job' },
+    'stays',
+  ],
+  [
+    'stays if it belongs to an unprotected Job in a protected namespace',
     { ...system, ...kept },
     { name: 'a', namespace: 'kube-system', owner: 'Job' },
     'stays',
   ],
   [
-    'an unprotected Job runs in an unprotected namespace',
+    'is deleted if it belongs to an unprotected Job in an unprotected namespace',
     { ...system, ...kept },
     { name: 'a', namespace: 'default', owner: 'Job' },
     'deleted',
   ],
-])('a pod whose budget refuses, and %s', async (_case, protection, pod, outcome) => {
+])('a pod whose eviction is refused by a PodDisruptionBudget %s', async (_case, protection, pod, outcome) => {
   const { server, deleted } = refusing([pod]);
   const refused = await evictPodsAt(server, 'node-1', protection);
   expect(deleted.length === 0 ? 'stays' : 'deleted').toBe(outcome);
   expect(refused).toHaveLength(outcome === 'stays' ? 1 : 0);
 });
 
-test('a Job with a protecting label stays', async () => {
+test('a Job’s pod that matches protected_job_pods stays', async () => {
   const { server, deleted } = refusing([
     { name: 'a', namespace: 'default', owner: 'Job', labels: { keep: 'yes' } },
     { name: 'b', namespace: 'default' },

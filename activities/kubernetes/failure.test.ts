@@ -6,21 +6,21 @@ const answer = (code: number, body: string) => new ApiRefusal(code, body);
 const status = (message: string) => JSON.stringify({ kind: 'Status', message });
 
 test.each([
-  ['too many requests: another server', answer(429, status('slow down')), 'unavailable', 'retry'],
-  ['a server that stops: another server', answer(503, 'shutting down'), 'unavailable', 'retry'],
-  ['an object that is not there', answer(404, status('nodes "a" not found')), 'missing', 'retry'],
-  ['somebody else was faster', answer(409, status('the object has been modified')), 'conflict', 'retry'],
-  ['an object that is wrong', answer(422, status('invalid')), 'refused', 'never'],
+  ['too many requests (try another server)', answer(429, status('slow down')), 'unavailable', 'retry'],
+  ['a server that is shutting down (try another server)', answer(503, 'shutting down'), 'unavailable', 'retry'],
+  ['a missing object', answer(404, status('nodes "a" not found')), 'missing', 'retry'],
+  ['a conflicting update', answer(409, status('the object has been modified')), 'conflict', 'retry'],
+  ['an invalid object', answer(422, status('invalid')), 'refused', 'never'],
   ['a certificate that is not accepted', answer(401, status('Unauthorized')), 'refused', 'never'],
-  ['an admission webhook that says no', answer(403, status('denied')), 'refused', 'retry'],
+  ['a denial by an admission webhook', answer(403, status('denied')), 'refused', 'retry'],
   ['a closed port', Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' }), 'unavailable', 'retry'],
-  ['silence', Object.assign(new Error('aborted'), { name: 'AbortError' }), 'unavailable', 'retry'],
-  ['something else that is thrown', 'text', 'unavailable', 'retry'],
-])('%s', (_, error, kind, remedy) => {
+  ['a timeout', Object.assign(new Error('aborted'), { name: 'AbortError' }), 'unavailable', 'retry'],
+  ['a thrown value that is not an Error', 'text', 'unavailable', 'retry'],
+])('classifies %s', (_, error, kind, remedy) => {
   expect(classifyKubernetesError(error)).toMatchObject({ kind, remedy });
 });
 
-test('what people read is one short line', () => {
+test('the error shown to people is one short line', () => {
   const failure = classifyKubernetesError(answer(422, status(`first\nsecond ${'x'.repeat(1000)}`)));
   const { complaint } = kubernetesError('applying ClusterRole/a', failure);
   expect(complaint.message).toBe('applying ClusterRole/a: the API server refuses');
@@ -28,7 +28,7 @@ test('what people read is one short line', () => {
   expect(complaint.got?.length).toBeLessThan(320);
 });
 
-test('an eviction that a PodDisruptionBudget refuses names the budget', () => {
+test('the error for an eviction refused by a PodDisruptionBudget names the budget', () => {
   const message = 'The disruption budget db needs 2 healthy pods and has 2 currently';
   const causes = [{ reason: 'DisruptionBudget', message }];
   const body = JSON.stringify({

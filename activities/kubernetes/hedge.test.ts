@@ -6,7 +6,7 @@ type Behaviour = 'answers' | 'fails' | 'refuses' | 'silent';
 
 class Refusal extends Error {}
 
-/** What comes out, and who was asked. */
+/** Runs a hedged read. Returns its result, and the servers that were queried. */
 async function outcome(servers: Behaviour[]): Promise<{ result: string; asked: string[] }> {
   const asked: string[] = [];
   const ask = async (behaviour: Behaviour) => {
@@ -31,15 +31,15 @@ describe('a read that may go to several servers', () => {
     [['silent', 'refuses', 'answers'], 'refused', ['silent', 'refuses']],
     [['fails', 'fails'], 'fails 2', ['fails', 'fails']],
     [['silent'], 'silent 1', ['silent']],
-  ])('%j: %s', async (servers, result, asked) => {
+  ])('with the servers %j, the result is: %s', async (servers, result, asked) => {
     expect(await outcome(servers)).toEqual({ result, asked });
   });
 });
 
 test.each([
-  ['is asked alone while its pages keep coming', [8, 8, 8, 8], ['first']],
-  ['gets company when a page is late', [8, 30], ['first', 'second']],
-])('the server of a long list %s', async (_what, pages, wanted) => {
+  ['no second server is queried while the pages keep coming', [8, 8, 8, 8], ['first']],
+  ['a second server is queried when a page is late', [8, 30], ['first', 'second']],
+])('during a paginated list, %s', async (_what, pages, wanted) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const asked: string[] = [];

@@ -22,7 +22,7 @@ function podWith(state: AsJson<V1ContainerState>, lastState: AsJson<V1ContainerS
 const startError = { exitCode: 128, reason: 'StartError', message: 'exec: "/coredns": operation not permitted' };
 
 test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, string]>([
-  ['is being made', { waiting: { reason: 'ContainerCreating' } }, {}, 'creating', 'its container is being created'],
+  ['is being created', { waiting: { reason: 'ContainerCreating' } }, {}, 'creating', 'its container is being created'],
   ['has no image', { waiting: { reason: 'ErrImagePull', message: 'not found' } }, {}, 'pulling', 'not found'],
   [
     'can’t be executed',
@@ -32,20 +32,20 @@ test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, s
     startError.message,
   ],
   [
-    'ends without a word',
+    'exits without a message',
     { waiting: { reason: 'CrashLoopBackOff' } },
     { terminated: { exitCode: 1 } },
     'crashing',
     'its container ended with exit code 1',
   ],
-  ['can’t be made', { waiting: { reason: 'CreateContainerError', message: 'no x' } }, {}, 'crashing', 'no x'],
+  ['can’t be created', { waiting: { reason: 'CreateContainerError', message: 'no x' } }, {}, 'crashing', 'no x'],
   ['is not ready', { running: {} }, {}, 'running', 'its container runs and is not ready'],
-])('a container that %s', (_, now, before, state, because) => {
+])('an idle pod reports the state and reason of a container that %s', (_, now, before, state, because) => {
   const since = new Date(stopped).toISOString();
   expect(idlePod(podWith(now, before))).toEqual({ name: 'cluster-dns-1', node: 'worker-1', since, state, because });
 });
 
-test('a pod without a node has the scheduler’s reason', () => {
+test('an unscheduled pod reports the scheduler’s reason', () => {
   const message = '0/3 nodes are available: 3 Insufficient cpu.';
   const pod: Pod = {
     metadata: { name: 'cluster-dns-1', creationTimestamp: created },
@@ -59,7 +59,7 @@ test('a pod without a node has the scheduler’s reason', () => {
   });
 });
 
-test('of several pods, the youngest with a node gives the reason', () => {
+test('among several idle pods, the reason is taken from the newest scheduled pod', () => {
   const pod = (name: string, minute: number, state: IdlePod['state']): IdlePod => ({
     name,
     since: `2026-01-01T00:0${minute}:00Z`,
@@ -72,7 +72,7 @@ test('of several pods, the youngest with a node gives the reason', () => {
   expect(mostTelling([])).toBeUndefined();
 });
 
-describe('which caches should serve and don’t', () => {
+describe('finding DNS cache pods that should be ready but are not', () => {
   const cache = (name: string, nodeName: string | undefined, status: 'True' | 'False'): Pod => ({
     metadata: { name },
     spec: { ...(nodeName !== undefined && { nodeName }), containers: [] },
@@ -83,16 +83,18 @@ describe('which caches should serve and don’t', () => {
   const serving = cache('a', 'cp-1', 'True');
   const idle = cache('b', 'worker-1', 'False');
 
-  test('that of a Ready node', () => expect(namesOf([serving, idle], ['cp-1', 'worker-1'])).toEqual(['b']));
-  test('not that of a node that is down', () => expect(namesOf([serving, idle], ['cp-1'])).toBeUndefined());
-  test('not the new pod beside one that serves', () =>
+  test('an unready pod on a Ready node counts', () =>
+    expect(namesOf([serving, idle], ['cp-1', 'worker-1'])).toEqual(['b']));
+  test('a pod on a node that is down does not count', () => expect(namesOf([serving, idle], ['cp-1'])).toBeUndefined());
+  test('a new pod does not count while its node has a ready pod', () =>
     expect(namesOf([serving, cache('next', 'cp-1', 'False')], ['cp-1'])).toBeUndefined());
-  test('one that finds no place', () =>
+  test('a pod that can’t be scheduled counts', () =>
     expect(namesOf([serving, cache('c', undefined, 'False')], ['cp-1', 'worker-1'])).toEqual(['c']));
-  test('one that does not exist', () => expect(namesOf([serving], ['cp-1', 'worker-1'])).toEqual([]));
+  test('a Ready node without a pod gives an empty list', () =>
+    expect(namesOf([serving], ['cp-1', 'worker-1'])).toEqual([]));
 });
 
-test('a pod that is refused is missing since the first refusal, for the reason of the last', () => {
+test('a pod whose creation is refused counts as missing since the first refusal, with the reason of the last refusal', () => {
   const event = (name: string, minute: number, message: string): Event => ({
     metadata: { creationTimestamp: `2026-01-01T00:0${minute}:00Z` },
     involvedObject: { name },

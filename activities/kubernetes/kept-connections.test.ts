@@ -15,7 +15,7 @@ const agent = keepConnections({ rejectUnauthorized: false });
 const heard = new Map<unknown, number>();
 let server: Server;
 
-/** Answers the first request of a connection, and closes it at the second: as a server does that ends idle connections. */
+/** The server answers the first request on a connection and closes it on the second, like a server that ends idle connections. */
 beforeAll(async () => {
   const authority = await createAuthority(directory);
   await authority.issue({ name: 'server', commonName: 'kube-apiserver', addresses: ['127.0.0.1'] });
@@ -38,11 +38,11 @@ async function send(path: string): Promise<string> {
   return text(await answerTo(`https://127.0.0.1:${port}${path}`, { agent, method: 'POST' }, Buffer.from('{}')));
 }
 
-test('a request over a connection that the server closes just then is answered all the same', async () => {
+test('a request still succeeds if the server closes the reused connection at that moment', async () => {
   expect([await send('/'), await send('/'), await send('/')]).toEqual(['ok', 'ok', 'ok']);
   expect([...heard.values()]).toEqual([2, 2, 1]);
 });
 
-test('a server that closes new connections, too, is not asked for ever', async () => {
+test('a request is not retried forever if the server also closes new connections', async () => {
   await expect(send('/never')).rejects.toMatchObject({ code: 'ECONNRESET' });
 });

@@ -4,27 +4,27 @@ import { nodeOf, nodesAt } from './nodes.ts';
 import type { ApiRequest } from './request.ts';
 
 test.each([
-  ['no condition yet', undefined, 'unknown', 'its kubelet has not reported yet'],
+  ['still without a Ready condition', undefined, 'unknown', 'its kubelet has not reported yet'],
   ['Ready', { status: 'True', message: 'kubelet is posting ready status' }, 'true', 'kubelet is posting ready status'],
   ['not Ready', { status: 'False', message: 'cni plugin not initialized' }, 'false', 'cni plugin not initialized'],
   [
-    'silent',
+    'no longer reporting',
     { status: 'Unknown', message: 'Kubelet stopped posting node status.' },
     'unknown',
     'Kubelet stopped posting node status.',
   ],
-])('a node that is %s', (_, condition, ready, readyMessage) => {
+])('readiness and its message are read from a node that is %s', (_, condition, ready, readyMessage) => {
   const conditions = condition === undefined ? [] : [{ type: 'Ready', ...condition }];
   expect(nodeOf({ metadata: { name: 'a' }, status: { conditions } })).toMatchObject({ ready, readyMessage });
 });
 
-test('a node has the time since which it is Ready, or not', () => {
+test('readySince is the time of the last transition of the Ready condition', () => {
   const lastTransitionTime = '2026-01-01T00:00:00Z';
   const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime }];
   expect(nodeOf({ metadata: { name: 'a' }, status: { conditions } }).readySince).toBe('2026-01-01T00:00:00.000Z');
 });
 
-test('taints have a value, if an empty one; a cordoned node is not schedulable', () => {
+test('a taint without a value gets an empty value; a cordoned node is not schedulable', () => {
   const node = nodeOf({
     metadata: { name: 'a', labels: { x: '1' } },
     spec: { unschedulable: true, podCIDR: '10.244.1.0/24', taints: [{ key: 'k', effect: 'NoSchedule' }] },
@@ -38,7 +38,7 @@ test('taints have a value, if an empty one; a cordoned node is not schedulable',
   });
 });
 
-test('a node has its container runtime and system, unless its kubelet has not reported yet', () => {
+test('a node has its container runtime and OS image, unless its kubelet has not reported yet', () => {
   const nodeInfo = { containerRuntimeVersion: 'containerd://1.7.24', osImage: 'Debian GNU/Linux 13 (trixie)' };
   const told = nodeOf({ status: { nodeInfo: nodeInfo as V1NodeSystemInfo } });
   expect(told).toMatchObject({ runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' });

@@ -7,7 +7,7 @@ import type { ApiServer } from './servers.ts';
 const probe = { apiVersion: 'monitoring.example/v1', kind: 'Probe', metadata: { name: 'web', namespace: 'default' } };
 const mapping = { group: 'monitoring.example', version: 'v1', kind: 'Probe', resource: 'probes', namespaced: true };
 
-/** An API server that names none of its kinds, and serves objects at `served`. */
+/** A fake API server whose discovery lists no kinds. It serves an object only at the path `served`. */
 function server(mappings: (typeof mapping)[], served?: string) {
   const requests: string[] = [];
   const send = async ({ method, path }: ApiRequest) => {
@@ -22,7 +22,7 @@ function server(mappings: (typeof mapping)[], served?: string) {
 const path = '/apis/monitoring.example/v1/namespaces/default/probes/web';
 const refused = { outcome: 'refused', because: 'the cluster does not know Probe of monitoring.example/v1' };
 
-test('a kind that the API server does not name is where trusted_rest_mappings says', async () => {
+test('a kind that is missing from API discovery is located through trusted_rest_mappings', async () => {
   const { at, requests } = server([mapping], path);
   expect(await applyResourceAt(at, probe)).toMatchObject({ outcome: 'applied', namespace: 'default' });
   await deleteResourceAt(at, { key: 'monitoring.example/Probe/default/web', apiVersion: probe.apiVersion });
@@ -31,8 +31,8 @@ test('a kind that the API server does not name is where trusted_rest_mappings sa
 
 test.each([
   ['no mapping', []],
-  ['a mapping of another version', [{ ...mapping, version: 'v2' }]],
-  ['a mapping, and no definition in the cluster', [mapping]],
-])('%s: the kind is named as unknown', async (_what, mappings) => {
+  ['a mapping for another version', [{ ...mapping, version: 'v2' }]],
+  ['a mapping, but no definition in the cluster', [mapping]],
+])('with %s, the kind is reported as unknown', async (_what, mappings) => {
   expect(await applyResourceAt(server(mappings).at, probe)).toEqual(refused);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { selectorText } from './selector.ts';
 
-test('each kind of requirement is written as the API takes it', () => {
+test('each kind of requirement is written in the API’s label selector syntax', () => {
   const text = selectorText({
     matchLabels: { app: 'web' },
     matchExpressions: [

@@ -21,6 +21,6 @@ test.each([
   },
   { what: 'a socket', stat: { mode: 2 ** 24 + 0o660 }, state: { state: 'other' } },
   { what: 'a device', stat: { mode: 2 ** 26 + 2 ** 21 + 0o660 }, state: { state: 'other' } },
-])('Docker’s stat of $what', ({ stat, state }) => {
+])('parses Docker’s stat header for $what', ({ stat, state }) => {
   expect(readStat(header(stat))).toEqual(state);
 });

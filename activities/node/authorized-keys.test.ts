@@ -11,7 +11,7 @@ let home: string;
 beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'cke-home-'))));
 afterEach(() => rmSync(home, { recursive: true }));
 
-/** As sshd would have the user's shell run it. */
+/** Runs the command in a shell, the way sshd would. */
 function change(verb: 'add' | 'remove', line: string, file = '.ssh/authorized_keys'): string {
   const command = authorizedKeysCommand(verb, { file, line });
   return execFileSync('sh', ['-c', `${command}; true`], { env: { ...process.env, HOME: home } })
@@ -21,14 +21,14 @@ function change(verb: 'add' | 'remove', line: string, file = '.ssh/authorized_ke
 
 const file = () => join(home, '.ssh', 'authorized_keys');
 
-describe('what happens to authorized_keys', () => {
-  test('there is none: it is made, for the user alone', () => {
+describe('editing authorized_keys', () => {
+  test('a missing file is created with mode 0600', () => {
     expect(change('add', mine)).toBe('done');
     expect(readFileSync(file(), 'utf8')).toBe(`${mine}\n`);
     expect(statSync(file()).mode & 0o777).toBe(0o600);
   });
 
-  test('a last line without an end stays a line; a key that is there is not added again', () => {
+  test('a missing final newline is added before a new key, and an existing key is not added again', () => {
     change('add', other);
     writeFileSync(file(), other);
     change('add', mine);
@@ -36,7 +36,7 @@ describe('what happens to authorized_keys', () => {
     expect(readFileSync(file(), 'utf8')).toBe(`${other}\n${mine}\n`);
   });
 
-  test('only our key is removed; the mode stays; a repetition changes nothing', () => {
+  test('only our key is removed, the file mode is kept, and removing the key again changes nothing', () => {
     change('add', other);
     change('add', mine);
     chmodSync(file(), 0o640);
@@ -46,13 +46,13 @@ describe('what happens to authorized_keys', () => {
     expect(statSync(file()).mode & 0o777).toBe(0o640);
   });
 
-  test('the last key stays: nobody locks us out', () => {
+  test('the last key is never removed, so that we are not locked out', () => {
     change('add', mine);
     expect(change('remove', mine)).toBe('no other key would be left');
     expect(readFileSync(file(), 'utf8')).toBe(`${mine}\n`);
   });
 
-  test.each(["a'b", '/etc/$(reboot)', '/x;y'])('%s is no path', (path) => {
+  test.each(["a'b", '/etc/$(reboot)', '/x;y'])('%s is rejected as a path', (path) => {
     expect(() => authorizedKeysCommand('add', { file: path, line: mine })).toThrow(TypeError);
   });
 });

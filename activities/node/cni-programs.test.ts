@@ -33,7 +33,7 @@ const install = () =>
     cniProgramScript.replaceAll('/host/opt/cni/bin', node).replaceAll('/opt/cni/bin', image),
   ]);
 
-test('missing programs are installed, executable; those of a network plug-in stay', async () => {
+test('missing CNI programs are installed as executables; programs installed by a network plug-in are kept', async () => {
   writeFileSync(join(node, 'bridge'), 'of a plug-in');
   symlinkSync('/nowhere', join(node, 'portmap'));
   await install();
@@ -44,7 +44,7 @@ test('missing programs are installed, executable; those of a network plug-in sta
   expect(lstatSync(join(node, 'loopback')).mode & 0o777).toBe(0o755);
 });
 
-test('an incomplete file of an interrupted attempt is replaced', async () => {
+test('an incomplete file left by an interrupted attempt is replaced', async () => {
   writeFileSync(join(node, '.loopback.next~'), 'half');
   await install();
   expect(readFileSync(join(node, 'loopback'), 'utf8')).toBe('of the image');

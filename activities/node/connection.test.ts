@@ -53,7 +53,7 @@ const target = (more: Partial<NodeTarget> = {}): NodeTarget => ({
 
 const pass = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
 
-/** `answers`, or the code of the error. */
+/** Lists the node's containers. Returns `answers` on success, otherwise the error code. */
 const look = (at = target()): Promise<string> =>
   nodes
     .docker(at)
@@ -63,7 +63,7 @@ const look = (at = target()): Promise<string> =>
       (error: unknown) => (error instanceof CkeError ? error.complaint.code : String(error)),
     );
 
-test('a node that refuses the key for ten minutes: one login a minute, whoever asks, and the error stays the same', async () => {
+test('a node that keeps refusing the key gets one login per minute across all callers, and the error stays the same', async () => {
   await begin('refuses');
   const bastion = { address: '127.0.0.1', port: sshd.port, user: 'cke' };
   const said = new Set<string>();
@@ -79,7 +79,7 @@ test('a node that refuses the key for ten minutes: one login a minute, whoever a
   expect(sshd.connections(), 'connections that end without a login').toBe(sshd.logins.length);
 });
 
-test('the key was added to the node: it is noticed within a minute', async () => {
+test('a key that was added to the node is noticed within a minute', async () => {
   await begin('refuses');
   expect(await look()).toBe('NodeAuthentication');
   sshd.manner = 'accepts';
@@ -88,7 +88,7 @@ test('the key was added to the node: it is noticed within a minute', async () =>
   expect(await look()).toBe('answers');
 });
 
-test('the key was added, and a person asks for an operation: it is tried at once, but not without end', async () => {
+test('when a person requests an operation, a refused login is retried at once, but repeated requests are rate-limited', async () => {
   await begin('refuses');
   await look();
   for (let again = 0; again < 5; again += 1) {
@@ -101,7 +101,7 @@ test('the key was added, and a person asks for an operation: it is tried at once
   expect(await look()).toBe('answers');
 });
 
-test('Vault has another key: it is tried at once', async () => {
+test('a new key in Vault is tried at once', async () => {
   await begin('refuses');
   await look();
   key = newKey();
@@ -109,14 +109,14 @@ test('Vault has another key: it is tried at once', async () => {
   expect(await look()).toBe('answers');
 });
 
-test('the user was put into group docker: that is noticed, though sshd knows groups as they were at the login', async () => {
+test('adding the user to the docker group is noticed, although an SSH session keeps the groups from its login', async () => {
   await begin('accepts, without Docker');
   expect(await look()).toBe('DockerDenied');
   sshd.manner = 'accepts';
   expect(await look()).toBe('answers');
 });
 
-test('a node that is away: secrets are read once, and again when it answers', async () => {
+test('while a node is unreachable, its secrets are read only once; the login resumes when the node answers', async () => {
   await begin('accepts');
   const at = target();
   await sshd.close();
@@ -128,7 +128,7 @@ test('a node that is away: secrets are read once, and again when it answers', as
   await waiting;
 });
 
-test('sshd blocks the address: the error is still the refusal that led to it', async () => {
+test('when sshd blocks our address after refused logins, the error is still the authentication failure', async () => {
   await begin('refuses');
   const at = target();
   expect(await look(at)).toBe('NodeAuthentication');
@@ -142,7 +142,7 @@ test('sshd blocks the address: the error is still the refusal that led to it', a
   sshd = await startSshd('accepts');
 });
 
-test('a frozen machine accepts connections: secrets are read again only when it answers, even if it waits for us to speak first', async () => {
+test('a frozen machine accepts connections: secrets are reread only when it answers, even if it waits for us to send first', async () => {
   await begin('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const front = createServer((socket) => {

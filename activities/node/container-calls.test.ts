@@ -4,7 +4,7 @@ import { createContainer } from './container-calls.ts';
 import { defaultDeadlines } from './deadlines.ts';
 import type { Engine } from './engine.ts';
 
-/** Docker's engine as far as a container is created by it. */
+/** A fake Docker engine that only creates containers. It records each request in `bodies`. */
 function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
   const docker = {
     createContainer: async (options: { _body: Docker.ContainerCreateOptions }) => (
@@ -21,7 +21,7 @@ function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
   return { target, deadlines: defaultDeadlines, attempt, call, close: () => undefined };
 }
 
-test('a container of ours is the same whatever userns-remap and log driver the daemon has', async () => {
+test('our containers set their own user namespace mode and log driver, regardless of the daemon’s defaults', async () => {
   const bodies: Docker.ContainerCreateOptions[] = [];
   await createContainer(engineThatKeeps(bodies), 'cke-preflight', { Image: 'a', HostConfig: { NetworkMode: 'host' } });
   expect(bodies).toEqual([

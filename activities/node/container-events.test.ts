@@ -8,7 +8,7 @@ const line = (action: string, attributes: Record<string, string>) => ({
   timeNano: 1_700_000_000_123_000_000,
 });
 
-test('the end of a container has its exit code', () => {
+test('a die event includes the container’s exit code', () => {
   expect(readEvent(line('die', { name: 'etcd', exitCode: '137' }))).toEqual({
     action: 'die',
     container: 'etcd',
@@ -18,12 +18,12 @@ test('the end of a container has its exit code', () => {
   });
 });
 
-test('a container of the user whose name begins like one of ours is none of ours', () => {
+test('a user’s container is ignored even if its name starts with the name of one of our containers', () => {
   expect(readEvent(line('die', { name: 'etcd-backup', exitCode: '1' }))).toBeUndefined();
 });
 
 test.each([line('exec_start: sh', { name: 'etcd' }), line('start', {}), {}, { Action: 'start' }])(
-  'what we do not know is passed over (%#)',
+  'an unknown or incomplete event is ignored (%#)',
   (event) => {
     expect(readEvent(event)).toBeUndefined();
   },

@@ -17,7 +17,7 @@ async function listOf(answer: RequestListener) {
   return readContainerList(new ChannelAgent({ channels: 1, open }), AbortSignal.timeout(60_000));
 }
 
-test('containers are asked for by name, the stopped ones, too', async () => {
+test('the request filters containers by name and includes stopped containers', async () => {
   let url = '';
   const list = listOf((request, response) => {
     url = decodeURIComponent(request.url ?? '');
@@ -28,7 +28,7 @@ test('containers are asked for by name, the stopped ones, too', async () => {
   expect(url).toContain('"^/?etcd$"');
 });
 
-test('an answer without end is given up after 4 MB', async () => {
+test('an endless response is aborted after 4 MB', async () => {
   let closed = false;
   const list = listOf((_request, response) => {
     const pour = () => {
@@ -41,7 +41,7 @@ test('an answer without end is given up after 4 MB', async () => {
   await expect.poll(() => closed).toBe(true);
 });
 
-test('a refusal has Docker’s status', async () => {
+test('an error from Docker includes its HTTP status and message', async () => {
   const list = listOf((_request, response) => response.writeHead(500).end('{"message":"disk full"}'));
   await expect(list).rejects.toMatchObject({ statusCode: 500, message: expect.stringContaining('disk full') });
 });

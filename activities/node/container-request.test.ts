@@ -38,7 +38,7 @@ test('the image’s own entrypoint and user are not used', () => {
   });
 });
 
-test('a data directory is mounted so that Docker refuses a missing one (W-06); others are created', () => {
+test('a data directory is mounted so that Docker fails if it is missing (W-06); other directories are created', () => {
   const { HostConfig } = containerRequest(spec, {});
   expect(HostConfig?.Binds).toEqual(['/etc/etcd:/etc/etcd:ro', '/run:/run:rw,rshared', '/srv:/srv:ro,rslave,Z']);
   expect(HostConfig?.Mounts).toEqual([
@@ -46,7 +46,7 @@ test('a data directory is mounted so that Docker refuses a missing one (W-06); o
   ]);
 });
 
-test('what is the same for all', () => {
+test('containers share the settings for network, root filesystem, restarts and logs', () => {
   expect(containerRequest(spec, {}).HostConfig).toMatchObject({
     NetworkMode: 'host',
     UTSMode: 'host',
@@ -63,12 +63,12 @@ test('a program that changes files of its own image has a writable root', () => 
   expect(containerRequest({ ...spec, root_filesystem: 'writable' }, {}).HostConfig?.ReadonlyRootfs).toBe(false);
 });
 
-test('a kubelet sees the host’s processes and cgroups, and has its devices', () => {
+test('a kubelet has access to the host’s processes, cgroups and devices', () => {
   const { HostConfig } = containerRequest({ ...spec, privilege: 'privileged', pid: 'host' }, {});
   expect(HostConfig).toMatchObject({ Privileged: true, PidMode: 'host', CgroupnsMode: 'host' });
 });
 
-test('a container with capabilities of its own has no others, and gains none', () => {
+test('a container that lists capabilities drops all others, and can’t gain new privileges', () => {
   expect(containerRequest({ ...spec, capabilities: ['SETUID'] }, {}).HostConfig).toMatchObject({
     CapDrop: ['ALL'],
     CapAdd: ['SETUID'],

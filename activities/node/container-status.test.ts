@@ -20,7 +20,7 @@ test.each([
   ['Created', 0, undefined],
   ['Removal In Progress', 0, undefined],
   ['Dead', 0, undefined],
-])('"%s" is %i seconds up, exit code %s', (status, seconds, exitCode) => {
+])('"%s" means an uptime of %i seconds and exit code %s', (status, seconds, exitCode) => {
   expect(upSeconds(status)).toBe(seconds);
   expect(containerExitCode(status)).toBe(exitCode);
 });
@@ -31,6 +31,6 @@ test.each([
   ['Exited (137) 2 weeks ago', 1_209_600],
   ['Up 3 minutes', undefined],
   ['Created', undefined],
-])('"%s" ended %s seconds ago', (status, seconds) => {
+])('"%s" means that the container ended %s seconds ago', (status, seconds) => {
   expect(endedSeconds(status)).toBe(seconds);
 });

@@ -9,17 +9,17 @@ function keepBusy(milliseconds: number): void {
   while (performance.now() < until);
 }
 
-test('no answer in time', async () => {
+test('a call that does not answer in time fails with DeadlineExceeded', async () => {
   await expect(within(30, new Promise(() => {}))).rejects.toThrow(new DeadlineExceeded(30));
 });
 
-test('time in which this process was busy is no silence of the other side', async () => {
+test('time during which this process was busy does not count toward the deadline', async () => {
   const answer = within(200, after(300));
   keepBusy(600);
   expect(await answer).toBe('answered');
 });
 
-test('time in a queue does not count', async () => {
+test('time spent in a queue does not count toward the deadline', async () => {
   let isQueued = true;
   const answer = within(50, after(400), () => isQueued);
   expect(await answer).toBe('answered');

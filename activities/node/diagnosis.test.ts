@@ -17,12 +17,12 @@ test.each([
   expect(complaint.got).toMatch(says);
 });
 
-test('root is told that SELinux may be why sshd forwards nothing', () => {
+test('for the user root, the fix mentions that SELinux may be blocking sshd’s forwarding', () => {
   const fixFor = (user: string) => diagnose({ ...target, user }, 'usable', '').complaint.fix;
   expect(fixFor('root')).toMatch(/getenforce says Enforcing, declare another user than root; else .*sshd_config/);
   expect(fixFor('cke')).not.toContain('getenforce');
 });
 
-test('the diagnostic command is one word for every login shell', () => {
+test('the diagnostic script is one single-quoted argument of sh, so it works in every login shell', () => {
   expect(diagnosticCommand).toMatch(/^sh -c '[^']*'$/);
 });

@@ -22,12 +22,15 @@ test.each([
     ],
     '1.7.24',
   ],
-  ['no parts', undefined, undefined],
-])('a Docker that tells of %s', async (_what, Components, containerd) => {
-  const docker = {
-    version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),
-    info: async () => about,
-  };
-  const engine = { call: ({ use }: { use: (of: typeof docker) => unknown }) => use(docker) };
-  expect((await dockerFacts(engine as unknown as Engine)).containerd).toBe(containerd);
-});
+  ['no components', undefined, undefined],
+])(
+  'the containerd version is read, if present, from a Docker that reports %s',
+  async (_what, Components, containerd) => {
+    const docker = {
+      version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),
+      info: async () => about,
+    };
+    const engine = { call: ({ use }: { use: (of: typeof docker) => unknown }) => use(docker) };
+    expect((await dockerFacts(engine as unknown as Engine)).containerd).toBe(containerd);
+  },
+);

@@ -13,7 +13,7 @@ const set: FileSet = {
   by: { cluster: 'demo', epoch: 7 },
 };
 
-describe('a generation', () => {
+describe('a generation of a file set', () => {
   const { name, entries } = generationOf(set);
   const home = '/host/etc/kubernetes/.sets/kube-apiserver';
   const textOf = (file: string) => {
@@ -21,17 +21,17 @@ describe('a generation', () => {
     return found?.type === 'file' ? found.bytes.toString() : undefined;
   };
 
-  test('is named after its digest, and is new each time', () => {
+  test('is named after its digest, with a new suffix each time', () => {
     expect(name).toMatch(/^\.\.gen-abcdef01-[0-9a-f]{8}$/);
     expect(generationOf(set).name).not.toBe(name);
   });
 
-  test('asks for its publication last: an upload that is cut off asks for nothing', () => {
+  test('ends with the ..pending marker, so that an interrupted upload is never published', () => {
     expect(entries.at(-1)).toMatchObject({ name: `${home}/..pending`, bytes: Buffer.from(`${name}\n`) });
     expect(entries.findIndex(({ name: path }) => path.endsWith('.sums'))).toBe(entries.length - 2);
   });
 
-  test('has every directory before what is in it', () => {
+  test('lists every directory before its contents', () => {
     const seen = new Set(['/host/etc/kubernetes']);
     for (const { type, name: path } of entries) {
       expect(seen).toContain(path.slice(0, path.lastIndexOf('/')));
@@ -39,7 +39,7 @@ describe('a generation', () => {
     }
   });
 
-  test('tells the script where its files are to be seen', () => {
+  test('gives the publish script the link path and the checksum of each file', () => {
     expect(textOf('.paths')).toBe(
       'pki/apiserver.key ../.sets/kube-apiserver/..data/pki/apiserver.key\nkubeconfig .sets/kube-apiserver/..data/kubeconfig\n',
     );
@@ -48,7 +48,7 @@ describe('a generation', () => {
     );
   });
 
-  test('keeps modes, and hides what is not for readers', () => {
+  test('keeps the file modes, and makes its own metadata files readable only by the owner', () => {
     const modes = entries.flatMap((entry) =>
       entry.type === 'file' ? [[entry.name.split('/').pop(), entry.mode]] : [],
     );

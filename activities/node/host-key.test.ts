@@ -21,13 +21,23 @@ const mine = blobOf('ssh-ed25519', 1);
 const other = blobOf('ssh-ed25519', 2);
 const line = publicKeyLine(mine);
 
-describe('does the server have the right host key?', () => {
+describe('verifying the server’s host key', () => {
   test.each([
-    { known: undefined, words: 'nothing is known yet: any key, provisionally', mine: true, other: true },
-    { known: line, words: 'the line of its public key file', mine: true, other: false },
-    { known: `${line} root@cp-1\n`, words: 'the same with a comment', mine: true, other: false },
-    { known: fingerprintOf(mine), words: 'its fingerprint', mine: true, other: false },
-    { known: ` ${fingerprintOf(mine)}= `, words: 'its fingerprint, padded', mine: true, other: false },
+    { known: undefined, words: 'any key is accepted provisionally while no key is known', mine: true, other: true },
+    { known: line, words: 'a known public key line accepts only that key', mine: true, other: false },
+    {
+      known: `${line} root@cp-1\n`,
+      words: 'a known public key line with a comment accepts only that key',
+      mine: true,
+      other: false,
+    },
+    { known: fingerprintOf(mine), words: 'a known fingerprint accepts only that key', mine: true, other: false },
+    {
+      known: ` ${fingerprintOf(mine)}= `,
+      words: 'a known fingerprint with padding accepts only that key',
+      mine: true,
+      other: false,
+    },
   ])('$words', ({ known, ...accepted }) => {
     const policy = hostKeyPolicy(known);
     expect({ mine: acceptsHostKey(policy, mine), other: acceptsHostKey(policy, other) }).toMatchObject({
@@ -44,7 +54,7 @@ describe('does the server have the right host key?', () => {
     'ssh-ed25519',
     'ssh-ed25519 notbase64!',
     'ssh-rsa ' + line.split(' ')[1],
-  ])('"%s" is no host key', (text) => {
+  ])('"%s" is rejected as a host key', (text) => {
     expect(() => hostKeyPolicy(text)).toThrow(CkeError);
   });
 });
@@ -53,19 +63,19 @@ test.each([
   { known: undefined, offers: 1 },
   { known: line, offers: 1 },
   { known: fingerprintOf(mine), offers: 3 },
-])('no offer is built on SHA-1 ($known)', ({ known, offers }) => {
+])('no offered host key algorithm uses SHA-1 ($known)', ({ known, offers }) => {
   const offered = hostKeyAlgorithms(hostKeyPolicy(known));
   expect(offered).toHaveLength(offers);
   expect(offered.flat()).not.toContain('ssh-rsa');
 });
 
-test('a known RSA key is asked for with SHA-2', () => {
+test('a known RSA key is requested with SHA-2 algorithms', () => {
   expect(hostKeyAlgorithms(hostKeyPolicy(publicKeyLine(blobOf('ssh-rsa', 3))))).toEqual([
     ['rsa-sha2-512', 'rsa-sha2-256'],
   ]);
 });
 
-test('a fingerprint whose key was met before: its type is asked for first, the others after it', () => {
+test('if the key behind a fingerprint was seen before, its type is requested first, then the other types', () => {
   const rsa = blobOf('ssh-rsa', 4);
   const offers = () => hostKeyAlgorithms(hostKeyPolicy(fingerprintOf(rsa)));
   expect(offers()[0]).toEqual(['ssh-ed25519']);

@@ -11,15 +11,19 @@ async function linesOf(chunks: (string | Buffer)[]): Promise<unknown[]> {
 const umlaut = Buffer.from('{"a":"ü"}\n');
 
 test.each([
-  { stream: 'nothing', chunks: [], lines: [] },
+  { stream: 'an empty stream', chunks: [], lines: [] },
   { stream: 'whole lines', chunks: ['{"a":1}\n{"a":2}\n'], lines: [{ a: 1 }, { a: 2 }] },
-  { stream: 'a line in pieces', chunks: ['{"a"', ':1}\r\n', '\n{"a":2}'], lines: [{ a: 1 }, { a: 2 }] },
-  { stream: 'a letter in pieces', chunks: [umlaut.subarray(0, 7), umlaut.subarray(7)], lines: [{ a: 'ü' }] },
-])('$stream', async ({ chunks, lines }) => {
+  { stream: 'a line split across chunks', chunks: ['{"a"', ':1}\r\n', '\n{"a":2}'], lines: [{ a: 1 }, { a: 2 }] },
+  {
+    stream: 'a multi-byte character split across chunks',
+    chunks: [umlaut.subarray(0, 7), umlaut.subarray(7)],
+    lines: [{ a: 'ü' }],
+  },
+])('reads $stream', async ({ chunks, lines }) => {
   expect(await linesOf(chunks)).toEqual(lines);
 });
 
-test('silence ends it', async () => {
+test('reading fails when the stream is idle for too long', async () => {
   const stream = new PassThrough();
   stream.write('{"a":1}\n');
   await expect(readJsonLines(stream, { idle: 20, onLine: () => undefined })).rejects.toThrow('no answer within 0.02 s');

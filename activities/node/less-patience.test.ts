@@ -4,7 +4,7 @@ import { withLessPatience } from './less-patience.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** What a call of `ask` ends with, and after how many milliseconds. */
+/** Calls `ask`. Returns its answer or error message, and the elapsed milliseconds. */
 async function ended(ask: () => Promise<string>): Promise<[string, number]> {
   const begun = Date.now();
   const end = ask().then(
@@ -15,7 +15,7 @@ async function ended(ask: () => Promise<string>): Promise<[string, number]> {
   return end;
 }
 
-test('a server that has failed twice is waited for a second, until it answers again', async () => {
+test('after a server has failed twice, callers wait only one second for it, until it answers again', async () => {
   let takes = 5_000;
   const list = withLessPatience(async () => {
     await new Promise((resolve) => setTimeout(resolve, takes));

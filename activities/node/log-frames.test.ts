@@ -15,7 +15,7 @@ test.each([
   { log: 'has empty lines and carriage returns', bytes: frame(1, 'one\r\n\n  two\n'), lines: ['one', '  two'] },
   { log: 'was cut off in a frame', bytes: frame(1, 'one\ntwo').subarray(0, 13), lines: ['one', 't'] },
   { log: 'was cut off in a header', bytes: [frame(1, 'one\n'), Buffer.alloc(5)], lines: ['one'] },
-  { log: 'is not in English', bytes: frame(2, 'größer\n'), lines: ['größer'] },
-])('a log that $log', ({ bytes, lines }) => {
+  { log: 'has non-ASCII characters', bytes: frame(2, 'größer\n'), lines: ['größer'] },
+])('reads the lines of a log that $log', ({ bytes, lines }) => {
   expect(logLines(Array.isArray(bytes) ? Buffer.concat(bytes) : bytes)).toEqual(lines);
 });

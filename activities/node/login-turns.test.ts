@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loginInTurn, type LoginTicket } from './login-turns.ts';
 
-/** Logins that last until `end` is called, in the order in which they began. */
+/** Queues `count` logins. Each login that begins adds a function to `begun`, and lasts until that function is called. */
 function start(count: number, wantedBy: LoginTicket['wantedBy']) {
   const begun: (() => void)[] = [];
   const tickets = Array.from({ length: count }, (): LoginTicket => ({ wantedBy, state: 'not queued' }));
@@ -11,12 +11,12 @@ function start(count: number, wantedBy: LoginTicket['wantedBy']) {
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('20 logins at the same time, and first those that a call waits for', async () => {
+test('at most 20 logins run at the same time, and logins that a call is waiting for go first', async () => {
   const watch = start(30, 'a stream');
   const look = start(5, 'a call');
   await settled();
   expect([watch.begun.length, look.begun.length]).toEqual([20, 0]);
-  // A look now wants a node whose login the watch has asked for.
+  // An observation now needs a node whose login was queued by the watch.
   const last = watch.tickets.at(-1);
   if (last) last.wantedBy = 'a call';
   for (const end of watch.begun.splice(0, 6)) end();
@@ -31,7 +31,7 @@ test('20 logins at the same time, and first those that a call waits for', async 
   await Promise.all([...watch.all, ...look.all]);
 });
 
-test('neither a silent server nor a failed login keeps others waiting', async () => {
+test('neither an unresponsive server nor a failed login keeps other logins waiting', async () => {
   const ends: (() => void)[] = [];
   const silent = Array.from({ length: 20 }, () =>
     loginInTurn({ wantedBy: 'a call', state: 'not queued' }, (giveWay) => {

@@ -33,7 +33,7 @@ firewalld-trusted 10.0.0.11
 firewalld-open 6443
 something else`.split('\n');
 
-test('what the script prints is understood', () => {
+test('the output of the preflight script is parsed', () => {
   expect(parseFacts(printed)).toEqual({
     system: { id: 'rocky', like: ['rhel', 'centos', 'fedora'] },
     memoryKilobytes: 4_030_412,
@@ -60,7 +60,7 @@ test('what the script prints is understood', () => {
   } satisfies ScriptFacts);
 });
 
-/** What the script says about a node that has these files, and nothing else. */
+/** Runs the script on a fake node that has only these files, and returns the parsed facts. */
 function factsWith(files: Record<string, string>): ScriptFacts {
   const host = mkdtempSync(join(tmpdir(), 'node-'));
   for (const [path, text] of Object.entries(files)) {
@@ -79,10 +79,18 @@ function factsWith(files: Record<string, string>): ScriptFacts {
 
 test.each([
   ['as Docker ships it', '# disabled_plugins = []\ndisabled_plugins = ["cri"]\n', { disabledPlugins: '["cri"]' }],
-  ['a list on lines', 'disabled_plugins = [\n  "aufs",\n  "cri" ]\n', { disabledPlugins: '[   "aufs",   "cri" ]' }],
+  [
+    'with a multi-line list',
+    'disabled_plugins = [\n  "aufs",\n  "cri" ]\n',
+    { disabledPlugins: '[   "aufs",   "cri" ]' },
+  ],
   ['as Debian ships it', '  bin_dir = "/usr/lib/cni"\n', { cniDirectory: '/usr/lib/cni', cniPrograms: ['bridge'] }],
-  ['without any of it', 'version = 2\n', { disabledPlugins: '[]', cniDirectory: undefined, cniPrograms: [] }],
-])('the script reads containerd’s file: %s', (_which, text, facts) => {
+  [
+    'without the relevant settings',
+    'version = 2\n',
+    { disabledPlugins: '[]', cniDirectory: undefined, cniPrograms: [] },
+  ],
+])('the script reads containerd’s config.toml %s', (_which, text, facts) => {
   const files = { 'etc/containerd/config.toml': text, 'usr/lib/cni/bridge': '', 'etc/os-release': 'ID=debian\n' };
   expect(factsWith(files)).toMatchObject({ system: { id: 'debian' }, containerd: facts });
 });
@@ -94,11 +102,15 @@ test('Debian’s containerd has its own default directory for CNI programs', () 
 });
 
 test.each<[string, Record<string, string>, ScriptFacts['firewalld']]>([
-  ['is on', {}, { trusted: [], open: [6443] }],
-  ['trusts all interfaces', { 'firewalld/firewalld.conf': 'DefaultZone=trusted\n' }, 'off'],
-  ['trusts one interface', { 'firewalld/zones/trusted.xml': '<zone>\n  <interface name="eth1"/>\n</zone>\n' }, 'off'],
+  ['is running is reported with its open ports', {}, { trusted: [], open: [6443] }],
+  ['trusts all interfaces counts as off', { 'firewalld/firewalld.conf': 'DefaultZone=trusted\n' }, 'off'],
   [
-    'trusts an interface of NetworkManager',
+    'trusts one interface counts as off',
+    { 'firewalld/zones/trusted.xml': '<zone>\n  <interface name="eth1"/>\n</zone>\n' },
+    'off',
+  ],
+  [
+    'trusts a NetworkManager interface counts as off',
     { 'NetworkManager/system-connections/eth1.nmconnection': '[connection]\nzone=trusted\n' },
     'off',
   ],

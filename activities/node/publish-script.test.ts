@@ -29,7 +29,7 @@ async function lookAt(node: { resolvConf: string; configuration: string }) {
     .replaceAll('</etc/resolv.conf', `<${root}/resolv.conf`)
     .replaceAll('/host', `${root}/host`)
     .replaceAll(/\/cke(?=[/\n])/gu, `${root}/cke`);
-  // Exit code 3 says that there is damage.
+  // Exit code 3 means that the script found damaged files.
   await promisify(execFile)('sh', ['-c', script]).catch(({ code }: { code: unknown }) => expect(code).toBe(3));
   return {
     resolvers: readFileSync(join(root, 'cke/resolvers'), 'utf8').trim(),
@@ -37,30 +37,48 @@ async function lookAt(node: { resolvConf: string; configuration: string }) {
   };
 }
 
-describe('where are the node’s own resolvers listed?', () => {
+describe('finding the file that lists the node’s upstream resolvers', () => {
   test.each([
-    ['systemd-resolved runs', stub, resolved],
-    ['it runs, and the file has comments', `# 127.0.0.53 is the stub\n${stub}`, resolved],
-    ['it does not run', 'nameserver 10.0.0.2\nnameserver 10.0.0.3\n', '/etc/resolv.conf'],
-    ['somebody added a resolver', `${stub}nameserver 10.0.0.2\n`, '/etc/resolv.conf'],
-    ['there is none', 'search example.com\n', '/etc/resolv.conf'],
+    ['with systemd-resolved, the script picks that service’s file', stub, resolved],
+    ['comments in /etc/resolv.conf are ignored', `# 127.0.0.53 is the stub\n${stub}`, resolved],
+    [
+      'without systemd-resolved, the script picks /etc/resolv.conf',
+      'nameserver 10.0.0.2\nnameserver 10.0.0.3\n',
+      '/etc/resolv.conf',
+    ],
+    [
+      'with another resolver next to the stub, the script picks /etc/resolv.conf',
+      `${stub}nameserver 10.0.0.2\n`,
+      '/etc/resolv.conf',
+    ],
+    ['without any resolver, the script picks /etc/resolv.conf', 'search example.com\n', '/etc/resolv.conf'],
   ])('%s', async (_, resolvConf, expected) => {
     expect((await lookAt({ resolvConf, configuration: '' })).resolvers).toBe(expected);
   });
 });
 
-describe('does the kubelet’s configuration fit the node’s resolvers?', () => {
+describe('the kubelet’s configuration, compared with the node’s resolvers,', () => {
   const plain = 'nameserver 10.0.0.2\n';
   const named = `kind: KubeletConfiguration\nresolvConf: ${resolved} ${foundOnNode}\n`;
   const unfit = [{ set: 'kubelet', path: 'kubelet/config.yml', what: 'resolvers' }];
   test.each([
-    ['installed before resolvers were looked for', stub, 'kind: KubeletConfiguration\n', unfit],
-    ['the same where /etc/resolv.conf lists them', plain, 'kind: KubeletConfiguration\n', []],
-    ['installed for systemd-resolved', stub, named, []],
-    ['systemd-resolved was switched off since', plain, named, unfit],
-    ['the user names a file', stub, 'resolvConf: /etc/pods-resolv.conf\n', []],
-    ['the user names the stub by a flag', stub, 'resolvConf: "/etc/resolv.conf"\n', []],
-    ['the user names none', stub, 'resolvConf: ""\n', []],
+    [
+      'does not fit if it predates resolver detection and the node uses systemd-resolved',
+      stub,
+      'kind: KubeletConfiguration\n',
+      unfit,
+    ],
+    [
+      'fits if it predates resolver detection and /etc/resolv.conf lists the resolvers',
+      plain,
+      'kind: KubeletConfiguration\n',
+      [],
+    ],
+    ['fits if it was written for systemd-resolved, which is running', stub, named, []],
+    ['does not fit if systemd-resolved has been switched off since', plain, named, unfit],
+    ['fits if the user names a file', stub, 'resolvConf: /etc/pods-resolv.conf\n', []],
+    ['fits if the user names the stub file with a flag', stub, 'resolvConf: "/etc/resolv.conf"\n', []],
+    ['fits if the user sets an empty resolvConf', stub, 'resolvConf: ""\n', []],
   ])('%s', async (_, resolvConf, configuration, expected) => {
     expect((await lookAt({ resolvConf, configuration })).damage).toEqual(expected);
   });

@@ -25,7 +25,7 @@ const auditing = (path: string, more = '') =>
   );
 const labelled = (binds: string[]) => binds.filter((bind) => /[:,]z(,|$)/iu.test(bind));
 
-test('our files and etcd’s data are labelled by the file container for all that read them', () => {
+test('the file container sets a shared SELinux label on our files and etcd’s data, for all containers that read them', () => {
   const directories = [etcdVolume(plain)];
   const { HostConfig } = fileContainerRequest({ image: 'haproxy:3', cluster: 'demo', directories });
   const sources = labelled(HostConfig?.Binds ?? []).map((bind) => bind.split(':')[0]);
@@ -39,16 +39,16 @@ test('our files and etcd’s data are labelled by the file container for all tha
 });
 
 test.each<[string, Declaration, Component, string[]]>([
-  ['the socket of vault-kms', plain, 'vault-kms', ['/run/cke-kms:/run/cke-kms:rw,z']],
+  ['labels the socket of vault-kms', plain, 'vault-kms', ['/run/cke-kms:/run/cke-kms:rw,z']],
   [
-    'the directory of an audit log',
+    'labels the directory of an audit log',
     auditing('/var/log/kube/audit.log'),
     'kube-apiserver',
     ['/var/log/kube:/var/log/kube:rw,z'],
   ],
-  ['not the logs of the system', auditing('/var/log/audit.log'), 'kube-apiserver', []],
+  ['does not label the system’s log directory', auditing('/var/log/audit.log'), 'kube-apiserver', []],
   [
-    'a bind of the user’s as declared',
+    'labels a user’s bind mount only as declared',
     auditing(
       '-',
       ', extra_binds: [{source: /srv/a, destination: /a}, {source: /srv/b, destination: /b, selinux_label: Z}]',
@@ -56,9 +56,9 @@ test.each<[string, Declaration, Component, string[]]>([
     'kube-apiserver',
     ['/srv/b:/b:rw,Z'],
   ],
-  ['nothing for a privileged container: it is not confined', plain, 'kubelet', []],
-  ['nor for the other one', plain, 'kube-proxy', []],
-])('what does Docker label where it runs with selinux-enabled? %s', (_, declaration, component, binds) => {
+  ['labels nothing for the kubelet, which is privileged and so not confined', plain, 'kubelet', []],
+  ['labels nothing for kube-proxy, which is also privileged', plain, 'kube-proxy', []],
+])('Docker with selinux-enabled %s', (_, declaration, component, binds) => {
   const { HostConfig } = containerRequest(containerOf(declaration, component), {});
   expect(labelled(HostConfig?.Binds ?? [])).toEqual(binds);
 });

@@ -15,7 +15,7 @@ const server = new Server({ hostKeys: [key] }, (client) => {
 const closed = createServer();
 afterAll(() => void server.close());
 
-test('a server shows its key, and gets no user name', async () => {
+test('a server’s host key is fetched without sending a user name', async () => {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -24,7 +24,7 @@ test('a server shows its key, and gets no user name', async () => {
   expect(logins).toEqual([]);
 });
 
-test('where nothing listens there is no key', async () => {
+test('no host key is returned when nothing listens on the port', async () => {
   closed.listen(0, '127.0.0.1');
   await once(closed, 'listening');
   const { port } = closed.address() as AddressInfo;

@@ -11,7 +11,7 @@ function targetOf(text: string) {
   return nodeTarget(declaration, node);
 }
 
-test('a node without SSH options', () => {
+test('a node without SSH options is reached directly on port 22', () => {
   expect(targetOf(document())).toEqual({
     cluster: 'demo',
     name: 'worker-1',
@@ -21,7 +21,7 @@ test('a node without SSH options', () => {
   });
 });
 
-test('a node with a host key, behind a bastion', () => {
+test('a node’s SSH port, host key and bastion are taken from the declaration', () => {
   const hostKey = `SHA256:${'A'.repeat(43)}`;
   const fields = worker(`address: 10.0.0.21, hostname: worker-1, user: cke, ssh: {port: 2222, host_key: "${hostKey}"}`);
   const ssh = 'ssh:\n  bastion: {address: 192.0.2.1, user: jump}';
@@ -33,7 +33,7 @@ test('a node with a host key, behind a bastion', () => {
   });
 });
 
-test('only worker nodes of a large cluster get rare keepalives, and a cluster that grows keeps its connections', () => {
+test('only worker nodes of a large cluster get less frequent keepalives, and a growing cluster keeps its connections', () => {
   const targetsOf = (declaration: Declaration) => declaration.nodes.map((node) => nodeTarget(declaration, node));
   const [small, large] = [targetsOf(declareFleet(50)), targetsOf(declareFleet(51))];
   expect([small[3], large[0], large[3]].map((target) => target?.keepaliveSeconds)).toEqual([undefined, undefined, 20]);

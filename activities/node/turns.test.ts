@@ -3,7 +3,7 @@ import { createTurns } from './turns.ts';
 
 const tick = () => new Promise((resolve) => setTimeout(resolve, 1));
 
-test('one call at a time, in their order, even after a failure', async () => {
+test('calls run one at a time and in order, even after a failure', async () => {
   const turns = createTurns();
   const seen: string[] = [];
   const call = (name: string) => () =>
@@ -18,7 +18,7 @@ test('one call at a time, in their order, even after a failure', async () => {
   expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
 });
 
-test('callers share a call until it begins; a later caller gets another one', async () => {
+test('callers share a queued call until it begins; a later caller gets a new call', async () => {
   const turns = createTurns();
   let runs = 0;
   const run = async () => {

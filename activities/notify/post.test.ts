@@ -20,7 +20,7 @@ afterEach(() => {
   }
 });
 
-/** A real server on this machine that answers as told, and what it heard. */
+/** Starts a real local server that responds with `answer`, and records the requests. */
 async function receiver(answer: RequestListener, tls?: { key: string; cert: string }) {
   const heard: Heard[] = [];
   const listener: RequestListener = (request, response) => {
@@ -37,7 +37,7 @@ async function receiver(answer: RequestListener, tls?: { key: string; cert: stri
   return { heard, port: (server.address() as AddressInfo).port };
 }
 
-/** A certificate for a name that nobody but the test trusts. */
+/** Creates a self-signed certificate for `name`, which only the test trusts. */
 function testCertificate(name: string): { key: string; cert: string } {
   const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=DNS:${name}`];
   const argv = [
@@ -79,8 +79,8 @@ const complaintOf = (call: Promise<void>) =>
         : String(error),
   );
 
-describe('what a receiver gets', () => {
-  test('a POST with JSON, the event, an id that stays the same, and a signature that it can check', async () => {
+describe('delivery to a webhook receiver', () => {
+  test('the receiver gets a JSON POST with the event, a stable delivery id and a verifiable signature', async () => {
     const { heard, port } = await receiver(ok);
     await post(delivery(`http://127.0.0.1:${port}/hook`, { signingKey: 'shared' }));
     const [call] = heard;
@@ -94,7 +94,7 @@ describe('what a receiver gets', () => {
     expect(call?.headers['cke-signature']).toContain('v1=1f41ebf33afd6a38');
   });
 
-  test('no signature without a key', async () => {
+  test('no signature is sent without a signing key', async () => {
     const { heard, port } = await receiver(ok);
     await post(delivery(`http://127.0.0.1:${port}/`));
     expect(heard[0]?.headers['cke-signature']).toBeUndefined();
@@ -111,18 +111,18 @@ describe('what a receiver gets', () => {
   });
 });
 
-describe('what is not called at all', () => {
+describe('a webhook is never called if its URL is', () => {
   test.each([
-    ['http to another machine', 'http://10.0.0.9/hook', 'http://10.0.0.9 is not https'],
+    ['plain http to another machine', 'http://10.0.0.9/hook', 'http://10.0.0.9 is not https'],
     ['a metadata service', 'http://169.254.169.254/latest', '169.254.169.254 is a linkLocal address'],
     ['a metadata service by IPv6', 'https://[fd00:ec2::254]/', 'fd00:ec2::254 is a metadata address'],
     ['a metadata service as IPv4 in IPv6', 'https://[::ffff:169.254.169.254]/', 'is a linkLocal address'],
     ['a metadata service in decimal', 'https://2852039166/', '169.254.169.254 is a linkLocal address'],
     ['link-local IPv6', 'https://[fe80::1]/', 'fe80::1 is a linkLocal address'],
-    ['every address', 'http://0.0.0.0/', '0.0.0.0 is a unspecified address'],
+    ['the unspecified address 0.0.0.0', 'http://0.0.0.0/', '0.0.0.0 is a unspecified address'],
     ['a file', 'file:///etc/passwd', 'not a URL with a host'],
-    ['credentials in the address', 'https://me:secret@10.0.0.9/', 'credentials'],
-    ['no address', 'chat.example', 'not a URL with a host'],
+    ['a URL with credentials', 'https://me:secret@10.0.0.9/', 'credentials'],
+    ['a host name without a scheme', 'chat.example', 'not a URL with a host'],
   ])('%s', async (_case, url, because) => {
     const complaint = await complaintOf(post(delivery(url)));
     expect(complaint).toContain(because);
@@ -130,21 +130,25 @@ describe('what is not called at all', () => {
   });
 });
 
-describe('a receiver that does not do its part', () => {
+describe('delivery fails with a clear error when the receiver', () => {
   test.each<[string, RequestListener, string]>([
     [
       'is down for a while',
       (_request, response) => void response.writeHead(503).end(),
       'retry: the webhook chat answered 503',
     ],
-    ['refuses', (_request, response) => void response.writeHead(403).end(), 'never: the webhook chat answered 403'],
+    [
+      'refuses the request',
+      (_request, response) => void response.writeHead(403).end(),
+      'never: the webhook chat answered 403',
+    ],
     [
       'redirects',
       (_request, response) => void response.writeHead(302, { location: 'http://169.254.169.254/' }).end(),
       'never: the webhook chat answered 302, a redirect, which is not followed',
     ],
     [
-      'talks too much',
+      'sends too long a response',
       (_request, response) => void response.end('x'.repeat(70_000)),
       'retry: the webhook chat could not be called: its answer is longer than 64 KiB',
     ],
@@ -164,7 +168,7 @@ describe('a receiver that does not do its part', () => {
     15_000,
   );
 
-  test('nothing listens there; the address, which may contain a token, is not shown', async () => {
+  test('is not listening; the error omits the URL, which may contain a token', async () => {
     const complaint = await complaintOf(post(delivery('http://127.0.0.1:1/hook-with-token')));
     expect(complaint).toContain('ECONNREFUSED');
     expect(complaint).not.toContain('token');

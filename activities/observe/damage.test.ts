@@ -31,10 +31,14 @@ test.each([
     'scheduler/scheduler.crt\tcontent',
     'scheduler/scheduler.crt is no certificate, or part of one',
   ],
-  ['another key', 'scheduler/scheduler.key\tcontent', 'scheduler/scheduler.key is not the key of its certificate'],
-  ['another text', 'scheduler/config.yml\tcontent', 'scheduler/config.yml was changed'],
   [
-    'a file in the place of a link',
+    'a key that does not match its certificate',
+    'scheduler/scheduler.key\tcontent',
+    'scheduler/scheduler.key is not the key of its certificate',
+  ],
+  ['a changed text file', 'scheduler/config.yml\tcontent', 'scheduler/config.yml was changed'],
+  [
+    'a regular file in place of a link',
     'scheduler/config.yml\tlink',
     'scheduler/config.yml is not the file that was installed',
   ],
@@ -48,28 +52,28 @@ test.each([
     'scheduler/scheduler.key\tmode 644, owner 0:0',
     'scheduler/scheduler.key has mode 644, owner 0:0',
   ],
-])('%s: what does an operator read?', async (_, line, sentence) => {
+])('the message for the operator describes %s', async (_, line, sentence) => {
   expect(await said(`kube-scheduler\t${line}\n`)).toBe(sentence);
 });
 
-test('a certificate that is gone', async () => {
+test('a deleted certificate is reported as missing', async () => {
   expect(await said('kube-scheduler\tscheduler/scheduler.crt\tcontent\n', 'missing')).toBe(
     'scheduler/scheduler.crt is missing',
   );
 });
 
-test('key and certificate have both changed: is only the certificate’s reason given?', async () => {
+test('when both key and certificate have changed, only the certificate gets a detailed reason', async () => {
   const lines = ['crt', 'key'].map((name) => `kube-scheduler\tscheduler/scheduler.${name}\tcontent\n`);
   expect(await said(lines.join(''))).toBe(
     'scheduler/scheduler.crt is no certificate, or part of one, scheduler/scheduler.key was changed',
   );
 });
 
-test('another component’s damage says nothing of this one', async () => {
+test('damage to another component’s files is not reported for this component', async () => {
   expect(await said('kubelet\tpki/kubelet.crt\tcontent\n')).toBeUndefined();
 });
 
-test('a kubelet whose node keeps its resolvers elsewhere', async () => {
+test('a kubelet configuration that points to the wrong resolver file is reported', async () => {
   const found = await explainDamage({
     damage: parseDamage('kubelet\tkubelet/config.yml\tresolvers\n'),
     specs: { kubelet: { component: 'kubelet', root: '/etc/kubernetes', files: [] as FileSpec[] } as ComponentSpec },

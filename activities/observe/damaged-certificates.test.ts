@@ -44,7 +44,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** What is said of a certificate that lies where another one was installed. */
+/** Returns the damage message for the certificate `name`, found in place of the installed certificate. */
 async function verdict(name: string, days = 1): Promise<string | undefined> {
   const found = await explainDamage({
     damage: parseDamage('kube-scheduler\tscheduler/scheduler.crt\tcontent\n'),
@@ -63,15 +63,18 @@ test.each([
     'user',
     /^names others than it should: common name: got system:masters, want system:kube-/,
   ],
-  ['a CA of the same name that is not ours', 'stranger', /^was not issued by the kubernetes CA$/],
-  ['everything right, and it is not the one that was installed', 'right', /^is not the certificate that was/],
-])('%s: what does an operator read?', async (_, name, says) => {
+  ['a foreign issuer that has the same name as our CA', 'stranger', /^was not issued by the kubernetes CA$/],
+  ['valid contents, but not the installed one', 'right', /^is not the certificate that was/],
+])('the message for the operator describes a certificate with %s', async (_, name, says) => {
   expect(await verdict(name)).toMatch(says);
 });
 
 test.each([
   [31, /^has expired at /],
   [-1, /^is not valid before /],
-])('looked at in %i days', async (days, says) => {
-  expect(await verdict('right', days)).toMatch(says);
-});
+])(
+  'a 30-day certificate that is checked %i days from now is reported as outside its validity period',
+  async (days, says) => {
+    expect(await verdict('right', days)).toMatch(says);
+  },
+);

@@ -16,7 +16,7 @@ test.each<[version: string, look: LookOptions, told: string | undefined]>([
   ['1.34.4', {}, undefined],
   ['1.35.12', { upgrades: 'judged' }, undefined],
 ])(
-  'Kubernetes %s, a look with %j: nodes tell of their cgroups where an upgrade depends on it',
+  'Kubernetes %s, observed with %j: a node’s cgroup version is reported only if an upgrade depends on it',
   async (version, look, told) => {
     const declaration = accepted(document({ x: `kubernetes_version: ${version}` }));
     const observation = await observeCluster(ports, declaration, look);

@@ -48,13 +48,13 @@ test.each([
   ['ours', 'passed'],
   ['another', 'unknown'],
 ])(
-  'a node whose file container is of cluster %s: has it passed the preflight for ours? %s',
+  'if the cluster label of a node’s file container is "%s", its preflight result for our cluster is %s',
   async (cluster, wanted) => {
     expect(await preflightWith(cluster)).toBe(wanted);
   },
 );
 
-/** How many of 200 nodes have their files checked so many seconds after the last time. */
+/** Returns how many of 200 nodes have their files checked, `endedSeconds` after the previous check. */
 async function checkedAfter(endedSeconds: number): Promise<number> {
   const { declaration, node } = declared();
   const listed = { id: 'f1', name: 'cke-files', image: 'x', labels: {}, state: 'exited' as const, upSeconds: 0 };
@@ -79,7 +79,7 @@ async function checkedAfter(endedSeconds: number): Promise<number> {
   return checked;
 }
 
-test('files of nodes that were installed together are checked in several looks, and on none later than declared', async () => {
+test('file checks of nodes installed together are spread over several observations, all within the declared interval', async () => {
   expect(await checkedAfter(390)).toBe(0);
   const soon = await checkedAfter(460);
   const later = await checkedAfter(530);

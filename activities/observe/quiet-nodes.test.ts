@@ -16,7 +16,7 @@ const upFor = (upSeconds: number): NodeObservation => ({
   },
 });
 
-/** A node that the watch follows, after a full look. */
+/** Sets up a watched node that has been fully observed once. A node is "quiet" while its last observation can be reused. */
 async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60), stream = 'open' as EventStream }) {
   const { declaration, observation } = facts;
   const node = declaration.nodes.find((one) => one.name === name) ?? expect.fail(`there is no ${name}`);
@@ -35,62 +35,62 @@ async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60)
 }
 
 test.each([
-  ['a worker that is well', false, {}],
-  ['a worker that is down for the watch, too', false, { seen: unreachable, stream: 'broken' }],
+  ['a healthy worker', false, {}],
+  ['an unreachable worker whose event stream is broken too', false, { seen: unreachable, stream: 'broken' }],
   ['a worker that was unreachable while its stream is open', true, { seen: unreachable }],
-  ['a worker without a stream of events', true, { stream: 'broken' }],
+  ['a worker without an event stream', true, { stream: 'broken' }],
   ['a worker with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],
   ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
-] as const)('is %s asked again without an event? %s', async (_what, wanted, given) => {
+] as const)('without an event, %s is queried again: %s', async (_what, wanted, given) => {
   expect(await (await followedNode(given)).isAsked()).toBe(wanted);
 });
 
 test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>([
   ['an event', ({ onChange }) => onChange('open')],
   [
-    'an event during a look',
+    'an event during an observation',
     ({ quiet, about, onChange }) => quiet.askAll(about, async () => (onChange('open'), upFor(60))),
   ],
   ['a request to reboot another node', ({ about }) => (about.records.reboots = { 'worker-2': {} as never })],
-  ['a step on it', ({ quiet }) => quiet.forget('fleet', ['worker-1'])],
+  ['a step on that worker', ({ quiet }) => quiet.forget('fleet', ['worker-1'])],
   ['the end of the watch', ({ watch }) => watch.abort()],
-  ['the interval', ({ clock, about }) => (clock.now = about.declaration.reconcile.interval_seconds * 1000)],
-  ['another revision', ({ about }) => (about.declaration = { ...about.declaration })],
+  ['the reconcile interval', ({ clock, about }) => (clock.now = about.declaration.reconcile.interval_seconds * 1000)],
+  ['a new revision of the declaration', ({ about }) => (about.declaration = { ...about.declaration })],
   ['the start of its repair', ({ about }) => (about.records.repairs = { [about.node.address]: {} as never })],
   [
     'the start of its drain',
     ({ about }) => (about.records.drains = { 'worker-1': { since: '', at: '', refused: [] } }),
   ],
-])('a quiet worker is asked again after %s', async (_what, happen) => {
+])('a quiet worker is queried again after %s', async (_what, happen) => {
   const node = await followedNode({});
   await happen(node);
   expect(await node.isAsked()).toBe(true);
 });
 
-test('containers of a quiet worker grow older', async () => {
+test('the uptime of a quiet worker’s containers keeps increasing', async () => {
   const { quiet, about, clock } = await followedNode({});
   clock.now = 30_000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
 });
 
-test('a worker whose Docker has failed twice is not asked again without an event', async () => {
+test('a worker whose Docker has failed twice is not queried again without an event', async () => {
   const node = await followedNode({ seen: unreachable });
   expect([await node.isAsked(), await node.isAsked()]).toEqual([true, false]);
 });
 
 test.each([
-  ['the same, but older', false, upFor(3600)],
+  ['the same container with a longer uptime', false, upFor(3600)],
   ['a restarted container', true, upFor(20)],
   ['an unreachable node', true, unreachable],
-])('another worker process has seen %s: is the quiet node asked? %s', async (_what, wanted, elsewhere) => {
+])('after another worker process has seen %s, the quiet node is queried: %s', async (_what, wanted, elsewhere) => {
   const { quiet, about } = await followedNode({});
   const ask = vi.fn(async () => elsewhere);
   await quiet.askUnconfirmed([digestOfNode(about.node, elsewhere)])(about, ask);
   expect(ask.mock.calls.length > 0).toBe(wanted);
 });
 
-test('the digest of another node confirms nothing, and neither does one from before an event', async () => {
+test('a cached observation is not confirmed by another node’s digest, nor by a digest from before an event', async () => {
   const { quiet, about, onChange } = await followedNode({});
   const ask = vi.fn(async () => upFor(60));
   await quiet.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(about, ask);
@@ -99,7 +99,7 @@ test('the digest of another node confirms nothing, and neither does one from bef
   expect(ask).toHaveBeenCalledTimes(2);
 });
 
-test('a confirmed observation holds for another interval', async () => {
+test('a confirmed observation stays valid for another interval', async () => {
   const { quiet, about, clock } = await followedNode({});
   clock.now = 59_000;
   await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);
@@ -110,7 +110,7 @@ test('a confirmed observation holds for another interval', async () => {
 test.each([
   [5, 15],
   [30, 50],
-])('a container that was healthy at %i s is asked for its health again at %i s', async (first, next) => {
+])('a container that was healthy at an uptime of %i s is checked again at %i s', async (first, next) => {
   const { quiet, about, clock } = await followedNode({ seen: upFor(first) });
   clock.now = (next - first - 1) * 1000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(next - 1));
@@ -118,7 +118,7 @@ test.each([
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(unreachable);
 });
 
-test('a watch that ends after its successor has begun leaves the node quiet', async () => {
+test('a node stays quiet when an old watch ends after the new watch has begun', async () => {
   const { quiet, about, watch, isAsked } = await followedNode({});
   quiet.follow({ cluster: 'fleet', name: 'worker-1' }, new AbortController().signal)('open');
   await quiet.askAll(about, async () => upFor(60));

@@ -17,7 +17,7 @@ const bastion = bastionTarget(target, { address: '192.0.2.1', port: 22, user: 'j
 const where = { address: 'https://vault:8200', path: '/v1/cke/demo/secrets/data/ssh' };
 const sealed = vaultError({ failed: 'refusal', status: 503, words: ['Vault is sealed'] }, where);
 
-/** What the plan says of a node whose containers could not be listed. */
+/** Returns the plan's blocker for a node whose containers could not be listed because of `error`. */
 async function blockerAfter(error: Error) {
   const input: Partial<NodeToObserve> = { declaration, node, docker: { list: () => Promise.reject(error) } as never };
   const seen = await observeNode(input as NodeToObserve);
@@ -33,20 +33,23 @@ async function blockerAfter(error: Error) {
 test.each([
   ['Docker is stopped', dockerMissing(target, 'nothing listens'), 'systemctl enable --now docker'],
   ['the user may not use Docker', dockerDenied(target, 'permission denied'), 'usermod -aG docker cke'],
-  ['sshd forwards nothing', forwardingOff(target), '/etc/ssh/sshd_config'],
+  ['sshd has forwarding disabled', forwardingOff(target), '/etc/ssh/sshd_config'],
   ['the key is refused', authenticationRefused(target, 'permission denied'), 'cke-client reconcile'],
   ['Vault is sealed', sealed, 'vault operator unseal'],
   ['the bastion is off', unreachable(bastion, 'EHOSTUNREACH'), 'jump@192.0.2.1'],
   ['a bug', new TypeError('x is undefined'), 'cke-client doctor'],
-])('%s: the cure is that of the error, and the node stays declared', async (_what, error, cure) => {
-  const blocker = await blockerAfter(error);
-  expect(blocker?.fix).toContain(cure);
-  expect(blocker?.fix).not.toContain('out of the declaration');
-  expect(blocker?.because).not.toContain(cure);
-  if (error instanceof CkeError) expect(blocker?.code).toBe(error.complaint.code);
-});
+])(
+  '%s: the blocker gives the fix for that error, and does not suggest removing the node',
+  async (_what, error, cure) => {
+    const blocker = await blockerAfter(error);
+    expect(blocker?.fix).toContain(cure);
+    expect(blocker?.fix).not.toContain('out of the declaration');
+    expect(blocker?.because).not.toContain(cure);
+    if (error instanceof CkeError) expect(blocker?.code).toBe(error.complaint.code);
+  },
+);
 
-test('only a node that is silent itself may be gone for good', async () => {
+test('removing the node is suggested only when the node itself does not answer', async () => {
   const { fix } = (await blockerAfter(unreachable(target, 'ETIMEDOUT'))) ?? {};
   expect(fix).toMatch(/check power.*if cp-1 is gone for good, take it out of the declaration/);
 });

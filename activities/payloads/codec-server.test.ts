@@ -15,7 +15,7 @@ const keysOf = (current: string, ids = [current]) => ({
   keys: Object.fromEntries(ids.map((id) => [id, keyOf(id).secret.toString('base64')])),
 });
 
-/** Of a machine that has the key `a`, while Vault says more; `latest` is the key that Vault has. */
+/** The keyring of a machine whose key file has only the key `a`. Vault may have a newer key: `latest` is Vault's current key. */
 function keyringOf(latest = 'a') {
   let file: PayloadKeys = keysOf('a');
   return createPayloadKeyring({
@@ -81,7 +81,7 @@ const asJson = ({ metadata, data }: Payload) => ({
   data: base64(data ?? new Uint8Array()),
 });
 
-test('a page of the Web UI: is what is sealed readable to it, and what is not left as it is?', async () => {
+test('for the Web UI, an encrypted payload is decrypted, and a payload with an unknown key is returned unchanged', async () => {
   const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
   const [sealed] = await codec.encode([clear]);
   const foreign = { ...sealed, metadata: { ...sealed?.metadata, 'encryption-key-id': Buffer.from('b') } };
@@ -93,12 +93,12 @@ test('a page of the Web UI: is what is sealed readable to it, and what is not le
 });
 
 test.each([
-  ['the Web UI by another name of this machine', { origin: 'http://localhost:8233' }, 204],
-  ['another site', { origin: 'https://evil.example.com' }, 403],
-  ['another program’s page on this machine', { origin: 'http://127.0.0.1:9999' }, 403],
-  ['a page that has no origin', { origin: 'null' }, 403],
-  ['a name that was rebound to this machine', { host: 'evil.example.com' }, 403],
-])('may %s ask?', async (_who, headers, status) => {
+  ['allows the Web UI under another name of this machine', { origin: 'http://localhost:8233' }, 204],
+  ['refuses another site', { origin: 'https://evil.example.com' }, 403],
+  ['refuses another program’s page on this machine', { origin: 'http://127.0.0.1:9999' }, 403],
+  ['refuses a page that has no origin', { origin: 'null' }, 403],
+  ['refuses a DNS name that was rebound to this machine', { host: 'evil.example.com' }, 403],
+])('the codec server %s', async (_who, headers, status) => {
   const preflight = await ask('/decode', { method: 'OPTIONS', headers });
   expect(preflight.status).toBe(status);
   if (status === 403) expect(preflight.headers['access-control-allow-origin']).toBeUndefined();
@@ -106,15 +106,15 @@ test.each([
 });
 
 test.each([
-  ['another path', '/keys', {}, 404],
-  ['GET', '/decode', { method: 'GET' }, 404],
-  ['no JSON', '/decode', { body: '{' }, 400],
-  ['no base64', '/decode', { body: '{"payloads":[{"data":"%"}]}' }, 400],
+  ['an unknown path', '/keys', {}, 404],
+  ['a GET request', '/decode', { method: 'GET' }, 404],
+  ['invalid JSON', '/decode', { body: '{' }, 400],
+  ['invalid base64', '/decode', { body: '{"payloads":[{"data":"%"}]}' }, 400],
 ])('%s is refused', async (_what, path, asked, status) => {
   expect((await ask(path, asked)).status).toBe(status);
 });
 
-test('who has the token may have a payload encrypted; a program on this machine may not', async () => {
+test('a caller with the token may encrypt a payload; a local program without the token may not', async () => {
   const clear = defaultPayloadConverter.toPayload({ cluster: 'demo' }) ?? {};
   const body = JSON.stringify({ payloads: [asJson(clear)] });
   const { body: sealed } = await ask(`/${token}/encode?namespace=default`, { body, at: portWithToken });
@@ -126,20 +126,20 @@ test('who has the token may have a payload encrypted; a program on this machine 
 });
 
 test.each<[string, string, Record<string, string>, number]>([
-  ['the Web UI, which has it in its endpoint', `/${token}/decode`, { origin: ui }, 200],
-  ['the temporal CLI with --codec-auth', '/decode', { authorization: `Bearer ${token}` }, 200],
-  ['who has none', '/decode', {}, 403],
-  ['who has another', '/0123456789abcdeX/decode', { origin: ui }, 403],
-  ['another site that has it', `/${token}/decode`, { origin: 'https://evil.example.com' }, 403],
-])('where a token is set: %s', async (_who, path, headers, status) => {
+  ['the Web UI with the token in its endpoint is allowed', `/${token}/decode`, { origin: ui }, 200],
+  ['the temporal CLI with --codec-auth is allowed', '/decode', { authorization: `Bearer ${token}` }, 200],
+  ['a caller without a token is refused', '/decode', {}, 403],
+  ['a caller with a wrong token is refused', '/0123456789abcdeX/decode', { origin: ui }, 403],
+  ['another site is refused even with the token', `/${token}/decode`, { origin: 'https://evil.example.com' }, 403],
+])('when a token is set, %s', async (_who, path, headers, status) => {
   const answer = await ask(path, { headers, at: portWithToken });
   expect(answer.status).toBe(status);
   if (status === 403) expect(answer.body).toMatch(/temporal\.\w+/u);
 });
 
-describe('where people log in', () => {
+describe('when login is required', () => {
   const soon = () => Date.now() + 60_000;
-  /** A payload of theirs: which of the two forms comes back? */
+  /** Requests decoding of an encrypted payload. Returns 'clear' if it comes back decrypted, otherwise the response body. */
   const read = async (path: string, headers: Record<string, string>, at = portWithLogin) => {
     const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
     const body = JSON.stringify({ payloads: await codec.encode([clear]).then((all) => all.map(asJson)) });
@@ -150,7 +150,7 @@ describe('where people log in', () => {
   };
   const cookieOf = ({ headers }: Answer) => String(headers['set-cookie']).split(';')[0] ?? '';
 
-  test('everybody else is refused, with the command that helps', async () => {
+  test('a caller who is not logged in is refused, and is shown the command to log in', async () => {
     const told = expect.stringContaining('open the link that this command prints: cke-client web-ui');
     expect(await read('/decode', {})).toEqual(told);
     expect(await read('/decode', { origin: ui })).toEqual(told);
@@ -158,7 +158,7 @@ describe('where people log in', () => {
     expect(page).toMatchObject({ status: 403, body: told });
   });
 
-  test('the link leads to the Web UI, whose pages are readable from then on', async () => {
+  test('the login link redirects to the Web UI and sets a cookie that allows decoding', async () => {
     const link = `/${makePass({ use: 'link', until: soon() }, key)}`;
     const opened = await ask(link, { method: 'GET', at: portWithLogin });
     expect(opened).toMatchObject({ status: 303, headers: { location: ui } });
@@ -166,32 +166,32 @@ describe('where people log in', () => {
       expect(cookie).toMatch(/; Path=\/(de|en)code; .*HttpOnly; SameSite=Strict$/u);
     const cookie = cookieOf(opened);
     expect(await read('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe('clear');
-    // Another worker, which has the same keys.
+    // The cookie is also valid on another worker that has the same keys.
     expect(await read('/decode', { origin: ui, cookie }, await listening({ login: true }, keyringOf()))).toBe('clear');
     expect(await read('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain(
       'may not call the codec server',
     );
   });
 
-  test('the temporal CLI takes the link as its codec endpoint', async () => {
+  test('the temporal CLI can use the login link as its codec endpoint', async () => {
     expect(await read(`/${makePass({ use: 'link', until: soon() }, key)}/decode`, {})).toBe('clear');
   });
 
   test.each([
-    ['has ended', () => makePass({ use: 'link', until: Date.now() - 1 }, key)],
-    ['was prolonged by hand', () => makePass({ use: 'link', until: 1 }, key).replace(/^1/u, String(soon()))],
+    ['has expired', () => makePass({ use: 'link', until: Date.now() - 1 }, key)],
+    ['has a forged expiry time', () => makePass({ use: 'link', until: 1 }, key).replace(/^1/u, String(soon()))],
     [
-      'was made with another key',
+      'was signed with another key',
       () => makePass({ use: 'link', until: soon() }, { ...key, secret: keyOf('b').secret }),
     ],
-    ['names a key that nobody has', () => makePass({ use: 'link', until: soon() }, keyOf('c'))],
-    ['is that of a cookie', () => makePass({ use: 'cookie', until: soon() }, key)],
-  ])('a link that %s opens nothing', async (_what, make) => {
+    ['names an unknown key', () => makePass({ use: 'link', until: soon() }, keyOf('c'))],
+    ['contains a pass issued for a cookie', () => makePass({ use: 'cookie', until: soon() }, key)],
+  ])('a link that %s is refused', async (_what, make) => {
     expect((await ask(`/${make()}`, { method: 'GET', at: portWithLogin })).status).toBe(403);
     expect(await read(`/${make()}/decode`, {})).toContain('cke-client web-ui');
   });
 
-  test('after a rotation of the payload key a worker that has not heard of it takes new links, and old ones no more', async () => {
+  test('a worker that missed a payload key rotation accepts a new link, and from then on refuses old cookies', async () => {
     const at = await listening({ login: true }, keyringOf('b'));
     const old = cookieOf(await ask(`/${makePass({ use: 'link', until: soon() }, key)}`, { method: 'GET', at }));
     expect(await read('/decode', { cookie: old }, at)).toBe('clear');
@@ -207,7 +207,7 @@ describe('where people log in', () => {
   });
 });
 
-test('the host in the settings is one of ours', async () => {
+test('a request for a host other than ours is refused, and the error names the setting', async () => {
   const at = await listening({ address: 'localhost:0' });
   expect((await ask('/decode', { at, headers: { host: 'manager.example.com' } })).body).toContain(
     'temporal.codec_server',
@@ -228,7 +228,7 @@ test.each([
   );
 });
 
-test('the gateway of a container is read from the kernel’s table of routes', () => {
+test('a container’s default gateway is read from the kernel’s routing table', () => {
   const head = 'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n';
   const routes = `${head}eth0\t000012AC\t00000000\t0001\neth0\t00000000\t010012AC\t0003\n`;
   expect(defaultGateway(routes)).toBe('172.18.0.1');
