@@ -13,11 +13,11 @@ export interface WorkerOptions {
   readonly from?: number;
   /** Additional environment variables for the workers that this call starts. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** The checkout whose worker is started, with its dependencies installed; this one by default. */
+  /** The checkout to start the worker from, with its dependencies installed. Default: this checkout. */
   readonly checkout?: string;
 }
 
-/** Starts workers `from` (1) to `count`, those that don't run yet, and returns their PIDs once they poll. Throws LabError. */
+/** Starts workers `from` (default 1) to `count` unless they are running. Returns their PIDs once they poll. Throws LabError. */
 export async function startWorkers(lab: LabRecord, paths: LabPaths, options: WorkerOptions = {}): Promise<number[]> {
   const { from = 1, count = from, environment = {}, checkout = repository } = options;
   const pids: number[] = [];
@@ -31,7 +31,7 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
       (await startProcess([execPath, '--max-semi-space-size=8', join(checkout, 'worker', 'main.ts')], {
         record,
         log: paths.log(`worker-${worker}`),
-        // The operator's token is for `cke-client init`; a worker has to get along without it.
+        // The operator's Vault token is only for `cke-client init`; a worker must work without it.
         env: {
           ...process.env,
           MALLOC_ARENA_MAX: '2',
@@ -53,12 +53,12 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
   return pids;
 }
 
-/** Restore drills run etcd and etcdutl, which the published image of the worker has. */
+/** PATH with etcd and etcdutl, which restore drills need. The worker's published image includes both. */
 function pathWithEtcd(): string {
   return `${process.env.PATH}:${join(cacheDirectory(), 'bin')}`;
 }
 
-/** Names of the workers that have a record, running or not. */
+/** Names of the workers that have a PID file, whether they are running or not. */
 export function workerNames(paths: LabPaths): string[] {
   return readdirSync(join(paths.directory, 'run'))
     .filter((file) => /^worker-\d+\.pid$/.test(file))
@@ -66,7 +66,7 @@ export function workerNames(paths: LabPaths): string[] {
     .sort();
 }
 
-/** Ends every worker: `stop` lets it finish what it does for up to 20 s, `kill` does not. */
+/** Ends every worker: `stop` gives each worker up to 20 s to finish its work, `kill` ends it at once. */
 export async function endWorkers(paths: LabPaths, how: 'stop' | 'kill'): Promise<void> {
   const options = how === 'stop' ? { graceMilliseconds: 20_000 } : { signal: 'SIGKILL' as const };
   await Promise.all(workerNames(paths).map((name) => stopProcess(paths.record(name), options)));

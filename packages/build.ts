@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import program from '../package.json' with { type: 'json' };
 import { importsOf, loadedFrom } from './imports.ts';
 
-// Compiles the program to `build/`. Two packages hold it: cke-temporal, whose package.json is the checkout's, and cke-client, which is
+// Compiles the program to `build/`, from which two packages are made. cke-temporal uses the checkout's package.json. cke-client is
 // `build/` itself without the worker.
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -16,7 +16,7 @@ function run(script: string, ...args: string[]): void {
   execFileSync(execPath, [join(root, script), ...args], { cwd: root, stdio: 'inherit' });
 }
 
-/** The package.json of cke-client: what the files that it loads import, in the versions of the checkout. */
+/** The package.json of cke-client. It depends only on the packages that the client's files import, at the checkout's versions. */
 function clientPackage(): object {
   const imports = importsOf(['cluster', 'workflows', 'activities', 'client']);
   const loaded = ['client/main.ts', 'workflows/failure-converter.ts'].flatMap((file) => [
@@ -38,7 +38,7 @@ function clientPackage(): object {
 }
 
 if (!existsSync(join(root, 'node_modules/typescript'))) {
-  // npm leaves devDependencies out when it is told `--global` and a git URL, and ends with a broken link if nothing else fails.
+  // With `--global` and a git URL, npm skips devDependencies. Unless something fails, the install then leaves a broken link.
   console.error(
     'the compiler is missing\n  fix  npm install without --global, or in a checkout: npm ci && npm run packages',
   );

@@ -5,16 +5,16 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../', import.meta.url));
 
 export interface Import {
-  /** File that imports, relative to the repository. */
+  /** The importing file, relative to the repository. */
   from: string;
   /** File of the repository, or the name of a package (`node:fs`, `@temporalio/workflow`, `zod`). */
   to: string;
   kind: 'file' | 'package';
-  /** A `type` import is gone when the program runs; a `later` one is loaded when its line is reached. */
+  /** A `type` import does not exist at run time; a `later` import is a dynamic `import()`, loaded when its line is reached. */
   use: 'type' | 'value' | 'later';
 }
 
-/** Every import and re-export of the TypeScript files below `rooms`. */
+/** Every import and re-export of the TypeScript files under the directories `rooms`. */
 export function importsOf(rooms: readonly string[]): Import[] {
   return rooms.flatMap(filesBelow).flatMap((from) => importsIn(from, readFileSync(join(root, from), 'utf8')));
 }
@@ -57,7 +57,7 @@ function packageOf(source: string): string {
     .join('/');
 }
 
-/** Everything that `entry` loads, now or later: files and packages, each with the chain of files that leads there. */
+/** All files and packages that `entry` loads, statically or dynamically, each with the chain of imports that leads to it. */
 export function loadedFrom(entry: string, imports: readonly Import[]): Map<string, string[]> {
   const chains = new Map<string, string[]>([[entry, [entry]]]);
   for (const [file, chain] of chains) {

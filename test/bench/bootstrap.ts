@@ -5,7 +5,7 @@ import { quantile, seconds, whole, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
-/** A cluster of 3 + 2 from empty nodes that have the images: from `cke-client apply` until all is done. */
+/** Times `cke-client apply` of a new cluster: 3 control planes and 2 workers, on empty nodes that already have the images. */
 export async function bootstrap({ lab, progress, client, cluster }: Site): Promise<Figure[]> {
   const declaration = writeDeclaration(lab);
   await initialise(lab);
@@ -34,7 +34,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
   ];
 }
 
-/** The rounds of operations, with what each was about. */
+/** A table of the operations' rounds, with the phase, step count and durations of each round. */
 export function roundsText(operations: OperationHistory[]): string {
   const table = new Table({ head: ['round', 'phase', 'steps', 'looking', 'acting'], style: { head: [], border: [] } });
   for (const [index, { phase, steps, looking, acting }] of operations.flatMap(roundsOf).entries())
@@ -42,7 +42,7 @@ export function roundsText(operations: OperationHistory[]): string {
   return table.toString();
 }
 
-/** Where the time goes, by kind of activity. */
+/** A table of the time spent in each kind of activity. */
 export function activitiesText(operations: OperationHistory[]): string {
   const table = new Table({
     head: ['activity', 'times', 'failed', 'p50', 'longest', 'sum'],

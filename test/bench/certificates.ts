@@ -5,10 +5,10 @@ import { seconds, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { Site } from './site.ts';
 
-/** Certificates that are issued to measure how fast that goes, and how many at a time: as many as file sets of a round. */
+/** How many certificates are issued to measure the rate, and how many in parallel (as many as a round has file sets). */
 const [amount, lanes] = [200, 10];
 
-/** Issuing alone, in this very process; then every certificate of the cluster anew, as a person asks for it. */
+/** Measures issuing alone, in this process. Then times `cke-client certificates rotate` for the whole cluster. */
 export async function certificates(site: Site): Promise<Figure[]> {
   await site.settled();
   const { milliseconds, requests } = await issuing(site);
@@ -29,7 +29,7 @@ async function issuing({ settings, cluster }: Site): Promise<{ milliseconds: num
     const [node] = declaration.nodes;
     if (node === undefined) throw new Error(`${cluster} has no nodes`);
     const request = certificateRequest({ kind: 'kubelet', declaration, node });
-    // The first one logs in and brings its role up to date.
+    // Not measured: the first request also logs in and updates the Vault role.
     await ports.vault.issue({ cluster, request });
     const began = performance.now();
     const { http } = await countRequests(async () => {

@@ -9,15 +9,15 @@ import { operationsSince, type OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
 export interface Measured {
-  /** Milliseconds, as all here. */
+  /** In milliseconds, like all times in this interface. */
   took: number;
   operations: OperationHistory[];
   requests: Asked[];
-  /** When a client of etcd that writes all the time had each answer, since 1970. */
+  /** When each write of a continuously writing etcd client was acknowledged, in milliseconds since 1970. */
   writes: number[];
 }
 
-/** Carries a declaration out while a client on each node asks API servers through rivers, and another one writes to etcd. */
+/** Applies a declaration while a client on each node calls the API servers through rivers, and another client writes to etcd. */
 export async function underClients(site: Site, declaration: string): Promise<Measured> {
   const { lab, progress, client, cluster } = site;
   const credentials = await clientCredentialsOf(site);
@@ -31,20 +31,20 @@ export async function underClients(site: Site, declaration: string): Promise<Mea
   return { took, operations, requests, writes };
 }
 
-/** Requests in all, those that were tried again, those that failed in the end. */
+/** Three counts as text: all requests, retried requests, and requests that failed in the end. */
 export function asked(requests: readonly Asked[]): string {
   const again = requests.filter(({ failures }) => failures.length > 0).length;
   return `${requests.length}, ${again}, ${requests.filter(({ outcome }) => outcome === 'failed').length}`;
 }
 
-/** Milliseconds between one write that was answered and the next. */
+/** Milliseconds between consecutive acknowledged writes. */
 export function gapsOf(writes: readonly number[]): number[] {
   return writes.slice(1).map((at, index) => at - (writes[index] ?? at));
 }
 
 type Credentials = Awaited<ReturnType<typeof clientCredentialsOf>>['etcd'];
 
-/** One client that knows every member, as an API server does: it writes to another one when one does not answer. */
+/** Writes to etcd continuously. Like an API server, the client knows every member and switches to the next when a write fails. */
 function writeAllTheTime({ lab }: Site, credentials: Credentials) {
   const members = lab.nodes().filter(({ name }) => name.startsWith('cp-'));
   const doors = members.map(({ address }) =>

@@ -8,7 +8,7 @@ const runs = 8;
 /** Commands that need no server. */
 const lines = ['--version', '--help', 'completion bash', 'versions', 'validate examples/production.yaml'];
 
-/** CPU time of commands, user and system: the lowest of several runs, because the machine may be busy. */
+/** CPU time (user plus system) of each command. The lowest of several runs counts, because the machine may be busy. */
 export function commands(): Figure[] {
   return lines.map((line) => {
     const spent = Array.from({ length: runs }, () => processorTimeOf(line));
@@ -16,7 +16,7 @@ export function commands(): Figure[] {
   });
 }
 
-/** Milliseconds. The last line that a shell's `times` prints is about the programs that it ran. */
+/** In milliseconds. The last line of the shell's `times` output is the CPU time of the shell's child processes. */
 function processorTimeOf(line: string): number {
   const script = `"$0" client/main.ts ${line} >/dev/null && times`;
   const told = execFileSync('sh', ['-c', script, execPath], { cwd: repository, encoding: 'utf8' });

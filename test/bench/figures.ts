@@ -1,8 +1,8 @@
-/** One line of the table: what was measured here, and what CKE itself takes in such a lab. */
+/** One row of the result table: our measurement, and the original CKE's figure in the same kind of lab. */
 export interface Figure {
   what: string;
   ours: string;
-  /** CKE 1.35.4 on the same machine, at its default interval of a minute unless it says otherwise. */
+  /** CKE 1.35.4 on the same machine, at its default interval of one minute unless the text names another interval. */
   cke?: string;
   goal?: string;
 }

@@ -5,12 +5,12 @@ import { closePorts, openPorts } from '../../worker/ports.ts';
 import type { Site } from './site.ts';
 
 export interface Views {
-  /** Looks at the cluster as a worker does at the beginning of each round. */
+  /** Observes the cluster as a worker does at the start of each round. */
   look(): Promise<void>;
   close(): void;
 }
 
-/** Client certificates as the worker has them: for the cluster's etcd, and for its API servers. */
+/** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
 export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>) {
   const ports = openPorts(settings);
   try {
@@ -22,7 +22,7 @@ export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'set
   }
 }
 
-/** A worker's eyes in this process. */
+/** Sets up the worker's observation code to run in this process. */
 export async function createViews({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>): Promise<Views> {
   const ports = openPorts(settings);
   const credentials = ownCredentials(ports.vault);

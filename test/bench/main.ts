@@ -60,7 +60,10 @@ const options = new Command('bench')
   .parse()
   .opts<Options>();
 
-/** `npm run bench`: a fresh lab, the parts in order, one table. An upgrade begins with a lab whose nodes have the older versions. */
+/**
+ * `npm run bench`: runs the parts in order in a fresh lab and prints one table. The upgrade gets its own lab, whose nodes also have the
+ * older images.
+ */
 async function bench({ name, only = [...parts], rounds, keep }: Options): Promise<void> {
   const load = loadavg()[0] ?? 0;
   const wanted = parts.filter((one) => one !== 'simulation' && one !== 'commands').filter((one) => only.includes(one));

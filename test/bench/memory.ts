@@ -5,7 +5,7 @@ import type { Site } from './site.ts';
 
 const idleMilliseconds = 5_000;
 
-/** Memory of the worker's process while nothing happens. */
+/** Memory use of the idle worker process. */
 export async function memory(site: Site): Promise<Figure[]> {
   await site.settled();
   await sleep(idleMilliseconds);

@@ -7,7 +7,7 @@ import type { Site } from './site.ts';
 
 const nodes = 5;
 
-/** A converged cluster is looked at again: how long, how much work for the worker, how many requests. */
+/** Reconciles a converged cluster, and measures the duration, the worker's CPU time and the number of requests. */
 export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
   await site.settled();
   for (let warm = 0; warm < 3; warm++) await site.reconcile();
@@ -39,7 +39,7 @@ export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
 
 const inMilliseconds = (value: number): string => whole(value, 'ms');
 
-/** The look itself, in this very process, without Temporal. */
+/** Measures the observation alone, in this process and without Temporal. */
 async function looks(site: Site, rounds: number): Promise<Figure[]> {
   const views = await createViews(site);
   try {

@@ -12,7 +12,7 @@ export interface ActivityRun {
   endedAt: number;
   outcome: 'completed' | 'failed';
   decision: Decision | undefined;
-  /** What it was about, where that is one component on one node. */
+  /** The node and component that the activity worked on, if it worked on one component on one node. */
   place: { node?: string; component?: string };
 }
 
@@ -25,7 +25,7 @@ export interface OperationHistory {
 
 type Events = NonNullable<Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['fetchHistory']>>['events']>;
 
-/** What Temporal has on record of a cluster's last operation. */
+/** Temporal's history of a cluster's last operation. */
 export async function lastOperation(client: Client, cluster: string): Promise<OperationHistory> {
   return read(client, { workflowId: operationWorkflowId(cluster) });
 }
@@ -80,7 +80,7 @@ async function activitiesOf(
 export interface RoundTime {
   phase: string;
   looking: number;
-  /** From the decision to the next look. */
+  /** Milliseconds from the decision to the next observation. */
   acting: number;
   steps: number;
 }

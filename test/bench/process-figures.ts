@@ -9,7 +9,7 @@ export function processorMilliseconds(pid: number): number {
   return ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond;
 }
 
-/** Kilobytes of a process: `VmRSS` is resident now, `VmHWM` was so at most, `RssAnon` is its own. */
+/** Memory of a process in kilobytes: `VmRSS` is resident memory now, `VmHWM` its peak, `RssAnon` its private part. */
 export function memoryOf(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);

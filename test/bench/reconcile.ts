@@ -5,7 +5,7 @@ import { processorMilliseconds } from './process-figures.ts';
 
 const pollMilliseconds = 10;
 
-/** A pass without changes most often ends within it. */
+/** A reconcile without changes usually ends within this time. */
 const quietMilliseconds = 2_000;
 
 /** Reconciles a cluster once and returns the milliseconds from the request to its completion. */
@@ -29,8 +29,9 @@ interface Measured {
 }
 
 /**
- * Reconciles a cluster once and returns the milliseconds of CPU time that each process took for it. Whoever asks how far it is makes the
- * worker and Temporal work, so nobody asks meanwhile. What the processes take in the same time at rest is subtracted.
+ * Reconciles a cluster once and returns the milliseconds of CPU time that each process used for it. Status queries cost the worker and
+ * Temporal CPU time, so this sleeps instead of polling closely. The CPU time that the processes use when idle for an equally long period
+ * is subtracted.
  */
 export async function costOfReconcile({ client, cluster, onNoWorker, pids }: Measured): Promise<number[]> {
   const [began, worked] = [performance.now(), countFor(pids)];
@@ -46,14 +47,14 @@ export async function costOfReconcile({ client, cluster, onNoWorker, pids }: Mea
   return cost.map((spent, index) => spent - (rest[index] ?? 0));
 }
 
-/** Asks for a reconcile; the answer says whether it has ended. */
+/** Requests a reconcile. Returns a function that reports whether the reconcile has ended. */
 async function begin(client: Client, cluster: string, onNoWorker: (line: string) => void) {
   const request = { requestedBy: 'bench', because: 'it is measured' };
   const ticket = await askToReconcile(client, { cluster, request, onNoWorker });
   return async () => ((await askStatus(client, cluster))?.completedTicket ?? 0) >= ticket;
 }
 
-/** The answer says how much CPU time each process has taken since now. */
+/** Returns a function that reports how much CPU time each process has used since this call. */
 function countFor(pids: readonly number[]): () => number[] {
   const before = pids.map(processorMilliseconds);
   return () => pids.map((pid, index) => processorMilliseconds(pid) - (before[index] ?? 0));

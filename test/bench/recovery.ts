@@ -5,11 +5,11 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { spread, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
-/** How a container ends: the first two want the manager, the last one the engine's restart policy. */
+/** Ways to end a container. After the first two, the worker must bring it back; after the last, Docker's restart policy does. */
 const ways = ['docker kill', 'docker rm -f', 'kill -9'] as const;
 type Way = (typeof ways)[number];
 
-/** Three times each way on another node: more would look like a crash loop. */
+/** Each way is used at most three times, on a different node each time: more kills would look like a crash loop. */
 const mostRounds = 3;
 
 const patienceMilliseconds = 60_000;
@@ -19,7 +19,7 @@ const cke: Partial<Record<Component, string>> = {
   rivers: '36 s (2.5 s at an interval of 3 s)',
 };
 
-/** From the end of each component to its running again. */
+/** For each component, the time from ending its container until it runs again. */
 export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const component of components.filter((one) => one !== 'vault-kms')) {

@@ -11,12 +11,12 @@ const [member, newcomer] = ['cp-3', 'spare-1'];
 
 const cke = '36–39 s, and the old machine goes on running';
 
-/** A control plane is replaced: a healthy one, and then, the other way round, one that has lost its power. */
+/** Replaces a healthy control plane with a spare machine. Then powers the spare off and replaces it with the original machine. */
 export async function replacement(site: Site): Promise<Figure[]> {
   const { lab } = site;
   const [there, spare] = [lab.node(member), await lab.addNode(newcomer)];
   await site.settled();
-  // A worker that has looked at the members for a while knows that they are stable.
+  // The worker only considers the etcd members stable after it has observed them for a while.
   await site.reconcile();
   const healthy = await replaceAndClean(site, there, spare);
   await spare.powerOff();
@@ -36,14 +36,14 @@ export async function replacement(site: Site): Promise<Figure[]> {
   ];
 }
 
-/** Milliseconds until an operation has ended that could not converge: what a person sees, and then orders the replacement. */
+/** Milliseconds until status shows an operation that did not converge. That is when an operator would order the replacement. */
 async function noticedAfter({ client, cluster }: Site): Promise<number> {
   const begun = performance.now();
   while ((await askStatus(client, cluster))?.lastReport?.outcome === 'converged') await sleep(200);
   return performance.now() - begun;
 }
 
-/** Milliseconds from the command to its end. Throws when it does not converge. */
+/** Milliseconds that `cke-client replace` takes. Throws if the cluster does not converge. */
 async function replaceAndClean({ lab, client, cluster }: Site, old: LabNode, fresh: LabNode): Promise<number> {
   const [since, begun] = [Date.now(), performance.now()];
   const words = ['replace', old.name, '--with', fresh.address, '--hostname', fresh.name, '--cluster', cluster];

@@ -1,9 +1,9 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
-/** Requests that this process sent meanwhile, by protocol: Docker and Vault speak HTTP/1, etcd and Kubernetes gRPC or HTTP/1. */
+/** Requests that this process sent while measured, by protocol. Docker and Vault use HTTP/1; etcd and Kubernetes use gRPC or HTTP/1. */
 export interface Requests {
   http: number;
-  /** HTTP/2 streams: calls by gRPC. */
+  /** HTTP/2 streams, that is, gRPC calls. */
   grpc: number;
   fetch: number;
 }
@@ -14,7 +14,7 @@ const channels: [keyof Requests, string][] = [
   ['fetch', 'undici:request:create'],
 ];
 
-/** Counts at Node's own diagnostics channels, so that nothing in the code has to know. */
+/** Counts requests through Node's diagnostics channels, so the measured code needs no instrumentation. */
 export async function countRequests(work: () => Promise<void>): Promise<Requests> {
   const counted: Requests = { http: 0, grpc: 0, fetch: 0 };
   const listeners = channels.map(([kind, channel]) => ({ channel, listen: () => void (counted[kind] += 1) }));

@@ -6,7 +6,7 @@ import { manyObjects } from '../e2e/manifests.ts';
 import { seconds, spread, whole, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
-/** Objects of users: from the file into the cluster, and passes that find them as they are defined. They stay. */
+/** Times applying a file of user-defined objects, then reconciles that find them unchanged. The objects stay in the cluster. */
 export async function resources(site: Site, rounds: number): Promise<Figure[]> {
   await site.settled();
   const objects = manyObjects();

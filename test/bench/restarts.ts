@@ -6,10 +6,10 @@ import { asked, gapsOf, underClients, type Measured } from './clients.ts';
 import { quantile, seconds, whole, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
-/** Changes of etcd's flags, each of which restarts three members. */
+/** Maximum number of changes to etcd's flags. Each change restarts all three members. */
 const mostChanges = 4;
 
-/** Flags that change nothing but the container, so that etcd's members, and then the API servers, are restarted one by one. */
+/** Measures rolling restarts, first of the etcd members and then of the API servers, triggered by changing a harmless flag. */
 export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
   const gaps: number[] = [];
   const requests: Measured['requests'] = [];
@@ -42,10 +42,10 @@ function withFlag({ lab }: Site, component: 'etcd' | 'kube-api', flag: string): 
   return file;
 }
 
-/** What belongs to the restart of a member, from the moment before until it is in sync again. */
+/** The activities that make up a member's restart, from its preparation until the member is in sync again. */
 const partsOfRestart = ['moveLeaderAway', 'restartMember', 'awaitMemberSynced'];
 
-/** Of each restart of a member, the longest time in which the client had no write answered. */
+/** For each restart of a member, the longest time without an acknowledged write. */
 function longestGaps({ operations, writes }: Measured): number[] {
   const parts = operations.flatMap(({ activities }) => activities).filter(({ name }) => partsOfRestart.includes(name));
   const gaps = gapsOf(writes).map((lasted, index) => ({ lasted, began: writes[index] ?? 0 }));

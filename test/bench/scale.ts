@@ -8,8 +8,8 @@ import { printTable } from './scale/print-table.ts';
 import type { ProgramOptions } from './scale/program.ts';
 
 /**
- * `growth`: what a worker computes. `looks`: its looks and its watch, over SSH. `program`: everything from `apply` on, with a real Temporal,
- * Vault, etcd and API server; needs root.
+ * `growth` measures a worker's computation. `looks` measures its observations and its watch over SSH. `program` measures everything from
+ * `apply` on, with a real Temporal, Vault, etcd and API server, and needs root.
  */
 const parts = ['growth', 'looks', 'program'] as const;
 type Part = (typeof parts)[number];

@@ -3,7 +3,7 @@ import type { Figure } from './figures.ts';
 
 const seeds = { from: 1, count: 1000, length: 120, about: 'fleet' as const };
 
-/** Schedules of faults that one core plays in a second, as `npm run simulate` does; the first of them warm the engine up. */
+/** How many fault schedules one core simulates per second, as in `npm run simulate`. Includes the JavaScript engine's warm-up. */
 export async function simulation(): Promise<Figure[]> {
   const began = process.cpuUsage();
   let violating = 0;

@@ -28,7 +28,7 @@ export interface Site {
   settled(): Promise<ClusterStatus>;
 }
 
-/** Brings the lab up, 3 control planes and 2 workers: none of it is measured. */
+/** Brings up a lab with nodes for 3 control planes and 2 workers. This setup is not measured. */
 export async function openSite(name: string, options: UpOptions = {}): Promise<Site> {
   const progress = new Progress();
   const lab = openLab({ name, progress });

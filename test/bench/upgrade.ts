@@ -8,7 +8,10 @@ import { quantile, seconds, whole, type Figure } from './figures.ts';
 import type { OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
-/** A fresh cluster of 3 + 2 at older versions: Kubernetes goes up by a minor, then etcd, while clients write and read. */
+/**
+ * Builds a cluster of 3 control planes and 2 workers at older versions. Then upgrades Kubernetes by one minor version, and then etcd,
+ * while clients read and write.
+ */
 export async function upgrade(site: Site): Promise<Figure[]> {
   const { lab, progress } = site;
   await initialise(lab);
@@ -40,7 +43,7 @@ export async function upgrade(site: Site): Promise<Figure[]> {
   ];
 }
 
-/** The demo's declaration at these versions, beside the lab's other files. */
+/** Writes the demo's declaration with these versions to the lab's directory, and returns its path. */
 function versions({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
   const file = writeDeclaration(lab);
   const text = readFileSync(file, 'utf8').replace(/^kubernetes_version: .*$/m, `kubernetes_version: ${kubernetes}`);
@@ -48,7 +51,7 @@ function versions({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etc
   return file;
 }
 
-/** When the share of each node began and ended: its kubelet and its kube-proxy, from their images to their health. */
+/** When the upgrade of each node's kubelet and kube-proxy began and ended, from pulling the images until both are healthy. */
 function sharesOf(operations: OperationHistory[]): { began: number; ended: number }[] {
   const theirs = operations
     .flatMap(({ activities }) => activities)

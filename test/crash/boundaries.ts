@@ -1,7 +1,7 @@
 import { env } from 'node:process';
 import type { Boundary } from '../e2e/deaths.ts';
 
-/** Every activity of a replacement of a healthy control plane, in the order in which it comes to them for the first time. */
+/** Every activity in the replacement of a healthy control plane, in the order in which each is first called. */
 const replacement = [
   'acceptDeclaration',
   'observeAndDecide',
@@ -44,7 +44,7 @@ const replacement = [
 const from = (first: string, last: string) =>
   replacement.slice(replacement.indexOf(first), replacement.indexOf(last) + 1);
 
-/** A dead member goes first, by itself; what is left on its machine is cleaned when that comes back. */
+/** A dead member is removed first, on its own. Its machine is cleaned up when the machine comes back. */
 const deadReplacement = [
   ...from('checkNode', 'createFileContainer'),
   'takeEtcdSnapshot',
@@ -64,7 +64,7 @@ const additions = [
 ];
 const removals = ['evictPods', ...from('stopContainer', 'forgetNode')];
 
-/** A member whose data are gone is taken out, and comes back as another one with data of its own. */
+/** A member that has lost its data is removed, and rejoins as a new member with a new data directory. */
 const remade = [
   'takeEtcdSnapshot',
   ...from('removeMember', 'dropMembership'),
@@ -72,7 +72,7 @@ const remade = [
   ...from('recordSettled', 'promoteLearner'),
 ];
 
-/** Every boundary of each sequence, the activity's both sides. */
+/** The boundaries of each scenario. A boundary is the moment just before or just after an activity; the worker is killed there. */
 export const boundariesOf = {
   healthy: bothSides(replacement),
   dead: bothSides(deadReplacement),
@@ -81,7 +81,7 @@ export const boundariesOf = {
   remade: bothSides(remade),
 };
 
-/** Names of the activities that have a boundary in a replacement: whatever else an operation calls was forgotten here. */
+/** The activities that have boundaries in a replacement. If a replacement calls any other activity, this list is incomplete. */
 export const known: readonly string[] = replacement;
 
 function bothSides(activities: readonly string[]): Boundary[] {
@@ -92,8 +92,9 @@ function bothSides(activities: readonly string[]): Boundary[] {
 }
 
 /**
- * Boundaries that share a run of their own, in their order and far apart: `CKE_CRASH_DEATHS=1` has one death a run, for hours, 5 gets
- * through sooner. None without it: then one run has a death at every boundary.
+ * Splits the boundaries into additional test runs; those of one run keep their order and are far apart. `CKE_CRASH_DEATHS` is the number
+ * of worker deaths per run: 1 takes hours, 5 is faster. If it is unset, there are no additional runs, only the single run with a death at
+ * every boundary.
  */
 export function runsOf(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);

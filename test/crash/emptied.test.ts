@@ -9,13 +9,13 @@ import { patienceSeconds, survivesEach, untilSettled } from './surviving.ts';
 const victim = 'cp-3';
 const members = ['cp-1', 'cp-2', victim];
 
-describe('a member that lost its data is recreated where nobody has to say yes', () => {
+describe('a member that lost its data is recreated when no approval is required', () => {
   beforeAll(async () => {
     await standingCluster();
     await apply(writeDeclaration((document) => document.setIn(['approvals', 'required_for'], [])));
   });
 
-  test('and the worker dies at every boundary', () =>
+  test('even if the worker dies at every activity boundary', () =>
     survivesEach('an emptied directory', boundariesOf.remade, async (load) => {
       load.excuse(victim);
       const lost = await loseData(victim);

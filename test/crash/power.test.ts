@@ -10,10 +10,10 @@ import { patienceSeconds, survivesEach, untilSettled } from './surviving.ts';
 
 const patience = { seconds: patienceSeconds, everyMilliseconds: 500 };
 
-describe('a control plane loses its power while another is replaced, and the worker dies', () => {
+describe('a control plane loses power while another is being replaced, and the worker dies', () => {
   beforeAll(standingCluster);
 
-  test('at every boundary: nobody is taken out while one is missing, and all ends well when it is back', async () =>
+  test('at every activity boundary: no member is removed until that node is back, then the replacement completes', async () =>
     survivesEach('power lost', [...boundariesOf.additions, ...boundariesOf.removals], await powerLost()));
 });
 

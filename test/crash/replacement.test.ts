@@ -13,7 +13,7 @@ const dead = runsOf(boundariesOf.dead).map((run) => ({ run, at: run.map(boundary
 
 beforeAll(standingCluster);
 
-test('no activity of a replacement is missing from the list', async () => {
+test('the list in boundaries.ts matches the activities that a replacement calls', async () => {
   const begun = Date.now();
   const { goes, free } = await cast();
   await replaceNode(goes, free);
@@ -24,16 +24,17 @@ test('no activity of a replacement is missing from the list', async () => {
 });
 
 describe('a healthy control plane is replaced, and the worker dies', () => {
-  test('at every boundary', async () => survivesEach('a healthy one', boundariesOf.healthy, await healthyOne()));
+  test('at every activity boundary', async () =>
+    survivesEach('a healthy one', boundariesOf.healthy, await healthyOne()));
   test.each(healthy)('$at', async ({ run }) => survives(run, await healthyOne()));
 });
 
 describe('a dead control plane is replaced and comes back later, and the worker dies', () => {
-  test('at every boundary', async () => survivesEach('a dead one', boundariesOf.dead, await deadOne()));
+  test('at every activity boundary', async () => survivesEach('a dead one', boundariesOf.dead, await deadOne()));
   test.each(dead)('$at', async ({ run }) => survives(run, await deadOne()));
 });
 
-/** What is to happen, the parts being cast before the first worker is doomed. */
+/** Returns the scenario to run. The nodes are chosen beforehand, while no worker is set up to die yet. */
 async function healthyOne() {
   const { goes, stays, free } = await cast();
   return async () => {

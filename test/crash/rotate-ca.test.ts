@@ -16,31 +16,31 @@ import { apply, cke, cluster, figure, kubectl, lab, reconcile, seconds, status, 
 import { issuersOf, podsKnowTheNewCaOnly, rotate } from '../e2e/rotations.ts';
 import { sampleTalks, talkersOf } from '../e2e/talks.ts';
 
-/** Without the CA of a plugin that this cluster does not run: test/long/kms.test.ts rotates it. */
+/** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
 const rotated = rotatables.filter((of) => of !== pluginAuthority);
 
-/** A worker dies at each boundary, unless one wants to see the rotations alone. */
+/** A worker dies at each activity boundary, unless `CKE_CRASH_DEATHS=0` asks for the rotations alone. */
 const deaths = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
 
-/** A few minutes on a machine that is not busy; each death of a worker takes a quarter of one. */
+/** Timeout in milliseconds. A rotation takes a few minutes on an idle machine, and each worker death adds about 15 s. */
 const longest = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-/** Boundaries at which a worker has died in the rotation of another CA, where the activity is the same for all. */
+/** Boundaries at which a worker has died in an earlier rotation. They are skipped if the activity is the same for every CA. */
 const met = new Set<string>();
 
-/** What differs from CA to CA: at these a worker dies in each rotation. */
+/** Boundaries of activities that differ from CA to CA. A worker dies at these in every rotation. */
 const ownToEach =
   /^(before|after) (installFiles|replaceContainer|awaitHealthy|awaitCertificates|restartMember|moveLeaderAway|awaitMemberSynced|applyResources|beginRotation|settleHolders|advanceRotation)$/u;
 
-/** At what no rotation can do without, a worker has to have died: a crash that did not happen proves nothing. */
+/** Boundaries that every rotation passes. A worker must have died at each of them, or the test proves nothing. */
 const always = ['beginRotation', 'lookAtRotation', 'settleHolders', 'advanceRotation'].flatMap((name) => [
   `before ${name}`,
   `after ${name}`,
 ]);
 
-describe('CAs are rotated while workers die and components talk', { timeout: longest }, () => {
+describe('CAs are rotated while workers die and components keep communicating', { timeout: longest }, () => {
   beforeAll(async () => {
     await standingCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
@@ -60,7 +60,7 @@ describe('CAs are rotated while workers die and components talk', { timeout: lon
     await apply(writeDeclaration());
   });
 
-  test.each(rotated)('%s: no request is lost, and what is old is refused at the end', async (of) => {
+  test.each(rotated)('%s: no request is lost, and the old credentials are refused at the end', async (of) => {
     await prepareKubectl();
     const before = await showings(of);
     for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
@@ -89,7 +89,7 @@ describe('CAs are rotated while workers die and components talk', { timeout: lon
   });
 });
 
-/** A worker dies at each boundary of what this rotation does, one after the other. */
+/** Runs the rotation while a worker dies at each of its activity boundaries in turn. */
 async function rotateThroughDeaths(of: Rotatable): Promise<RotationProgress> {
   const spared = [...met].filter((boundary) => !ownToEach.test(boundary));
   let ended: RotationProgress | undefined;

@@ -28,15 +28,17 @@ const rounds = Array.from({ length: Math.max(growing.length, shrinking.length) }
 });
 
 describe('3 → 5 → 3 control planes, and the worker dies', () => {
-  test('at every boundary of what comes', () => survivesEach('3 → 5', boundariesOf.additions, resized(five, [])));
-  test('at every boundary of what goes', () => survivesEach('5 → 3', boundariesOf.removals, resized(three, added)));
+  test('at every activity boundary while control planes are added', () =>
+    survivesEach('3 → 5', boundariesOf.additions, resized(five, [])));
+  test('at every activity boundary while control planes are removed', () =>
+    survivesEach('5 → 3', boundariesOf.removals, resized(three, added)));
   test.each(rounds)('$at', async ({ grow, shrink }) => {
     await survives(grow, resized(five, []));
     await survives(shrink, resized(three, added));
   });
 });
 
-/** What is accepted is carried out, however long the client has patience with workers that keep dying. */
+/** An accepted declaration is carried out even if the client gives up waiting for workers that keep dying. */
 function resized(names: readonly string[], left: readonly string[]): () => Promise<void> {
   return async () => {
     await insist(() => apply(withControlPlanes(names)), { come: names, go: left });

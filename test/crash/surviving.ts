@@ -5,12 +5,15 @@ import { figure, memberNames, nothingLeft, reconcile, seconds, until } from '../
 import { underLoad, type Load } from '../e2e/under-load.ts';
 import { expectStanding } from '../e2e/whole.ts';
 
-/** Each death costs the ten seconds after which it is noticed, and there are about seventy on the way. */
+/** Each worker death takes 10 s to be noticed, and a scenario has about 70 deaths. */
 export const patienceSeconds = 2400;
 
 type Story = (load: Load) => Promise<void>;
 
-/** The worker dies once at every boundary on the way; those of `known` are among them. Nothing is lost, half or double afterwards. */
+/**
+ * Runs the scenario and kills the worker once at every activity boundary reached; these must include all of `known`. Afterwards nothing
+ * may be lost, half done or duplicated.
+ */
 export async function survivesEach(what: string, known: readonly Boundary[], story: Story): Promise<void> {
   const begun = performance.now();
   const tried = await underLoad(what, (load) => withDeathAtEach(() => story(load)));
@@ -23,7 +26,7 @@ export async function survivesEach(what: string, known: readonly Boundary[], sto
   ).toEqual([]);
 }
 
-/** The same with a death at each of these, in this order. */
+/** Like `survivesEach`, but kills the worker only at the boundaries in `run`, in that order. */
 export async function survives(run: readonly Boundary[], story: Story): Promise<void> {
   const begun = performance.now();
   const what = run.map(boundaryText).join(', ');
@@ -37,7 +40,7 @@ async function expectWholeAgain(): Promise<void> {
   await expectStanding();
 }
 
-/** Waits, while workers die, until these are etcd's members and nobody else, the machines that left are clean, and nothing is left to do. */
+/** Waits, while workers die, until etcd has exactly `members`, the machines in `left` are clean, and nothing is left to do. */
 export async function untilSettled(members: readonly string[], left: readonly string[]): Promise<void> {
   const wanted = members.toSorted().join();
   const patience = { seconds: patienceSeconds, everyMilliseconds: 2000 };

@@ -11,7 +11,7 @@ const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];
 const after = [spare, ...added];
 
-describe('all three control planes are other machines in one declaration', () => {
+describe('one declaration replaces all three control planes with other machines', () => {
   beforeAll(async () => {
     await standingCluster();
     for (const name of added) await lab.addNode(name);
@@ -22,7 +22,7 @@ describe('all three control planes are other machines in one declaration', () =>
     for (const name of added) await lab.removeNode(name);
   });
 
-  test('and the worker dies at every boundary', () =>
+  test('even if the worker dies at every activity boundary', () =>
     survivesEach('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
       const wished = withControlPlanes(after, { replaced: 'rolling' });
       await insist(() => apply(wished), { come: after, go: before });

@@ -1,4 +1,4 @@
-/** Does something again and again, one after the other, until it is stopped; stopping waits for the one that is under way. */
+/** Calls `round` repeatedly, one call at a time. The returned function stops the loop and waits for the call in progress. */
 export function againAndAgain(round: () => Promise<void>): () => Promise<void> {
   const end = new AbortController();
   const going = (async () => {

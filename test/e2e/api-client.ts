@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { cluster, lab, run } from './story.ts';
 
-/** What a kubeconfig holds, PEM. */
+/** The credentials in a kubeconfig, as PEM. */
 export interface Identity {
   readonly ca: string;
   readonly cert: string;
@@ -17,7 +17,7 @@ interface Kubeconfig {
 
 const clear = (data = ''): string => Buffer.from(data, 'base64').toString();
 
-/** A fresh administrator's certificate, and the CAs that cke-client says are to be trusted now. */
+/** A new administrator certificate, and the CAs that cke-client currently lists as trusted. */
 export async function newIdentity(): Promise<Identity> {
   return identityOf(await run('cke-client', 'kubeconfig', '--cluster', cluster));
 }
@@ -36,7 +36,7 @@ interface Sent {
   body?: string;
 }
 
-/** The status of one request with these certificates; a sentence when it does not come to an answer. */
+/** Sends one request with these certificates. Returns the HTTP status, or the error message if there is no response. */
 export function ask(
   url: string,
   identity: Identity,
@@ -54,9 +54,9 @@ export function ask(
 }
 
 export interface ApiClient {
-  /** Requests that no retry saved, and what they met. */
+  /** For each request that failed despite all retries, the errors that it got. */
   readonly failed: string[];
-  /** Ends it; returns how many requests were answered. */
+  /** Stops the client and returns how many requests succeeded. */
   stop(): Promise<number>;
 }
 
@@ -64,8 +64,8 @@ export interface ApiClient {
 const tries = 40;
 
 /**
- * A client as people write them: verifies the API server, shows a certificate, retries, and reads its kubeconfig anew when it is not
- * believed or does not believe.
+ * A typical API client: it verifies the API server, presents a certificate, and retries. It reloads its kubeconfig when either side
+ * rejects the other's certificate.
  */
 export function retryingApiClient(names: readonly string[], identityNow = newIdentity): ApiClient {
   const urls = names.map((name) => `https://${lab.node(name).address}:6443/api/v1/namespaces/default`);

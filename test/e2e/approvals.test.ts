@@ -20,7 +20,7 @@ interface Told {
   answered: number;
 }
 
-describe('risky steps, plans that are read first, and a pause', () => {
+describe('approval of risky steps, saved plans, and pausing', () => {
   const told: Told[] = [];
   let receiver: Server;
 
@@ -30,7 +30,7 @@ describe('risky steps, plans that are read first, and a pause', () => {
       let body = '';
       request.on('data', (chunk: Buffer) => (body += chunk.toString()));
       request.on('end', () => {
-        // The first call of all is refused: it has to come again.
+        // Refuse the very first notification, so that it has to be sent again.
         const answered = told.length === 0 ? 503 : 204;
         told.push({ headers: request.headers, body, answered });
         response.writeHead(answered).end();
@@ -50,7 +50,7 @@ describe('risky steps, plans that are read first, and a pause', () => {
   test('the removal of a node waits for approval, all other steps go on, and a webhook is notified', async () => {
     const report = await apply(declared(1, withoutLeaver));
     expect(report).toMatchObject({ outcome: 'waiting', pending: [{ target: leaver, risk: 'worker-removal' }] });
-    // Perhaps by the operation that the new revision woke, before the one that was asked for.
+    // Check the containers, not the report: the new revision may have triggered an earlier operation that updated the schedulers.
     const schedulers = (await allContainers()).filter(({ name }) => name === 'kube-scheduler');
     expect(schedulers.map(({ command }) => command.includes('--v=1'))).toEqual([true, true, true]);
     const [question] = (await lastReport()).pending ?? [];
@@ -70,15 +70,15 @@ describe('risky steps, plans that are read first, and a pause', () => {
     expect(new Set(deliveries(questions)).size, 'stories about the question').toBe(1);
   });
 
-  test('a rejection stops it, with the name and the reason, until the declaration is applied again', async () => {
+  test('a rejection blocks the removal and shows who rejected it and why, until the declaration is applied again', async () => {
     expect((await cke('reject', await fingerprint(), '--reason', 'not today', '--cluster', cluster)).code).toBe(0);
     const report = await reconcile();
     expect(report.blockers.map(({ because }) => because).join()).toMatch(/was rejected by .*not today/u);
     expect(await nodeNames()).toContain(leaver);
   });
 
-  test('an approval allows it once, and the history names who approved', async () => {
-    // After a first try the node may be gone already.
+  test('an approval allows the removal and cannot be given twice, and the history records both answers', async () => {
+    // If this test is being retried, the node may already be gone, so declare it again first.
     await apply(declared(2));
     await apply(declared(2, withoutLeaver));
     const answered = await fingerprint();
@@ -95,9 +95,9 @@ describe('risky steps, plans that are read first, and a pause', () => {
     expect(await answersOnLeaver()).toEqual(new Set(['rejected', 'approved']));
   });
 
-  test('a plan is carried out by a live worker as it was read, or not at all', async () => {
+  test('a live worker carries out a saved plan exactly as it was reviewed, or not at all', async () => {
     const plan = join(lab.paths.directory, 'plan.json');
-    // After a first try the node may be back already: it goes without a question.
+    // If this test is being retried, the node may already be back, so remove it without requiring approval.
     await apply(declared(2, withoutLeaverOrApprovals));
     const made = await cke('plan', declared(3), '--out', plan);
     expect(made.code, made.stderr).toBe(2);
@@ -112,7 +112,7 @@ describe('risky steps, plans that are read first, and a pause', () => {
     expect(await nodeNames()).toContain(leaver);
   });
 
-  test('a pause names the step that it holds up', async () => {
+  test('a paused cluster reports which step is next', async () => {
     await cke('pause', '--reason', 'the story', '--cluster', cluster);
     const report = await apply(declared(5));
     expect(report).toMatchObject({ outcome: 'paused', done: [] });
@@ -148,7 +148,7 @@ async function fingerprint(): Promise<string> {
   });
 }
 
-/** What people said of the node that is to go; other stories ask other questions. */
+/** The answers to approval requests about the node being removed. Other tests create requests about other targets. */
 async function answersOnLeaver(): Promise<Set<string | undefined>> {
   const entries: (HistoryEntry & { answers?: ApprovalRecord[] })[] = await history();
   const answers = entries.flatMap((entry) => entry.answers ?? []).filter(({ target }) => target === leaver);

@@ -32,14 +32,14 @@ describe('backups of etcd', () => {
   beforeAll(standingCluster);
   afterAll(standingCluster);
 
-  test('one that a person asks for is verified, on the list and in status', async () => {
+  test('a backup requested by hand is verified, listed, and shown in status', async () => {
     const outcome = fromJson<BackupOutcome>(await run('cke-client', 'etcd', 'backup', ...json));
     if (outcome.outcome !== 'kept') throw new Error(outcome.outcome);
     expect((await kept())[0]).toEqual(outcome.backup);
     expect((await status()).backups?.kept[0]).toEqual(outcome.backup);
   });
 
-  test('the newest snapshot is restored into a temporary etcd, with the keys of the cluster', async () => {
+  test('a drill restores the newest snapshot into a temporary etcd and finds the cluster’s keys', async () => {
     const drill = fromJson<Drill>(await run('cke-client', 'etcd', 'drill', ...json));
     expect(drill).toMatchObject({ outcome: 'passed', place: (await kept())[0]?.place });
     expect((await status()).backups?.drill).toEqual(drill);

@@ -6,16 +6,16 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { fromJson } from './json.ts';
 import { cluster, run } from './story.ts';
 
-/** A certificate and a key that lie together on a node. */
+/** A certificate and a key that are stored together on a node. */
 export interface Pair {
   readonly node: string;
   readonly path: string;
   readonly serial: string;
-  /** Whether the key is the certificate's own: two halves of different attempts don't fit. */
+  /** Whether the key matches the certificate. A key and a certificate from different attempts do not match. */
   readonly fits: boolean;
 }
 
-/** Every pair on a node, in files side by side and inside kubeconfigs. */
+/** Every pair on a node, whether in adjacent .crt and .key files or inside a kubeconfig. */
 export async function pairsOn(node: LabNode): Promise<Pair[]> {
   const files = await filesOn(node);
   return [...files].flatMap(([path, text]) => {
@@ -24,7 +24,7 @@ export async function pairsOn(node: LabNode): Promise<Pair[]> {
   });
 }
 
-/** What is live in the directories that components read; the generations behind it are left out. */
+/** The current files in the directories that components read, without the generations stored under `.sets`. */
 async function filesOn(node: LabNode): Promise<Map<string, string>> {
   const script =
     'find -L /etc/kubernetes /etc/etcd /etc/rivers -path \'*/.sets\' -prune -o -type f -print | while read -r file; do printf \'@@%s\\n\' "$file"; cat "$file"; echo; done';
@@ -58,10 +58,10 @@ function pair(certificate: string, key: string): Found {
   return { serial: bare(leaf.serialNumber), fits: leaf.checkPrivateKey(createPrivateKey(key)) };
 }
 
-/** A serial number in one spelling, whoever wrote it. */
+/** Normalises a serial number, which different tools format differently. */
 export const bare = (serial: string): string => serial.replaceAll(':', '').toLowerCase().replace(/^0+/u, '');
 
-/** Serial numbers that Vault issued for the nodes of the cluster: without the authorities' own and those of worker and people. */
+/** Serial numbers of the certificates that Vault issued for the nodes. Those of the CAs, the worker and users are left out. */
 export async function serialsForNodes(): Promise<string[]> {
   const perAuthority = await Promise.all(authorities.map(issuedBy));
   return perAuthority.flat();

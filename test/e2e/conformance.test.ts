@@ -54,7 +54,7 @@ afterAll(async () => {
   opened.close();
 });
 
-/** What takes a minute begins first: everything else goes on beside it. */
+/** Checks that take about a minute start first, so that the other checks run in the meantime. */
 const slowFirst = [...jobs.toReversed(), ...storage, ...claims, ...containers, ...probes, ...workloads];
 const rest = [
   ...services,
@@ -71,13 +71,13 @@ const rest = [
 ];
 const checks = [...slowFirst, ...rest];
 
-describe.concurrent('what a cluster has to do, side by side', () => {
+describe.concurrent('conformance checks that run concurrently', () => {
   for (const check of checks) test(check.what, () => run(check));
 });
 
-describe('what others would feel, one after the other', () => {
+describe('disruptive conformance checks, which run one at a time', () => {
   for (const check of disruptive) test(check.what, () => run(check));
-  test('there are enough of them', () => {
+  test('there are at least 60 checks in total', () => {
     expect(checks.length + disruptive.length).toBeGreaterThanOrEqual(60);
   });
 });

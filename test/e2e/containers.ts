@@ -9,7 +9,7 @@ export interface Container {
   readonly node: string;
   readonly name: string;
   readonly id: string;
-  /** Between two deaths Docker calls it running and restarting at once: that is not running. */
+  /** False for a crash-looping container between restarts, which Docker reports as both running and restarting. */
   readonly running: boolean;
   readonly startedAt: string;
   /** In the PID namespace of its node. */
@@ -18,7 +18,7 @@ export interface Container {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** The node's Docker, by its own socket: seen from below, not through the program under test. */
+/** A client for the node's Docker socket, which bypasses the program under test. */
 export function dockerOf(node: LabNode): Docker {
   return new Docker({ socketPath: node.dockerSocket() });
 }
@@ -42,7 +42,7 @@ export async function containerOn(node: LabNode, name: string): Promise<Containe
   }
 }
 
-/** Every container on these nodes (all that are on by default), ours or not. */
+/** Every container on these nodes (by default, all powered-on nodes), whether the program manages it or not. */
 export async function allContainers(nodes: readonly LabNode[] = nodesThatAreOn()): Promise<Container[]> {
   const perNode = await Promise.all(
     nodes.map(async (node) => {
@@ -57,19 +57,22 @@ function nodesThatAreOn(): LabNode[] {
   return lab.nodes().filter((node) => node.pid() !== undefined);
 }
 
-/** `node/component` and the id of each container: two of these compared show what was replaced. The one that files go through serves nobody. */
+/**
+ * Container ids by `node/component`; compare two results to see what was replaced. The helper container for installing files is left out,
+ * because it serves no requests.
+ */
 export async function containerIds(): Promise<Record<string, string>> {
   const found = (await allContainers()).filter(({ name }) => components.some((component) => component === name));
   return Object.fromEntries(found.map(({ node, name, id }) => [`${node}/${name}`, id]));
 }
 
-/** The `node/name` whose container is another one, new or gone. */
+/** The `node/name` of every container that was replaced, added or removed. */
 export function replaced(before: Readonly<Record<string, string>>, after: Readonly<Record<string, string>>): string[] {
   const places = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...places].filter((place) => before[place] !== after[place]).sort();
 }
 
-/** Public facts about the certificates that a container was made with. */
+/** Non-secret details of the certificates that a container was created with. */
 export function certificatesOf({ labels }: Container): IssuedCertificate[] {
   return fromJson<IssuedCertificate[]>(labels['cke.certificates'] ?? '[]');
 }

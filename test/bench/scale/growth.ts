@@ -20,8 +20,8 @@ export interface Growth {
 type Work = () => unknown;
 
 /**
- * What a worker and cke-client compute, on fleets of these sizes. Docker's answers come from memory: connections are measured elsewhere.
- * Each work is done four times, and the shortest of the last three counts.
+ * Measures the CPU time of a worker and of cke-client for fleets of these sizes. Docker's responses come from memory; connections are
+ * measured elsewhere. Each task runs four times, and the fastest of the last three runs counts.
  */
 export async function growth(sizes: readonly number[]): Promise<Growth[]> {
   const found = new Map<string, number[]>();
@@ -34,7 +34,7 @@ export async function growth(sizes: readonly number[]): Promise<Growth[]> {
   return [...found].map(([what, milliseconds]) => ({ what, milliseconds }));
 }
 
-/** By how much the time grows from the first size to the last: 1 with the number of nodes, 2 with its square. */
+/** The growth exponent from the first size to the last: 1 if the time is linear in the number of nodes, 2 if it is quadratic. */
 export function exponent(sizes: readonly number[], milliseconds: readonly number[]): number {
   const times = (values: readonly number[]) => (values.at(-1) ?? 1) / (values[0] ?? 1);
   return Math.log(times(milliseconds)) / Math.log(times(sizes));
@@ -48,7 +48,7 @@ function works(nodes: number): Record<string, Work> {
   return {
     look: calm.look,
     'decide, nothing to do': () => decide(steady),
-    // What is known of containers belongs to the declaration.
+    // Container data is cached per declaration object, so a copy counts as a changed declaration.
     'decide, declaration changed': () => decide({ ...steady, declaration: { ...steady.declaration } }),
     status: calm.status,
     'plan, nothing to do': () => calm.plan(),

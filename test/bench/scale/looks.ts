@@ -16,7 +16,7 @@ export const looksColumns = [
   'unreachable, though up',
 ];
 
-/** A worker starts among hollow nodes, looks and watches: rows for a table. The nodes are a process of their own. */
+/** Measures how a new worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns table rows. */
 export async function looks(options: FleetOptions): Promise<string[][]> {
   const server = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
   const told = async (): Promise<Told> => {
@@ -33,7 +33,7 @@ export async function looks(options: FleetOptions): Promise<string[][]> {
   const worker = reachFleet(plan, port);
   const rows: string[][] = [];
 
-  /** Measures something that may look at the nodes. */
+  /** Measures `run`, which may observe the nodes, and adds a row to the table. */
   const measure = async (what: string, run: () => Promise<string>): Promise<void> => {
     const before = await ask();
     const [begun, cpu] = [performance.now(), cpuUsage()];

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 
-/** More runs than a measurement makes. */
+/** An upper limit, above the number of workflow runs in any measurement. */
 const mostRuns = 1000;
 
 /** Bytes of the largest payload in the histories of all workflows. */
@@ -15,7 +15,7 @@ export async function largestPayload(client: Client): Promise<number> {
   return largest;
 }
 
-/** Payloads are the only bytes in an event. */
+/** Payloads are the only byte arrays in an event. */
 function largestIn(value: unknown): number {
   if (value instanceof Uint8Array) return value.length;
   if (typeof value !== 'object' || value === null) return 0;

@@ -23,17 +23,17 @@ import { countReads } from './reads.ts';
 /** Measures the whole program: run by `npm run bench:scale -- --only program` in a network of its own. */
 export interface ProgramOptions {
   nodes: number;
-  /** Numbers of workers. Everything is measured with the first; looks, repairs and a rollout also with the others. */
+  /** Worker counts. Everything is measured with the first count; reconciles, repairs and a rollout also with the other counts. */
   workers: number[];
   latency: number;
   seed: number;
-  /** How often containers are killed; five times as many looks are taken. */
+  /** How many containers are killed. The memory measurement runs five times as many reconciles. */
   rounds: number;
 }
 
 const cluster = 'fleet';
 
-/** For how long reads are counted. */
+/** How long reads of Vault and etcd are counted. */
 const restSeconds = 20;
 
 interface Bench extends ProgramOptions {
@@ -56,7 +56,7 @@ interface Cpu {
 const pidsOf = (site: FleetSite): number[] => [site.temporal(), site.hollowNodes(), ...site.workers()];
 const cpuOf = ([temporal = 0, fleet = 0, ...workers]: number[]): Cpu => ({ workers, temporal, fleet });
 
-/** Runs something, and says how long it took, and the CPU time for it. */
+/** Calls `run`, and returns its duration and CPU times as text. */
 async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<string> {
   const [begun, before] = [performance.now(), pidsOf(site).map(processorMilliseconds)];
   await run();
@@ -78,10 +78,10 @@ async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''):
 
 const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, say);
 
-/** The mean of ten passes, since shares go to other workers each time. */
+/** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
 async function noOp(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
-  // Until then looks also ask the health ports of containers.
+  // Until containers have run this long, an observation also probes their health ports.
   await sleep(provenSeconds * 1000);
   await reconcile(bench);
   const pids = pidsOf(site);
@@ -102,13 +102,13 @@ async function deaths({ site, nodes, rounds }: Bench, healthy = nodes - 1): Prom
     const node = `worker-${1 + Math.floor((kill * healthy) / rounds)}`;
     const { milliseconds = Number.NaN } = await site.fleet({ order: 'kill', node, component: 'kube-proxy' });
     times.push(milliseconds);
-    // The operation that has started it ends.
+    // Let the operation that restarted the container finish.
     await sleep(1000);
   }
   return spread(times);
 }
 
-/** Other workers take over: how long until all nodes are followed, and whether any was called unreachable meanwhile. */
+/** Replaces the workers. Measures how long until they watch all nodes, and whether any node was reported unreachable meanwhile. */
 async function restart({ site, client, nodes }: Bench, workers: number): Promise<Row[]> {
   await site.endWorkers();
   const begun = performance.now();
@@ -146,7 +146,7 @@ async function memory(bench: Bench): Promise<Row[]> {
   return [[what, `${whole(before, 'MB')}, ${whole(resident(), 'MB')}`, '< 400 MB, flat']];
 }
 
-/** 30 % of the nodes say nothing, 5 % answer after 30 s, and one sends a list without end. */
+/** 30 % of the nodes never respond, 5 % respond after 30 s, and one node sends an endless list. */
 async function sickFleet(bench: Bench): Promise<Row[]> {
   const { site, nodes } = bench;
   const names = Array.from({ length: nodes - 1 }, (_, index) => `worker-${index + 1}`);
@@ -166,7 +166,7 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
   const more = (reads.vault + reads.etcd - atRest.vault - atRest.etcd) / restSeconds;
   const all = names.slice(healthy);
   await site.fleet({ order: 'break', nodes: all, fault: 'none' });
-  // Later measurements begin without a report about these nodes.
+  // Wait for convergence, so that later measurements do not start with a report about these nodes.
   do await reconcile(bench);
   while ((await askStatus(bench.client, cluster))?.lastReport?.outcome !== 'converged');
   return [

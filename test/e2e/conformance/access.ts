@@ -26,18 +26,18 @@ async function review(place: Place, token: string, audiences?: string[]): Promis
 
 const podsPath = (place: Place) => `/api/v1/namespaces/${place.namespace}/pods`;
 
-/** The status that a request with this token gets. */
+/** The HTTP status of a request made with this token. */
 const statusWith = async (place: Place, token: string, path = podsPath(place)) =>
   (await place.api.ask({ path, token })).status;
 
-/** Binds an account of the namespace to a Role or ClusterRole there. */
+/** Binds a ServiceAccount to a Role or ClusterRole within the check's namespace. */
 const bind = (place: Place, account: string, kind: 'Role' | 'ClusterRole', name: string) =>
   place.create('RoleBinding', `${account}-${name}`, {
     roleRef: { apiGroup: rbac, kind, name },
     subjects: [{ kind: 'ServiceAccount', name: account, namespace: place.namespace }],
   });
 
-/** A request as somebody else, by impersonation. */
+/** Headers that impersonate another user. */
 const as = (user: string, ...groups: string[]) => ({
   'Impersonate-User': user,
   ...(groups[0] !== undefined && { 'Impersonate-Group': groups[0] }),
@@ -45,7 +45,7 @@ const as = (user: string, ...groups: string[]) => ({
 
 export const access: Check[] = [
   {
-    what: 'an account may do nothing until a Role is bound to it, and no more than that Role says',
+    what: 'a ServiceAccount may do nothing until a Role is bound to it, and then only what the Role allows',
     run: async (place) => {
       await place.create('ServiceAccount', 'reader', {});
       const token = await tokenOf(place, 'reader');
@@ -61,7 +61,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'a ClusterRole is put together from others by their labels, and view shows no Secrets',
+    what: 'a ClusterRole aggregates other ClusterRoles by label, and the view role cannot read Secrets',
     run: async (place) => {
       const name = place.named('all');
       const matchLabels = { [`check.example.com/${place.namespace}`]: 'yes' };
@@ -76,7 +76,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'nobody gives away a right that they do not have',
+    what: 'an account cannot grant a permission that it does not have',
     run: async (place) => {
       await place.create('Role', 'roles', { rules: [{ apiGroups: [rbac], resources: ['roles'], verbs: ['create'] }] });
       await place.create('ServiceAccount', 'clerk', {});
@@ -92,7 +92,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'access reviews tell what somebody may do; an administrator may act as somebody else',
+    what: 'a SubjectAccessReview reports what a user may do; an administrator may impersonate a user',
     run: async (place) => {
       const spec = { user: 'alice', resourceAttributes: { namespace: place.namespace, verb: 'get', resource: 'pods' } };
       const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
@@ -109,7 +109,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'a token is for its audience and its time, and ends with its pod',
+    what: 'a bound token is valid only for its audience, and becomes invalid when its pod is deleted',
     run: async (place) => {
       await running(place, 'holder', pod([sleeping()]));
       const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'holder' };
@@ -126,7 +126,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'a pod gets a token that the API takes, and the CA that the API is known by',
+    what: 'a pod gets a token that the API server accepts, and the CA certificate that verifies the API server',
     run: async (place) => {
       await place.create('Role', 'read-pods', { rules: [readPods] });
       await bind(place, 'default', 'Role', 'read-pods');
@@ -146,14 +146,14 @@ export const access: Check[] = [
     run: async (place) => {
       const spec = pod([shell(`ls ${accountDirectory} 2>&1 || true`)], { automountServiceAccountToken: false });
       expect((await ended(place, 'without', spec)).log).toContain('No such file or directory');
-      // A new account: of a changed one an API server may not have heard yet.
+      // Use a new account, because an API server may not have seen a change to an existing account yet.
       await place.create('ServiceAccount', 'tokenless', { automountServiceAccountToken: false });
       await running(place, 'neither', pod([sleeping()], { serviceAccountName: 'tokenless' }));
       expect((await place.read('Pod', 'neither')).spec?.volumes ?? []).toEqual([]);
     },
   },
   {
-    what: 'who verifies tokens elsewhere finds the issuer and its keys',
+    what: 'OIDC discovery publishes the token issuer and its keys for external verifiers',
     run: async (place) => {
       const about = await place.api.json<{ issuer: string; jwks_uri: string }>({
         path: '/.well-known/openid-configuration',
@@ -169,7 +169,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'nobody in particular learns whether the API is healthy, and nothing else',
+    what: 'an anonymous client can check the health of the API server, and nothing else',
     run: async (place) => {
       expect(await statusWith(place, '', '/readyz')).toBe(200);
       for (const path of ['/version', '/api', '/openapi/v2']) expect(await statusWith(place, '', path)).toBe(401);
@@ -178,7 +178,7 @@ export const access: Check[] = [
     },
   },
   {
-    what: 'a kubelet’s rights end at its own node',
+    what: 'a kubelet’s permissions are limited to its own node',
     run: async (place) => {
       const kubelet = as('system:node:worker-1', 'system:nodes');
       const label = async (node: string) => {

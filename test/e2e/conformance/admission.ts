@@ -7,7 +7,7 @@ import { pod, running, sleeping } from './pods.ts';
 
 const deniedMap = { data: { colour: 'red' } };
 
-/** Only what is in the check's namespace. */
+/** A selector that matches only objects in the check's namespace. */
 export const here = (place: Place) => ({
   namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': place.namespace } },
 });
@@ -16,7 +16,7 @@ export const configMaps = { apiGroups: [''], apiVersions: ['v1'], operations: ['
 
 export const admission: Check[] = [
   {
-    what: 'a namespace that enforces the restricted standard takes restricted pods only',
+    what: 'a namespace that enforces the restricted standard admits only restricted pods',
     labels: { 'pod-security.kubernetes.io/enforce': 'restricted' },
     run: async (place) => {
       const refused = await place.refusal('Pod', 'plain', { spec: pod([sleeping()]) });
@@ -29,7 +29,7 @@ export const admission: Check[] = [
     },
   },
   {
-    what: 'the baseline standard refuses what reaches the node, and warns where it is only to warn',
+    what: 'the baseline standard refuses hostNetwork and privileged pods; a standard in warn mode only warns',
     labels: { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/warn': 'restricted' },
     run: async (place) => {
       for (const spec of [
@@ -46,7 +46,7 @@ export const admission: Check[] = [
     },
   },
   {
-    what: 'a ValidatingAdmissionPolicy refuses by its expression, with the parameters of its binding',
+    what: 'a ValidatingAdmissionPolicy refuses objects according to its expression and its binding’s parameters',
     run: async (place) => {
       const name = place.named('colours');
       const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
@@ -68,7 +68,7 @@ export const admission: Check[] = [
     },
   },
   {
-    what: 'a webhook that cannot be reached refuses everything, or nothing, as it is to do',
+    what: 'an unreachable webhook blocks requests with failurePolicy Fail, but not with Ignore',
     run: async (place) => {
       const webhook = (failurePolicy: string) => ({
         name: 'nobody.example.com',
@@ -88,7 +88,7 @@ export const admission: Check[] = [
     },
   },
   {
-    what: 'namespaces of the system are not deleted, and nothing is made in one that is not there or ends',
+    what: 'system namespaces cannot be deleted, and nothing can be created in a missing or terminating namespace',
     run: async (place) => {
       for (const name of ['default', 'kube-system'])
         expect((await place.api.ask({ method: 'DELETE', path: `/api/v1/namespaces/${name}` })).status).toBe(403);
@@ -118,7 +118,7 @@ export const admission: Check[] = [
     },
   },
   {
-    what: 'a Service may not take an external address for itself',
+    what: 'a Service with externalIPs is refused',
     run: async (place) => {
       const refused = await place.refusal('Service', 'greedy', {
         spec: { externalIPs: ['192.0.2.1'], ports: [{ port: 80 }] },

@@ -5,14 +5,14 @@ import { fromJson } from '../json.ts';
 
 export interface Asked {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** With its query. */
+  /** Includes the query string. */
   readonly path: string;
   readonly body?: unknown;
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** A bearer token in the place of the administrator's certificate; empty: nobody's. */
+  /** A bearer token to use instead of the administrator's certificate. An empty string makes the request anonymous. */
   readonly token?: string;
-  /** Ends an answer that does not end by itself, such as a watch's, as soon as its text is enough. */
+  /** Ends a streaming response, such as a watch, as soon as this returns true for the text received so far. */
   readonly enough?: (text: string) => boolean;
 }
 
@@ -22,7 +22,7 @@ export interface Answer {
   readonly headers: IncomingHttpHeaders;
 }
 
-/** An answer that is a refusal, with the words of the API server. */
+/** An error response, with the API server's message. */
 export class Refused extends Error {
   override readonly name = 'Refused';
   readonly status: number;
@@ -33,17 +33,17 @@ export class Refused extends Error {
   }
 }
 
-/** One API server, asked as the cluster's administrator over connections that are kept. */
+/** A client for one API server. It authenticates as the cluster's administrator and keeps its connections alive. */
 export interface Api {
-  /** The answer, whatever it is. */
+  /** Returns the response, whatever its status. */
   ask(asked: Asked): Promise<Answer>;
-  /** The JSON of the answer. @throws Refused */
+  /** Returns the parsed JSON of the response. @throws Refused */
   json<T>(asked: Asked): Promise<T>;
   close(): void;
 }
 
 export function openApi(address: string, { ca, cert, key }: Identity): Api {
-  // An API server closes a connection that is idle for 90 s: a request that is sent at that moment would fail.
+  // Close idle connections first: an API server closes them after 90 s, and a request sent at that moment would fail.
   const kept = { keepAlive: true, timeout: 30_000 };
   const known = new Agent({ ca, cert, key, ...kept, maxSockets: 32 });
   const nobody = new Agent({ ca, ...kept, maxSockets: 8 });

@@ -1,9 +1,9 @@
 import type { Place } from './place.ts';
 
-/** One thing that a cluster has to do, in a namespace of its own. */
+/** One conformance check. Each check runs in its own namespace. */
 export interface Check {
   readonly what: string;
-  /** Labels of its namespace. */
+  /** Labels for the check's namespace. */
   readonly labels?: Record<string, string>;
   readonly run: (place: Place) => Promise<void>;
 }

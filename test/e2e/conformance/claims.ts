@@ -10,7 +10,7 @@ const one = { requests: { storage: '1Mi' } };
 
 export const claims: Check[] = [
   {
-    what: 'a PersistentVolumeClaim binds to a volume that fits, is not deleted under a pod, and leaves what it held',
+    what: 'a PersistentVolumeClaim binds to a matching volume, is not deleted while in use, and then releases the volume',
     run: async (place) => {
       const name = place.named('volume');
       const hostPath = { path: `/tmp/${place.namespace}`, type: 'DirectoryOrCreate' };
@@ -25,7 +25,7 @@ export const claims: Check[] = [
       await running(place, 'user', pod([mounted], { volumes }));
       await place.create('PersistentVolumeClaim', 'unused', { spec: { ...shared, resources: one } });
       for (const claim of ['claim', 'unused']) await place.remove('PersistentVolumeClaim', claim);
-      // By then the controller has looked at the claim that was deleted before it, too.
+      // Once the unused claim is gone, the controller has also processed the other claim, which was deleted first.
       await until('the unused claim is gone', () => place.gone('PersistentVolumeClaim', 'unused'), patience);
       const { metadata } = await place.read('PersistentVolumeClaim', 'claim');
       expect(metadata?.finalizers).toContain('kubernetes.io/pvc-protection');
@@ -34,7 +34,7 @@ export const claims: Check[] = [
     },
   },
   {
-    what: 'a local volume waits for its first pod, and takes it to its node',
+    what: 'a local volume is not bound until a pod uses it, and that pod is scheduled to the volume’s node',
     run: async (place) => {
       const storageClassName = place.named('local');
       const provisioner = 'kubernetes.io/no-provisioner';
@@ -42,7 +42,7 @@ export const claims: Check[] = [
       const accessModes = ['ReadWriteOnce'];
       const terms = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] }];
       await place.create('PersistentVolumeClaim', 'claim', { spec: { storageClassName, accessModes, resources: one } });
-      // Before there is a volume: a controller that has not seen the StorageClass yet would bind the claim at once.
+      // Wait before creating the volume: a controller that has not seen the StorageClass yet would bind the claim at once.
       await place.untilEvent('claim', 'WaitForFirstConsumer: ');
       await place.create('PersistentVolume', place.named('local'), {
         spec: {

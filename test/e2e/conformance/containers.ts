@@ -17,7 +17,7 @@ import {
 
 export const containers: Check[] = [
   {
-    what: 'a pod knows its name, node, addresses, account and limits from its variables',
+    what: 'a pod gets its name, node, addresses, account and limits through environment variables',
     run: async (place) => {
       const field = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
       const env = [
@@ -38,7 +38,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'command and args take the place of what the image says; workingDir is where it starts',
+    what: 'command and args override the image’s defaults; workingDir sets the working directory',
     run: async (place) => {
       expect(await output(place, 'pwd', { workingDir: '/tmp' })).toBe('/tmp');
       const command = ['echo', 'one'];
@@ -47,7 +47,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'logs: of the last lines, with times, and of the container before this one',
+    what: 'logs can be limited to the last lines, carry timestamps, and come from the previous container',
     run: async (place) => {
       const script = 'echo one; echo two; [ -e /disk/seen ] && sleep 1000000; touch /disk/seen; echo first; exit 1';
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
@@ -61,7 +61,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'exec hands on input, output, errors and the exit code',
+    what: 'exec passes on stdin, stdout, stderr and the exit code',
     run: async (place) => {
       await running(place, 'shell', pod([sleeping()]));
       const { code, stdout, stderr } = await place.kubectl(
@@ -79,7 +79,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'a termination message is read from its file, or else from the log of what failed',
+    what: 'a termination message is read from its file, or else from the log of the failed container',
     run: async (place) => {
       const written = await ended(place, 'written', pod([shell('echo -n well >/dev/termination-log')]));
       expect(statusOf(written.pod)?.state?.terminated).toMatchObject({
@@ -94,7 +94,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'restartPolicy: Never ends, OnFailure tries again until it succeeds, Always goes on',
+    what: 'restartPolicy Never leaves a failed pod Failed; Always restarts a container, with back-off',
     run: async (place) => {
       expect((await ended(place, 'never', pod([shell('exit 1')]))).pod.status?.phase).toBe('Failed');
       await place.create('Pod', 'always', { spec: pod([shell('true')], { restartPolicy: 'Always' }) });
@@ -103,7 +103,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'init containers run one after the other before the others; one that fails is tried again',
+    what: 'init containers run in order before the main container; a failed init container is retried',
     run: async (place) => {
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const first = '[ -e /disk/tried ] && echo first >>/disk/log || { touch /disk/tried; exit 1; }';
@@ -119,7 +119,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'an init container that fails for good fails the pod, and nothing else of it starts',
+    what: 'an init container that fails permanently fails the pod, and the main container never starts',
     run: async (place) => {
       const initContainers = [shell('exit 1', { name: 'first' })];
       await place.create('Pod', 'stuck', { spec: pod([sleeping()], { initContainers, restartPolicy: 'Never' }) });
@@ -129,7 +129,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'a sidecar runs before the others start and does not keep the pod from ending',
+    what: 'a sidecar starts before the main container and does not keep the pod from completing',
     run: async (place) => {
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const startupProbe = { exec: { command: ['test', '-e', '/disk/up'] }, ...eachSecond, failureThreshold: 60 };
@@ -152,7 +152,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'an image that is not there is said to be so',
+    what: 'a pod’s status reports a missing image',
     run: async (place) => {
       const image = 'cke.lab/nothing:1';
       await place.create('Pod', 'none', { spec: pod([sleeping({ image, imagePullPolicy: 'Never' })]) });
@@ -162,7 +162,7 @@ export const containers: Check[] = [
     },
   },
   {
-    what: 'an ephemeral container joins a pod that runs',
+    what: 'an ephemeral container can be added to a running pod',
     run: async (place) => {
       await running(place, 'plain', pod([sleeping()]));
       const debugging = {

@@ -30,7 +30,7 @@ const schema = {
   },
 };
 
-/** A kind of the check's own group, in its versions; returns where its objects are. */
+/** Creates a CustomResourceDefinition with these versions in the check's own API group. Returns the API path of its objects. */
 export async function defined(place: Place, versions = ['v1']): Promise<string> {
   const group = `${place.namespace}.example.com`;
   const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', shortNames: ['wd'] };
@@ -60,7 +60,7 @@ function make(place: Place, path: string, name: string, spec: object): Promise<A
   return place.api.ask({ method: 'POST', path, body });
 }
 
-/** Waits until kubectl prints what is wanted: an API server lists a new kind, and its schema, later than it serves the kind. */
+/** Waits until kubectl's output matches `wanted`: an API server serves a new kind before it publishes the kind and its schema. */
 async function untilKubectl(place: Place, args: string[], wanted: RegExp): Promise<void> {
   const printed = async () => {
     const { stdout, stderr } = await place.kubectl(...args);
@@ -72,7 +72,7 @@ async function untilKubectl(place: Place, args: string[], wanted: RegExp): Promi
 
 export const definitions: Check[] = [
   {
-    what: 'objects of a kind of one’s own are validated, defaulted, and lose what is not in their schema',
+    what: 'custom resources are validated, defaulted, and pruned of fields that are not in their schema',
     run: async (place) => {
       const path = await defined(place);
       const bad = await make(place, path, 'bad', { size: 0 });
@@ -83,7 +83,7 @@ export const definitions: Check[] = [
     },
   },
   {
-    what: 'their status is a part of its own, their scale is one for kubectl, and their columns are shown',
+    what: 'a custom resource has a status subresource, can be scaled with kubectl, and shows its printer columns',
     run: async (place) => {
       const path = await defined(place);
       await make(place, path, 'good', { size: 2 });
@@ -107,7 +107,7 @@ export const definitions: Check[] = [
     },
   },
   {
-    what: 'two versions of a kind show the same objects, and a definition takes its objects along',
+    what: 'two versions of a custom resource serve the same objects, and deleting the definition removes them',
     run: async (place) => {
       const path = await defined(place, ['v1', 'v2']);
       await make(place, path, 'good', { size: 2 });

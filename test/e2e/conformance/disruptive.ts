@@ -9,10 +9,10 @@ import { isReady, pod, running, schedulable, sleeping, unschedulable } from './p
 
 const hostname = 'kubernetes.io/hostname';
 
-/** Checks that the others would feel: they run when those have ended, one at a time. */
+/** Checks that would disturb other checks. They run one at a time, after all other checks have ended. */
 export const disruptive: Check[] = [
   {
-    what: 'a taint keeps pods away that do not tolerate it, and drives them out with NoExecute',
+    what: 'a NoExecute taint keeps away and evicts pods that do not tolerate it',
     run: async (place) => {
       const key = `check.example.com/${place.namespace}`;
       const tolerations = [{ key, operator: 'Exists' }];
@@ -39,7 +39,7 @@ export const disruptive: Check[] = [
     },
   },
   {
-    what: 'a cordoned node takes nothing new and keeps what it has; drain empties it; uncordon opens it',
+    what: 'a cordoned node keeps its pods but accepts no new ones; drain empties it; uncordon makes it schedulable',
     run: async (place) => {
       const node = await nodeWithoutDns(place);
       await running(place, 'stays', pod([sleeping()], { nodeName: node }));
@@ -72,7 +72,7 @@ const retaint = (place: Place, node: string, change: (taints: V1Taint[]) => V1Ta
     patience,
   );
 
-/** A node where none of the two pods of CoreDNS is: nobody misses it. */
+/** A node that runs neither of the two CoreDNS pods, so draining it does not disturb DNS. */
 async function nodeWithoutDns(place: Place): Promise<string> {
   const path = '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dcoredns';
   const { items } = await place.api.json<{ items: V1Pod[] }>({ path });

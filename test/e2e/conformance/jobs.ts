@@ -10,7 +10,7 @@ const batchPod = (script: string, extra = {}) => ({
 
 export const jobs: Check[] = [
   {
-    what: 'a Job runs to its completions, some side by side, and is complete',
+    what: 'a Job runs some of its pods in parallel and completes once enough have succeeded',
     run: async (place) => {
       await place.create('Job', 'three', { spec: { completions: 3, parallelism: 2, template: batchPod('true') } });
       const { status } = await place.untilIs('Job', 'three', 'complete', ({ status: now }) =>
@@ -20,7 +20,7 @@ export const jobs: Check[] = [
     },
   },
   {
-    what: 'an indexed Job tells each pod its index',
+    what: 'an indexed Job gives each pod its index',
     run: async (place) => {
       await place.create('Job', 'indexed', {
         spec: {
@@ -35,7 +35,7 @@ export const jobs: Check[] = [
     },
   },
   {
-    what: 'a Job that fails too often has failed; a pod failure policy fails it at once; its time over, it goes',
+    what: 'a pod failure policy fails a Job at once; a Job that exceeds its backoffLimit is deleted after its TTL',
     run: async (place) => {
       const failed = (name: string) =>
         place.untilIs('Job', name, 'failed', ({ status }) =>
@@ -64,7 +64,7 @@ export const jobs: Check[] = [
     },
   },
   {
-    what: 'a CronJob makes a Job when its minute comes, and none while it is suspended',
+    what: 'a CronJob creates a Job on schedule, and a suspended CronJob creates none',
     run: async (place) => {
       const spec = { schedule: '* * * * *', jobTemplate: { spec: { template: batchPod('true') } } };
       await place.create('CronJob', 'never', { spec: { ...spec, suspend: true } });

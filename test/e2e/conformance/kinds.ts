@@ -33,7 +33,7 @@ import type {
   V1ValidatingWebhookConfiguration,
 } from '@kubernetes/client-node';
 
-/** The kinds that the checks make and read, with the library's types; moments are text in them, as JSON has them. */
+/** The kinds that the checks create and read, with the client library's types. At run time, timestamps are strings, as in JSON. */
 export interface Kinds {
   ClusterRole: V1ClusterRole;
   ClusterRoleBinding: V1ClusterRoleBinding;

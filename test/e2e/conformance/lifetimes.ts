@@ -19,7 +19,7 @@ const blockedBy = (owner: Kinds['ConfigMap']) => ({
 
 export const lifetimes: Check[] = [
   {
-    what: 'what is owned goes after its owner, before it, or stays, as the deletion says',
+    what: 'a dependent is deleted after its owner, before it, or not at all, according to propagationPolicy',
     run: async (place) => {
       const family = async (name: string) => {
         const owner = await place.create('ConfigMap', name, {});
@@ -50,7 +50,7 @@ export const lifetimes: Check[] = [
     },
   },
   {
-    what: 'a namespace takes everything along that is in it',
+    what: 'deleting a namespace deletes everything in it',
     run: async (place) => {
       const name = place.named('full');
       await place.create('Namespace', name, {});

@@ -11,7 +11,7 @@ interface Event {
   object: { metadata: { name: string; resourceVersion: string } };
 }
 
-/** The changes that a watch has told when there are `count` of them; `act` makes changes meanwhile. */
+/** Watches `path` while `act` makes changes, and returns the events once there are `count` of them. */
 async function watched(place: Place, path: string, act: () => Promise<unknown>, count: number): Promise<Event[]> {
   const linesOf = (text: string) => text.split('\n').slice(0, -1);
   const watching = place.api.ask({
@@ -36,7 +36,7 @@ const applied = (place: Place, manager: string, data: Record<string, string>, mo
 
 export const machinery: Check[] = [
   {
-    what: 'server-side apply: a field is its manager’s, taking it is a conflict or force, and leaving it out gives it up',
+    what: 'server-side apply: changing another manager’s field conflicts unless forced, and omitting a field removes it',
     run: async (place) => {
       expect((await applied(place, 'one', { a: '1', b: '1' })).status).toBe(201);
       const conflict = await applied(place, 'two', { a: '2' });
@@ -47,7 +47,7 @@ export const machinery: Check[] = [
     },
   },
   {
-    what: 'an update on an old version is a conflict; JSON, merge and strategic patches each patch as they do',
+    what: 'an update with a stale resourceVersion conflicts; JSON, merge and strategic merge patches work',
     run: async (place) => {
       const made = await place.create('ConfigMap', 'map', { data: { a: '1', b: '1' } });
       await place.patch('ConfigMap', 'map', [{ op: 'replace', path: '/data/a', value: '2' }], 'json');
@@ -77,7 +77,7 @@ export const machinery: Check[] = [
     },
   },
   {
-    what: 'a dry run changes nothing; strict validation refuses a field that is not known',
+    what: 'a dry run changes nothing; strict validation refuses an unknown field',
     run: async (place) => {
       const post = (query: string, body: object) => place.api.ask({ method: 'POST', path: maps(place, query), body });
       const map = { metadata: { name: 'dry' } };
@@ -90,7 +90,7 @@ export const machinery: Check[] = [
     },
   },
   {
-    what: 'lists come in pages and by labels and fields; a whole collection is deleted by its labels',
+    what: 'lists can be paginated and filtered by label and field; a collection can be deleted by label',
     run: async (place) => {
       for (const name of ['a', 'b', 'c', 'd']) {
         const labels = { half: name < 'c' ? 'first' : 'second' };
@@ -110,7 +110,7 @@ export const machinery: Check[] = [
     },
   },
   {
-    what: 'a watch tells every change in its order, and goes on from where an earlier one ended',
+    what: 'a watch reports every change in order, and can resume from an earlier resourceVersion',
     run: async (place) => {
       const change = async () => {
         await place.create('ConfigMap', 'seen', { data: { a: '1' } });
@@ -119,7 +119,7 @@ export const machinery: Check[] = [
         await place.create('ConfigMap', 'seen', {});
       };
       const path = maps(place, '?fieldSelector=metadata.name%3Dseen');
-      // Without a start, a watch that is served late begins with what is there by then.
+      // Without a resourceVersion, a watch that is served late would start from the state at that time and miss changes.
       const from = (version: string | undefined) => `${path}&resourceVersion=${version}`;
       const list = await place.api.json<{ metadata: { resourceVersion: string } }>({ path });
       const events = await watched(place, from(list.metadata.resourceVersion), change, 4);
@@ -129,14 +129,14 @@ export const machinery: Check[] = [
     },
   },
   {
-    what: 'events tell what became of a pod',
+    what: 'events report that a pod was scheduled, created and started',
     run: async (place) => {
       await place.create('Pod', 'told', { spec: { containers: [sleeping()], terminationGracePeriodSeconds: 0 } });
       for (const reason of ['Scheduled', 'Created', 'Started']) await place.untilEvent('told', `${reason}: `);
     },
   },
   {
-    what: 'the API tells what it has: versions, resources, schemas, tables; and which flow a request was of',
+    what: 'the API server serves discovery, OpenAPI schemas and tables, and names the FlowSchema of a request',
     run: async (place) => {
       const { paths } = await place.api.json<{ paths: Record<string, unknown> }>({ path: '/openapi/v3' });
       expect(Object.keys(paths)).toEqual(expect.arrayContaining(['api/v1', 'apis/apps/v1', 'apis/batch/v1']));

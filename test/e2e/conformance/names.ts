@@ -9,7 +9,7 @@ const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
 
 const asker = (place: Place) => running(place, 'asker', pod([sleeping()]));
 
-/** Asks the node's resolver until the answer is as wanted. */
+/** Queries the node's resolver until `wanted` accepts the answer. */
 const asking = (place: Place, type: string, name: string, wanted: (text: string) => boolean) =>
   untilWithin(place, 'asker', `nslookup -type=${type} ${name} || true`, wanted);
 
@@ -18,7 +18,7 @@ const addresses = (text: string): string[] =>
 
 export const names: Check[] = [
   {
-    what: 'a pod asks its own node, and finds Services of its namespace by their first names',
+    what: 'a pod uses its own node’s resolver, and finds Services in its namespace by their short names',
     run: async (place) => {
       const { spec } = await place.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
       const made = await asker(place);
@@ -34,7 +34,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: 'a headless Service is the addresses of its pods, each with a name of its own',
+    what: 'a headless Service resolves to the addresses of its pods, and each pod has its own DNS name',
     run: async (place) => {
       await place.create('Service', 'set', { spec: { clusterIP: 'None', selector: { app: 'set' }, ports } });
       const one = (name: string) =>
@@ -56,7 +56,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: 'an ExternalName Service is another name',
+    what: 'an ExternalName Service resolves to a CNAME record',
     run: async (place) => {
       await place.create('Service', 'elsewhere', { spec: { type: 'ExternalName', externalName: 'www.example.org' } });
       await asker(place);
@@ -65,7 +65,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: 'an address of a Service leads back to its name',
+    what: 'a reverse lookup of a Service’s address returns its name',
     run: async (place) => {
       const { spec } = await place.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
       await asker(place);
@@ -74,7 +74,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: 'dnsPolicy None and dnsConfig: resolv.conf is as the pod says',
+    what: 'with dnsPolicy None, resolv.conf contains exactly the pod’s dnsConfig',
     run: async (place) => {
       const dnsConfig = {
         nameservers: ['192.0.2.53'],
@@ -91,7 +91,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: 'hostAliases and the own name stand in /etc/hosts; hostname and subdomain name the pod',
+    what: '/etc/hosts lists hostAliases and the pod’s own name, which hostname and subdomain set',
     run: async (place) => {
       const hostAliases = [{ ip: '192.0.2.9', hostnames: ['old.example.com'] }];
       const spec = pod([shell('hostname; cat /etc/hosts')], { hostAliases, hostname: 'named', subdomain: 'set' });

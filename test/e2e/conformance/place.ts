@@ -17,11 +17,11 @@ interface Said {
   readonly stderr: string;
 }
 
-/** A namespace for one check, and what it makes outside of it; nobody else's names are the same. */
+/** The namespace of one check, plus the cluster-scoped objects that the check creates. Names do not collide with other checks. */
 export interface Place {
   readonly api: Api;
   readonly namespace: string;
-  /** A name for what is no namespace's. */
+  /** A unique name for a cluster-scoped object. */
   named(name: string): string;
   create<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Kinds[K]>;
   read<K extends Kind>(kind: K, name: string): Promise<Kinds[K]>;
@@ -30,25 +30,25 @@ export interface Place {
   /** `POST` to a subresource. */
   post<T>(kind: Kind, name: string, subresource: string, body: unknown): Promise<T>;
   remove(kind: Kind, name: string, options?: object): Promise<void>;
-  /** Whether it is gone. */
+  /** True if the object does not exist, otherwise undefined. */
   gone(kind: Kind, name: string): Promise<true | undefined>;
-  /** The refusal of what must not be accepted. Throws when it is accepted. */
+  /** Tries to create an object that must be refused, and returns the refusal. Throws if the object is accepted. */
   refusal<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Refused>;
   /**
-   * Waits until such an object would be refused with these words: an API server learns of quotas, policies and webhooks in its own
-   * time. Makes nothing.
+   * Waits until a dry run of creating the object is refused with a message that contains `words`. An API server takes a while to notice
+   * new quotas, policies and webhooks.
    */
   untilRefused<K extends Kind>(kind: K, name: string, body: Body<K>, words: string): Promise<void>;
   /** Waits until an event about an object has these words in its `REASON: MESSAGE`. */
   untilEvent(name: string, words: string): Promise<void>;
-  /** Waits until the object is as `probe` wants it; says how it was last when it does not come to that. */
+  /** Waits until `probe` accepts the object. On timeout, the error shows the object's last state. */
   untilIs<K extends Kind>(kind: K, name: string, what: string, probe: (object: Kinds[K]) => boolean): Promise<Kinds[K]>;
   kubectl(...args: string[]): Promise<Said>;
-  /** Removes all of it, without waiting for the end of the namespace. */
+  /** Deletes the cluster-scoped objects and the namespace, without waiting until the namespace is gone. */
   leave(): Promise<void>;
 }
 
-/** Makes the namespace. Throws Refused. */
+/** Creates the namespace for a check. Throws Refused. */
 export async function openPlace(api: Api, labels: Record<string, string> = {}): Promise<Place> {
   const made = await api.json<Kinds['Namespace']>({
     method: 'POST',
@@ -64,7 +64,7 @@ export async function openPlace(api: Api, labels: Record<string, string> = {}): 
   return placeIn(api, namespace);
 }
 
-/** Pods are refused until their namespace has its account. */
+/** Waits for the namespace's default ServiceAccount: pods are refused until it exists. */
 async function accountOf(api: Api, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
   await until('the default account', async () => (await api.ask({ path })).status === 200 || undefined, patience);

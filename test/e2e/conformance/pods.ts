@@ -3,7 +3,7 @@ import { until } from '../story.ts';
 import { patience } from './place.ts';
 import type { Place } from './place.ts';
 
-/** The library's classes as what they are in requests. */
+/** The client library's classes as plain object types, for use in request bodies. */
 export type Container = Pick<V1Container, keyof V1Container>;
 export type PodSpec = Pick<V1PodSpec, keyof V1PodSpec>;
 
@@ -15,7 +15,7 @@ export function shell(script: string, extra: Partial<Container> = {}): Container
   return { name: 'main', image: busybox, command: ['sh', '-c', script], ...extra };
 }
 
-/** When a probe runs. An answer that is only slow is no failure. */
+/** Probe timing. The long timeout keeps a slow response from counting as a failure. */
 export const eachSecond = { periodSeconds: 1, timeoutSeconds: 30 };
 
 /** A container that answers on port 8080 with the name of its pod. */
@@ -41,7 +41,7 @@ export const selecting = (app: string) => ({ matchLabels: { app } });
 export const isReady = ({ status }: V1Pod): boolean =>
   status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 
-/** Makes a pod and waits until it is Ready. */
+/** Creates a pod and waits until it is Ready. */
 export async function running(
   place: Place,
   name: string,
@@ -52,7 +52,7 @@ export async function running(
   return place.untilIs('Pod', name, 'Ready', isReady);
 }
 
-/** Makes a pod and waits until it has ended; what its container `main` printed, and the pod. */
+/** Creates a pod and waits until it has ended. Returns the log of its container `main`, and the pod. */
 export async function ended(place: Place, name: string, spec: PodSpec): Promise<{ log: string; pod: V1Pod }> {
   await place.create('Pod', name, { spec: { restartPolicy: 'Never', ...spec } });
   const made = await place.untilIs('Pod', name, 'ended', ({ status }) =>
@@ -61,7 +61,7 @@ export async function ended(place: Place, name: string, spec: PodSpec): Promise<
   return { log: await logOf(place, name), pod: made };
 }
 
-/** What a script prints in a pod of its own that has to succeed. */
+/** Runs a script in a new pod and returns its output. Throws if the script fails. */
 export async function output(place: Place, script: string, extra: Partial<Container> = {}): Promise<string> {
   const name = `ask-${Math.random().toString(36).slice(2, 8)}`;
   const { log, pod: made } = await ended(place, name, pod([shell(script, extra)]));
@@ -69,7 +69,7 @@ export async function output(place: Place, script: string, extra: Partial<Contai
   return log.trim();
 }
 
-/** The log of a container, with the query of the API. */
+/** The log of a container. `query` is the query string for the API's log endpoint. */
 export async function logOf(place: Place, name: string, query = 'container=main'): Promise<string> {
   const path = `/api/v1/namespaces/${place.namespace}/pods/${name}/log?${query}`;
   const { status, text } = await place.api.ask({ path });
@@ -77,7 +77,7 @@ export async function logOf(place: Place, name: string, query = 'container=main'
   return text;
 }
 
-/** Waits until a container that goes on has printed exactly this: it may be Ready before it prints. */
+/** Waits until the log of a running container is exactly `wanted`: the container may be Ready before it prints. */
 export async function untilLog(place: Place, name: string, wanted: string): Promise<void> {
   const printed = async () => {
     const text = await logOf(place, name);
@@ -87,14 +87,14 @@ export async function untilLog(place: Place, name: string, wanted: string): Prom
   await until(`the log of ${name}`, printed, patience);
 }
 
-/** What a command prints in a running pod. Throws when it fails. */
+/** Runs a script in a running pod and returns its output. Throws if the script fails. */
 export async function within(place: Place, name: string, script: string): Promise<string> {
   const { code, stdout, stderr } = await place.kubectl('exec', name, '--', 'sh', '-c', script);
   if (code !== 0) throw new Error(`${script} in ${name} ended with ${code}: ${stdout}${stderr}`);
   return stdout.trim();
 }
 
-/** The same, again and again until it succeeds and is as wanted. */
+/** Like `within`, but retries until the script succeeds and `wanted` accepts its output. */
 export function untilWithin(
   place: Place,
   name: string,
@@ -115,15 +115,15 @@ export function untilWithin(
 export const statusOf = ({ status }: V1Pod, container = 'main') =>
   status?.containerStatuses?.find(({ name }) => name === container);
 
-/** The phase and the reasons, for what has to come to a certain end. */
+/** The reason why a container is waiting; empty if it is not waiting. */
 export const waitingFor = (made: V1Pod, container = 'main'): string =>
   statusOf(made, container)?.state?.waiting?.reason ?? '';
 
-/** Why no node takes a pod; empty when one does, or nobody has looked yet. */
+/** Why a pod is unschedulable; empty if it is scheduled, or if the scheduler has not tried yet. */
 const whyPending = ({ status }: V1Pod): string =>
   status?.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False')?.message ?? '';
 
-/** Makes a pod, and waits until no node takes it for a reason with these words. */
+/** Creates a pod, and waits until it is unschedulable with a message that contains `words`. */
 export const unschedulable = (place: Place, name: string, spec: PodSpec, words: string): Promise<V1Pod> =>
   madeAnew(place, name, spec, {
     what: words,
@@ -131,7 +131,7 @@ export const unschedulable = (place: Place, name: string, spec: PodSpec, words: 
     wrong: (made) => made.spec?.nodeName !== undefined,
   });
 
-/** Waits until a node has taken a pod that was unschedulable, and the pod is Ready. */
+/** Waits until a previously unschedulable pod is scheduled and Ready. */
 export const schedulable = (place: Place, name: string, spec: PodSpec): Promise<V1Pod> =>
   madeAnew(place, name, spec, { what: 'Ready', right: isReady, wrong: ({ status }) => status?.phase === 'Failed' });
 
@@ -142,8 +142,8 @@ interface Outcome {
 }
 
 /**
- * Makes a pod, and makes it anew as long as the outcome is wrong: the scheduler and the kubelet decide about a pod once, and may not
- * have seen the latest change of the Node by then.
+ * Creates a pod, and recreates it as long as the outcome is wrong. The scheduler and the kubelet decide about a pod only once, and may
+ * not have seen the latest change to the Node by then.
  */
 function madeAnew(place: Place, name: string, spec: PodSpec, { what, right, wrong }: Outcome): Promise<V1Pod> {
   return until(

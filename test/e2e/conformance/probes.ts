@@ -18,7 +18,7 @@ export const probes: Check[] = [
     },
   },
   {
-    what: 'a readiness probe over HTTP and one over TCP decide whether a pod is Ready, and restart nothing',
+    what: 'HTTP and TCP readiness probes decide whether a pod is Ready, and cause no restart',
     run: async (place) => {
       const script = 'mkdir /tmp/www; httpd -p 8080 -h /tmp/www; sleep 1000000';
       const http = shell(script, { readinessProbe: { httpGet: { path: '/ready', port: 8080 }, ...every } });
@@ -34,7 +34,7 @@ export const probes: Check[] = [
     },
   },
   {
-    what: 'a startup probe holds the others back',
+    what: 'a startup probe delays the other probes until it succeeds',
     run: async (place) => {
       const startupProbe = { exec: { command: ['test', '-e', '/tmp/up'] }, ...eachSecond, failureThreshold: 100 };
       const livenessProbe = { exec: { command: ['test', '-e', '/tmp/up'] }, ...every };
@@ -53,7 +53,7 @@ export const probes: Check[] = [
     },
   },
   {
-    what: 'postStart comes with the start, preStop before TERM, and a pod has its time to end',
+    what: 'postStart runs at the start, preStop runs before SIGTERM, and a pod gets its grace period',
     run: async (place) => {
       const lifecycle = {
         postStart: { exec: { command: ['sh', '-c', 'echo started >/proc/1/fd/1'] } },

@@ -8,7 +8,7 @@ const small = sleeping({ resources: { requests: { memory: '16Mi' }, limits: { me
 
 export const quotas: Check[] = [
   {
-    what: 'a ResourceQuota counts, refuses what is too much, and gives back what is deleted',
+    what: 'a ResourceQuota tracks usage, refuses objects that exceed it, and frees the quota of deleted objects',
     run: async (place) => {
       await place.create('ResourceQuota', 'few', {
         spec: { hard: { 'count/secrets': '2', pods: '1', 'requests.memory': '20Mi' } },
@@ -28,7 +28,7 @@ export const quotas: Check[] = [
     },
   },
   {
-    what: 'a quota of a scope counts only what is in it',
+    what: 'a scoped quota counts only the pods in its scope',
     run: async (place) => {
       await place.create('ResourceQuota', 'ending', { spec: { hard: { pods: '0' }, scopes: ['Terminating'] } });
       await place.untilIs('ResourceQuota', 'ending', 'counted', ({ status }) => status?.hard?.['pods'] === '0');
@@ -38,7 +38,7 @@ export const quotas: Check[] = [
     },
   },
   {
-    what: 'a LimitRange gives containers what they do not ask for, and refuses too much and too little',
+    what: 'a LimitRange sets default requests and limits, and refuses values above its maximum or below its minimum',
     run: async (place) => {
       const limit = {
         type: 'Container',

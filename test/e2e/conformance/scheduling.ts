@@ -17,7 +17,7 @@ const beside = (app: string) => ({ labelSelector: { matchLabels: { app } }, topo
 
 const onNode = (...values: string[]) => ({ matchExpressions: [{ key: hostname, operator: 'In', values }] });
 
-/** Gives a node two of something that only this check knows. */
+/** Gives a node two units of an extended resource that only this check uses. */
 async function withThings(place: Place, node: string, thing: string): Promise<void> {
   await place.api.json({
     method: 'PATCH',
@@ -38,7 +38,7 @@ const withoutThings = (place: Place, node: string, thing: string) =>
 
 export const scheduling: Check[] = [
   {
-    what: 'a pod that no node can take waits, says why, and is taken when one can',
+    what: 'an unschedulable pod reports the reason, and is scheduled once a node matches',
     run: async (place) => {
       const label = `check.example.com/${place.namespace}`;
       await unschedulable(place, 'picky', pod([sleeping()], { nodeSelector: { [label]: 'yes' } }), 'affinity/selector');
@@ -52,14 +52,14 @@ export const scheduling: Check[] = [
     },
   },
   {
-    what: 'more memory than any node has is said to be too much',
+    what: 'a pod that requests more memory than any node has is reported as unschedulable',
     run: async (place) => {
       const resources = { requests: { memory: '900Gi' } };
       await unschedulable(place, 'huge', pod([sleeping({ resources })]), 'Insufficient memory');
     },
   },
   {
-    what: 'affinity to nodes: what is required and what is preferred',
+    what: 'required and preferred node affinity decide where a pod is scheduled',
     run: async (place) => {
       const required = { nodeSelectorTerms: [onNode(here, there)] };
       const preferred = [{ weight: 100, preference: onNode(there) }];
@@ -85,7 +85,7 @@ export const scheduling: Check[] = [
     },
   },
   {
-    what: 'spread over the nodes: no node has two of them before every node has one',
+    what: 'topology spread: no node gets a second pod before every node has one',
     run: async (place) => {
       const spread = {
         maxSkew: 1,
@@ -100,7 +100,7 @@ export const scheduling: Check[] = [
     },
   },
   {
-    what: 'a scheduling gate holds a pod until it is taken away',
+    what: 'a scheduling gate keeps a pod from being scheduled until the gate is removed',
     run: async (place) => {
       await place.create('Pod', 'gated', {
         spec: pod([sleeping()], { schedulingGates: [{ name: 'example.com/wait' }] }),
@@ -113,7 +113,7 @@ export const scheduling: Check[] = [
     },
   },
   {
-    what: 'a pod of higher priority takes the place of a lower one',
+    what: 'a pod of higher priority preempts a pod of lower priority',
     run: async (place) => {
       const thing = `example.com/${place.namespace}`;
       await place.create('PriorityClass', place.named('high'), { value: 1000 });

@@ -7,7 +7,7 @@ const cpuLimit = 'cut -d" " -f1 /sys/fs/cgroup/cpu.max 2>/dev/null || cat /sys/f
 
 export const security: Check[] = [
   {
-    what: 'runAsUser, runAsGroup, supplementalGroups and fsGroup are who a process is',
+    what: 'runAsUser, runAsGroup, supplementalGroups and fsGroup set the user and groups of a process',
     run: async (place) => {
       const securityContext = { runAsUser: 1234, runAsGroup: 2345, fsGroup: 3456, supplementalGroups: [4567] };
       const volumes = [{ name: 'disk', emptyDir: {} }];
@@ -20,7 +20,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'runAsNonRoot: an image of root does not start',
+    what: 'runAsNonRoot: an image that runs as root does not start',
     run: async (place) => {
       await place.create('Pod', 'root', { spec: pod([sleeping()], { securityContext: { runAsNonRoot: true } }) });
       const made = await place.untilIs(
@@ -33,7 +33,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'readOnlyRootFilesystem: nothing can be written but volumes',
+    what: 'readOnlyRootFilesystem: only volumes are writable',
     run: async (place) => {
       const script = 'touch /file 2>&1 || true; touch /disk/file && echo written';
       const main = shell(script, {
@@ -45,7 +45,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'capabilities are dropped and added, and allowPrivilegeEscalation false forbids more',
+    what: 'capabilities can be dropped and added, and allowPrivilegeEscalation false sets NoNewPrivs',
     run: async (place) => {
       const read = 'grep -E "^(CapEff|NoNewPrivs)" /proc/self/status | tr -d "\\t"';
       const all = { securityContext: { capabilities: { drop: ['ALL'] }, allowPrivilegeEscalation: false } };
@@ -55,7 +55,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'a privileged container sees the devices of its node, another one does not',
+    what: 'a privileged container sees the devices of its node; an unprivileged container does not',
     run: async (place) => {
       const count = 'ls /dev | wc -l';
       const [plain, privileged] = await Promise.all([
@@ -66,7 +66,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'the seccomp profile of the runtime is in force where it is asked for',
+    what: 'the runtime’s default seccomp profile applies when requested, and not to an Unconfined container',
     run: async (place) => {
       const securityContext = { seccompProfile: { type: 'RuntimeDefault' } };
       const read = 'grep "^Seccomp:" /proc/self/status | tr -d "\\t"';
@@ -76,7 +76,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'shareProcessNamespace: containers see each other’s processes; otherwise not',
+    what: 'containers see each other’s processes only with shareProcessNamespace',
     run: async (place) => {
       const both = [sleeping(), shell('exec sleep 1234567', { name: 'other' })];
       const others = 'ps | grep -c "[s]leep 1234567" || true';
@@ -88,7 +88,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'limits of memory and processor are those of the container’s cgroup, and QoS follows them',
+    what: 'memory and CPU limits are set on the container’s cgroup, and determine the QoS class',
     run: async (place) => {
       const resources = { limits: { memory: '32Mi', cpu: '200m' } };
       const { log, pod: made } = await ended(
@@ -107,7 +107,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'a container that takes more memory than its limit is killed for it',
+    what: 'a container that exceeds its memory limit is OOM-killed',
     run: async (place) => {
       const resources = { limits: { memory: '20Mi' } };
       const { pod: made } = await ended(place, 'greedy', pod([shell('exec tail /dev/zero', { resources })]));
@@ -115,7 +115,7 @@ export const security: Check[] = [
     },
   },
   {
-    what: 'a sysctl that is safe is set for the pod alone; another one is refused by the node',
+    what: 'a safe sysctl is set for the pod alone; the kubelet refuses an unsafe sysctl',
     run: async (place) => {
       const sysctl = (name: string, value: string) => ({ securityContext: { sysctls: [{ name, value }] } });
       const script = 'cat /proc/sys/net/ipv4/ip_unprivileged_port_start';

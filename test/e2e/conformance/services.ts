@@ -8,7 +8,7 @@ import type { Place } from './place.ts';
 import { eachSecond, echoing, pod, running, shell, sleeping, untilWithin, within } from './pods.ts';
 
 const [here = '', there = ''] = workerNames;
-/** `wget -T` of this busybox dies. */
+/** Uses `timeout`, because `wget -T` crashes in this busybox. */
 const get = (address: string) => `timeout 5 wget -qO- http://${address}/`;
 
 const asker = (place: Place) => running(place, 'asker', pod([sleeping()], { nodeName: here }));
@@ -18,7 +18,7 @@ const backend = (place: Place, name: string, nodeName = there) =>
 const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
 const selector = { app: 'web' };
 
-/** Who answers within so many requests. */
+/** Sends `times` requests and returns the names of the pods that responded. */
 async function whoAnswers(place: Place, address: string, times: number): Promise<string[]> {
   const text = await within(place, 'asker', `for i in $(seq ${times}); do ${get(address)} || true; done`);
   return [...new Set(text.split('\n').map((line) => line.split(' ')[0] ?? ''))].filter(Boolean).sort();
@@ -28,7 +28,7 @@ const addressOf = async (place: Place, name: string) => (await place.read('Servi
 
 export const services: Check[] = [
   {
-    what: 'a pod reaches a pod of its own node and one of another node, and the other sees its address',
+    what: 'a pod has its own address, and reaches pods on the same node and on another node',
     run: async (place) => {
       const [from, near, far] = await Promise.all([
         asker(place),
@@ -45,7 +45,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'a ClusterIP Service spreads over all of its pods, and a pod reaches itself through it',
+    what: 'a ClusterIP Service spreads requests over all of its pods, and a pod reaches itself through a Service',
     run: async (place) => {
       await place.create('Service', 'web', { spec: { selector, ports } });
       await Promise.all([asker(place), backend(place, 'a', here), backend(place, 'b')]);
@@ -75,7 +75,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'externalTrafficPolicy Local: only nodes with a pod answer on the port of the node',
+    what: 'externalTrafficPolicy Local: only nodes that run a pod of the Service respond on the NodePort',
     run: async (place) => {
       const spec = { type: 'NodePort', externalTrafficPolicy: 'Local', selector, ports };
       const made = await place.create('Service', 'web', { spec });
@@ -119,7 +119,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'a Service without a selector leads where its EndpointSlice says',
+    what: 'a Service without a selector routes to the addresses in its EndpointSlice',
     run: async (place) => {
       await place.create('Service', 'away', { spec: { ports } });
       const [, made] = await Promise.all([asker(place), backend(place, 'web')]);
@@ -133,7 +133,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'a Service over UDP',
+    what: 'a Service is reachable over UDP',
     run: async (place) => {
       await asker(place);
       const name = 'kubernetes.default.svc.cluster.local';
@@ -146,7 +146,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'internalTrafficPolicy Local: a node without a pod of it has no way to it',
+    what: 'internalTrafficPolicy Local: a Service is unreachable from a node that runs none of its pods',
     run: async (place) => {
       await place.create('Service', 'web', { spec: { internalTrafficPolicy: 'Local', selector, ports } });
       await Promise.all([
@@ -161,7 +161,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'an EndpointSlice follows readiness; publishNotReadyAddresses publishes all the same',
+    what: 'an EndpointSlice follows pod readiness; publishNotReadyAddresses also publishes pods that are not Ready',
     run: async (place) => {
       await place.create('Service', 'web', { spec: { selector, ports } });
       await place.create('Service', 'early', { spec: { selector, ports, publishNotReadyAddresses: true } });
@@ -176,7 +176,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'a hostNetwork pod has the address of its node, and a hostPort is open on it',
+    what: 'a hostNetwork pod has the address of its node, and a hostPort is reachable at that address',
     run: async (place) => {
       const { address } = lab.node(there);
       const made = await running(place, 'host', pod([sleeping()], { nodeName: there, hostNetwork: true }));
@@ -189,7 +189,7 @@ export const services: Check[] = [
   },
 ];
 
-/** Waits until the Service has an address for each of these, ready or not, and no others. */
+/** Waits until the Service has exactly one endpoint for each entry of `ready`, with that readiness. */
 async function untilSlice(place: Place, service: string, ready: boolean[]): Promise<void> {
   await until(
     `addresses of ${service}, ready: ${ready.join()}`,
@@ -204,7 +204,7 @@ async function untilSlice(place: Place, service: string, ready: boolean[]): Prom
 
 /** Waits until all of these pods, and no others, answer at this address. */
 async function untilAnswers(place: Place, address: string, pods: string[]): Promise<void> {
-  // A request to an address that kube-proxy does not know takes its whole time.
+  // Wait for one response first: each request to an address that kube-proxy does not know yet runs into its timeout.
   await untilWithin(place, 'asker', get(address), (text) => text.includes('answers'));
   await until(
     `${pods.join(' and ')} at ${address}`,
@@ -214,8 +214,8 @@ async function untilAnswers(place: Place, address: string, pods: string[]): Prom
 }
 
 /**
- * Waits until the kube-proxy of the asker's node knows the Service `web` with all of these pods: kube-proxy learns of Services in the
- * order of their creation, so it knows `web` when a Service of the same pods answers that was made later.
+ * Waits until kube-proxy on the node of the pod `asker` knows the Service `web` with all of these pods. kube-proxy learns of Services in
+ * creation order, so it knows `web` once a newer Service for the same pods responds.
  */
 async function untilKnown(place: Place, pods: string[]): Promise<void> {
   const ready = pods.map(() => true);

@@ -7,7 +7,7 @@ const [node = ''] = workerNames;
 
 export const storage: Check[] = [
   {
-    what: 'containers of a pod share an emptyDir; one in memory is a tmpfs of its size',
+    what: 'containers of a pod share an emptyDir; an in-memory emptyDir is a tmpfs of the requested size',
     run: async (place) => {
       const volumeMounts = [
         { name: 'disk', mountPath: '/disk' },
@@ -24,7 +24,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'an emptyDir outlives a container, not the pod',
+    what: 'an emptyDir survives a container restart',
     run: async (place) => {
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const script = 'if [ -e /disk/seen ]; then echo again; exit 0; fi; touch /disk/seen; exit 1';
@@ -36,7 +36,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'a ConfigMap as files: all keys, chosen keys with a mode, read-only; it follows changes',
+    what: 'a ConfigMap volume holds all keys or selected keys with a mode, is read-only, and follows changes',
     run: async (place) => {
       await place.create('ConfigMap', 'settings', { data: { a: 'first', b: 'other' }, binaryData: { c: 'AAEC' } });
       const items = [{ key: 'b', path: 'deep/renamed', mode: 0o400 }];
@@ -55,7 +55,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'a pod waits for a ConfigMap that is not there, unless it is optional',
+    what: 'a pod waits for a missing ConfigMap, unless the ConfigMap is optional',
     run: async (place) => {
       const reference = (name: string, optional: boolean) => ({ configMapRef: { name, optional } });
       const optional = pod([shell('echo "got ${A:-nothing}"', { envFrom: [reference('late', true)] })]);
@@ -69,7 +69,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'a Secret as files and as variables; an immutable one does not change',
+    what: 'a Secret is available as files and as variables; an immutable Secret cannot be changed',
     run: async (place) => {
       const secret = { stringData: { password: 'swordfish' }, immutable: true };
       await place.create('Secret', 'door', secret);
@@ -104,7 +104,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'downwardAPI files tell labels, annotations and limits, and follow changed labels',
+    what: 'downwardAPI files contain labels and limits, and follow changes to the labels',
     run: async (place) => {
       const items = [
         { path: 'labels', fieldRef: { fieldPath: 'metadata.labels' } },
@@ -122,7 +122,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'a hostPath outlives pods on its node; another type than what is there is refused',
+    what: 'a hostPath outlives the pods on its node; a mount with the wrong hostPath type is refused',
     run: async (place) => {
       const path = `/tmp/${place.namespace}`;
       const mounted = (type: string) => ({
@@ -162,7 +162,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'variables from whole ConfigMaps bear their prefix, and refer to each other',
+    what: 'variables imported with envFrom get their prefix, and other variables can refer to them',
     run: async (place) => {
       await place.create('ConfigMap', 'settings', { data: { COLOUR: 'red' } });
       const envFrom = [{ prefix: 'MY_', configMapRef: { name: 'settings' } }];

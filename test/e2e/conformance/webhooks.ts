@@ -27,7 +27,7 @@ interface Asked {
 
 type Verdict = (asked: Asked) => object;
 
-/** Answers API servers over TLS as long as `use` runs; by path, each with its verdict. Told how it is reached. */
+/** Serves webhooks over TLS while `use` runs. `verdicts` has the handler for each path; `use` gets the clientConfig of a path. */
 async function withWebhooks(
   verdicts: Readonly<Record<string, Verdict>>,
   use: (at: (path: string) => { url: string; caBundle: string }) => Promise<void>,
@@ -92,7 +92,7 @@ const made = (place: Place, data: Record<string, string>) =>
 
 export const webhooks: Check[] = [
   {
-    what: 'a webhook changes what is made, another one judges what has come of it, in its own words',
+    what: 'a mutating webhook changes a new object, and a validating webhook refuses the result with its own message',
     run: (place) =>
       withWebhooks({ '/colour': colour, '/judge': noRed }, async (at) => {
         const name = place.named('colours');
@@ -114,7 +114,7 @@ export const webhooks: Check[] = [
       }),
   },
   {
-    what: 'a webhook converts the objects of a kind of one’s own between its versions',
+    what: 'a conversion webhook converts custom resources between versions',
     run: (place) =>
       withWebhooks({ '/convert': converted }, async (at) => {
         const path = await defined(place, ['v1', 'v2']);
@@ -136,7 +136,7 @@ export const webhooks: Check[] = [
   },
 ];
 
-/** To its second version an object goes with another number. */
+/** Conversion to v2 sets `most` to 7, so the test can see that the webhook was called. */
 const converted: Verdict = ({ desiredAPIVersion, objects }) => ({
   result: { status: 'Success' },
   convertedObjects: objects.map((object) => ({

@@ -11,7 +11,7 @@ const colour = (value: string) => [echoing({ env: [{ name: 'COLOUR', value }] })
 const namesOf = async (place: Place, app: string): Promise<string[]> =>
   (await place.list('Pod', `app=${app}`)).map(({ metadata }) => metadata?.name ?? '').sort();
 
-/** Waits until there are so many pods, all of them Ready: a controller's status may still count the pods of before. */
+/** Waits until exactly `count` pods exist, all Ready. Lists the pods, because a controller's status may still count old pods. */
 const untilPods = (place: Place, app: string, count: number) =>
   until(
     `${count} pods of ${app}, all Ready`,
@@ -34,7 +34,7 @@ const rolledOut = (place: Place, name: string, replicas: number) =>
 
 export const workloads: Check[] = [
   {
-    what: 'a Deployment rolls a change out without falling below what must serve, and back again',
+    what: 'a Deployment rolls a change out and back without dropping below its required availability',
     run: async (place) => {
       const strategy = { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
       const spec = { replicas: 2, strategy, selector: selecting('web'), template: template('web', colour('red')) };
@@ -53,7 +53,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a Deployment with Recreate has no old pod beside a new one; one that cannot go on says so',
+    what: 'a Recreate Deployment never runs old and new pods together, and reports a stuck rollout',
     run: async (place) => {
       const strategy = { type: 'Recreate' };
       const spec = {
@@ -66,7 +66,7 @@ export const workloads: Check[] = [
       await rolledOut(place, 'web', 1);
       const bad = [sleeping({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
       await place.patch('Deployment', 'web', { spec: { template: { spec: { containers: bad } } } });
-      // Waiting for the end of the old pod may exceed the deadline too, before there is a new pod.
+      // Also require the new pod: the deadline may already be exceeded while the old pod is terminating.
       const made = await place.untilIs(
         'Deployment',
         'web',
@@ -81,7 +81,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a Deployment is scaled by its scale, and paused it rolls nothing out',
+    what: 'a Deployment is scaled through its scale subresource, and rolls nothing out while paused',
     run: async (place) => {
       await place.create('Deployment', 'web', {
         spec: { replicas: 1, selector: selecting('web'), template: template('web', [sleeping()]) },
@@ -105,9 +105,9 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a ReplicaSet adopts a pod that matches, releases one that no longer does, and replaces one that goes',
+    what: 'a ReplicaSet adopts a matching pod, and releases and replaces it when it no longer matches',
     run: async (place) => {
-      // A controller that has not seen this pod yet makes another one, and then deletes the cheaper of the two.
+      // A controller that has not seen this pod yet creates a second pod, then deletes the pod with the lower deletion cost.
       const annotations = { 'controller.kubernetes.io/pod-deletion-cost': '1' };
       await place.create('Pod', 'first', {
         metadata: { labels: { app: 'set' }, annotations },
@@ -129,7 +129,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a ReplicationController still does what it did',
+    what: 'a ReplicationController runs its pod',
     run: async (place) => {
       await place.create('ReplicationController', 'old', {
         spec: { replicas: 1, selector: { app: 'old' }, template: template('old', [sleeping()]) },
@@ -138,7 +138,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a StatefulSet makes its pods in order, keeps their names, and updates the last ones first',
+    what: 'a StatefulSet creates its pods in order, keeps their names, and updates the highest ordinals first',
     run: async (place) => {
       await place.create('StatefulSet', 'db', {
         spec: { serviceName: 'db', replicas: 2, selector: selecting('db'), template: template('db', colour('red')) },
@@ -170,7 +170,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a DaemonSet has one pod on every node, or on those that it selects, and updates them',
+    what: 'a DaemonSet runs one pod on every node, or only on the selected nodes, and updates its pods',
     run: async (place) => {
       const tolerations = [{ operator: 'Exists' }];
       await place.create('DaemonSet', 'all', {
@@ -201,7 +201,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'a PodDisruptionBudget refuses the eviction that would break it, and allows the next that does not',
+    what: 'a PodDisruptionBudget refuses an eviction that would violate it, and allows the eviction once relaxed',
     run: async (place) => {
       await place.create('Deployment', 'web', {
         spec: { replicas: 2, selector: selecting('web'), template: template('web', [sleeping()]) },
@@ -221,7 +221,7 @@ export const workloads: Check[] = [
     },
   },
   {
-    what: 'kubectl set env, rollout undo and scale do what they say',
+    what: 'kubectl set env, rollout undo and scale work on a Deployment',
     run: async (place) => {
       const done = async (...args: string[]) => {
         const said = await place.kubectl(...args);
@@ -231,7 +231,7 @@ export const workloads: Check[] = [
       await done('create', 'deployment', 'web', `--image=${busybox}`, '--', 'sleep', '1000000');
       await done('rollout', 'status', 'deployment/web', `--timeout=${patience.seconds}s`);
       await done('set', 'env', 'deployment/web', 'COLOUR=blue');
-      // There is nothing to undo until the controller has made the ReplicaSet of the second revision.
+      // There is nothing to undo until the controller has created the ReplicaSet of the second revision.
       await rolledOut(place, 'web', 1);
       await done('rollout', 'undo', 'deployment/web');
       await rolledOut(place, 'web', 1);
@@ -242,7 +242,7 @@ export const workloads: Check[] = [
   },
 ];
 
-/** The fewest pods that served at any look until the change was rolled out. */
+/** Waits for the rollout, and returns the lowest number of available pods seen meanwhile. */
 async function leastAvailable(place: Place, name: string, replicas: number): Promise<number> {
   let least = replicas;
   await place.untilIs('Deployment', name, 'rolled out', ({ metadata, status }) => {
