@@ -33,10 +33,10 @@ test('when the answer is yes, the host keys are added to the file, and nothing e
 
 test.each([
   ['the answer is no', keys, () => void vi.mocked(askPerson).mockResolvedValue('no')],
-  ['nobody can be asked', keys, () => void vi.mocked(canAsk).mockReturnValue(false)],
-  ['copied machines show one key', new Map([...keys, ['worker-1', key]]), () => undefined],
+  ['there is no terminal to prompt on', keys, () => void vi.mocked(canAsk).mockReturnValue(false)],
+  ['cloned machines present the same host key', new Map([...keys, ['worker-1', key]]), () => undefined],
   [
-    'somebody edits the file before the answer',
+    'the file is edited while the prompt waits for an answer',
     keys,
     () =>
       void vi.mocked(askPerson).mockImplementation(async () => {

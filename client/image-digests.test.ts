@@ -8,7 +8,7 @@ import { withDigests } from './image-digests.ts';
 const manifest = '{"schemaVersion": 2, "manifests": []}';
 const digest = `sha256:${createHash('sha256').update(manifest).digest('hex')}`;
 
-/** A registry that gives `public/…` to guests with a token, `open/…` to everybody, and nothing else without an account. */
+/** A fake registry: `open/…` needs no authentication, `public/…` needs an anonymous token, and everything else needs a login. */
 function answer(request: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(request.url ?? '', registry());
   const say = (status: number, text = '', headers = {}) => response.writeHead(status, headers).end(text);
@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(() => void server.close());
 
-test('tags get the digest that the registry has for them; pinned images stay', async () => {
+test('a tag is resolved to its digest in the registry, and an image that is already pinned is unchanged', async () => {
   const pinned = `registry.invalid/two:1.0@sha256:${'0'.repeat(64)}`;
   expect(
     await withDigests({ etcd: `${host()}/open/one:1.0`, rivers: `${host()}/public/one:1.0`, kubelet: pinned }),
@@ -44,9 +44,9 @@ test('tags get the digest that the registry has for them; pinned images stay', a
 });
 
 test.each([
-  ['that it does not have', 'open/two:1.0', 'HTTP status 404'],
-  ['that only accounts get', 'closed/one:1.0', 'the registry requires a login'],
-])('an image %s is named, with a command that helps', async (_, path, got) => {
+  ['that the registry does not have', 'open/two:1.0', 'HTTP status 404'],
+  ['that requires a login', 'closed/one:1.0', 'the registry requires a login'],
+])('for an image %s, both the error and its suggested fix name the image', async (_, path, got) => {
   const image = `${host()}/${path}`;
   await expect(withDigests({ etcd: image })).rejects.toMatchObject({
     complaint: {

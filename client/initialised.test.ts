@@ -6,7 +6,7 @@ import { writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import { checkInitialised } from './initialised.ts';
 import type { Session } from './session.ts';
 
-test('a first declaration is refused before any init, and gets a warning under a name that init has not seen', async () => {
+test('a first declaration is refused if init has never run, and gets a warning if init ran only for another cluster name', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'cke-initialised-'));
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => {

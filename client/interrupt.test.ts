@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const module = new URL('interrupt.ts', import.meta.url).href;
 
-/** A process that says when it is ready, and what becomes of it after these signals. */
+/** Runs `program` in a child process, sends the next signal each time it prints, and returns its exit code and signal. */
 async function endOf(program: string, signals: NodeJS.Signals[]) {
   const script = `import { endOnSignals, interruption } from '${module}'; endOnSignals(); ${program}`;
   const argv = ['--input-type=module', '--eval', `${script}; console.log('ready'); setInterval(() => {}, 1000);`];
@@ -25,15 +25,15 @@ async function endOf(program: string, signals: NodeJS.Signals[]) {
 test.each<[NodeJS.Signals, number]>([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-])('%s ends it by itself, which is what process 1 of a container needs', async (signal, code) => {
+])('the program handles %s and exits, as PID 1 of a container must', async (signal, code) => {
   expect(await endOf('', [signal])).toEqual([code, null]);
 });
 
-test('the first Ctrl-C ends the watching, the second one the program', async () => {
+test('the first Ctrl-C stops watching, and the second exits the program', async () => {
   const watching = `interruption().addEventListener('abort', () => console.log('detached'))`;
   expect(await endOf(watching, ['SIGINT', 'SIGINT'])).toEqual([130, null]);
 });
 
-test('a watcher that waits for a silent server does not keep the program', async () => {
+test('after Ctrl-C, a watcher that waits for an unresponsive server does not keep the program running', async () => {
   expect(await endOf('interruption()', ['SIGINT'])).toEqual([130, null]);
 });

@@ -5,7 +5,7 @@ import { inventoryRunText } from './inventory-text.ts';
 const at = '2026-01-01T00:00:00Z';
 const textOf = (run: InventoryRun) => inventoryRunText(run, 'prod');
 
-test('a change: its reasons, the revision, and what waits for a person with the literal command', () => {
+test('a change is printed with its reasons, its revision, and the removals that need approval with the command to approve them', () => {
   const withheld = {
     fingerprint: '3f9c2a71d04be85c6a10',
     nodes: ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5', '10.0.0.6'],
@@ -21,7 +21,7 @@ test('a change: its reasons, the revision, and what waits for a person with the 
   expect(text).toContain('cke-client inventory run --approve 3f9c2a71d04be85c6a10 --cluster prod');
 });
 
-test('nothing to do, a refusal, and an inventory that does not answer', () => {
+test('an unchanged inventory, a refused change and an unreachable inventory each have their own message', () => {
   expect(textOf({ at, outcome: 'unchanged', machines: 1, reasons: [] })).toBe(
     '1 machine in the inventory: nothing to change',
   );

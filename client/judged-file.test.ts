@@ -2,7 +2,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../cluster/declaration/testing/minimal.ts';
 import { judgeFile } from './judged-file.ts';
 
-/** Release 0.1.0 accepted it, and stored no version beside it. */
+/** A declaration that release 0.1.0 accepted. That release did not store the Kubernetes version with it. */
 const stored = { revision: 3, text: document(), by: 'alice', at: '2026-01-01T00:00:00Z' };
 
 const judge = (text: string, latest: object = stored) =>
@@ -12,13 +12,13 @@ beforeEach(() => {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 });
 
-test('a file without a version keeps the one that the cluster has', async () => {
+test('a file without a Kubernetes version keeps the cluster’s current version', async () => {
   const { declaration, latest } = await judge(document({ x: 'dns_exporter: true' }));
   expect(declaration).toMatchObject({ kubernetes_version: '1.34.4', dns_exporter: true });
   expect(latest).toBe(stored);
 });
 
-test('the accepted text is not refused by a rule that came later, a change of it is', async () => {
+test('a rule added later does not refuse the already accepted declaration, but does refuse an edited copy', async () => {
   const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
   const { declaration } = await judge(text, { ...stored, text });
   expect(declaration.certificates.lifetime_hours).toBe(1_000_000);
@@ -27,7 +27,7 @@ test('the accepted text is not refused by a rule that came later, a change of it
   });
 });
 
-test('what was printed before the server was asked is not printed twice', async () => {
+test('problems that were printed before the server was contacted are not printed again', async () => {
   const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
   const saying = async (told: string[]) => {
     const store = () => ({ declarations: { get: async () => stored } }) as never;

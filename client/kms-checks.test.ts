@@ -45,8 +45,8 @@ const complaints = (results: CheckResult[]) =>
   results.flatMap((one) => (one.state === 'bad' ? [`${one.check}: ${one.complaint.message}`] : []));
 const cures = (results: CheckResult[]) => results.flatMap((one) => (one.state === 'bad' ? [one.complaint.fix] : []));
 
-describe('what the provider kms needs of Vault', () => {
-  test('all is well: which versions there are, and which Secrets need', async () => {
+describe('the checks of Vault for the encryption provider kms', () => {
+  test('a passing check reports which key versions can decrypt and which version the Secrets need', async () => {
     expect(await examine({})).toEqual([
       { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 can decrypt; Secrets need version 2' },
       { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by their CA' },
@@ -56,54 +56,57 @@ describe('what the provider kms needs of Vault', () => {
   test.each<[string, EncryptionRecord | undefined]>([
     ['never recorded', undefined],
     ['secretbox', { generation: 1, settled: ['secretbox key-1'] }],
-  ])('another provider is declared and in force (%s): nothing is asked', async (_, record) => {
+  ])('Vault is not checked when another provider is declared and in use (%s)', async (_, record) => {
     expect(await examine({ encryption: '{provider: secretbox}', record })).toEqual([]);
   });
 
-  test('another provider is declared, and Secrets still need Vault: it is asked', async () => {
+  test('Vault is checked when another provider is declared but Secrets still need Vault', async () => {
     expect(await examine({ encryption: '{provider: secretbox}' })).toHaveLength(2);
   });
 
-  test('declared, and nothing written yet', async () => {
+  test('the key check passes when kms is declared but no Secret has been encrypted yet', async () => {
     const [first] = await examine({ record: undefined });
     expect(first).toMatchObject({ state: 'ok', detail: expect.stringContaining('no Secret needs the key yet') });
   });
 
-  test.each(['VaultSealed', 'VaultUnreachable', 'NotInitialised'] as const)('%s: said, with its cure', async (code) => {
-    const key = new CkeError({ code, message: 'it does not answer', fix: 'the cure', remedy: 'retry' });
-    const results = await examine({ key });
-    expect([complaints(results), cures(results)]).toEqual([['transit key: it does not answer'], ['the cure']]);
-  });
+  test.each(['VaultSealed', 'VaultUnreachable', 'NotInitialised'] as const)(
+    'the error %s is reported with its fix',
+    async (code) => {
+      const key = new CkeError({ code, message: 'it does not answer', fix: 'the cure', remedy: 'retry' });
+      const results = await examine({ key });
+      expect([complaints(results), cures(results)]).toEqual([['transit key: it does not answer'], ['the cure']]);
+    },
+  );
 
-  test('the version that Secrets need is given up', async () => {
+  test('the check fails when Vault no longer decrypts with the key version that Secrets need', async () => {
     const results = await examine({ key: { latest: 3, oldest: 3 } });
     expect(complaints(results)[0]).toMatch(/Secrets need version 2 of the transit key, but Vault refuses to decrypt/);
     expect(cures(results)).toEqual(['vault write cke/prod/transit/keys/secrets/config min_decryption_version=2']);
   });
 
-  test('while the old version is dropped it is not needed any more', async () => {
+  test('the old key version is no longer required once it is being dropped', async () => {
     const record: EncryptionRecord = { ...settled, change: { ...to3, stage: 'dropping' } };
     expect(complaints(await examine({ record, key: { latest: 3, oldest: 3 } }))).toEqual([]);
   });
 
-  test('the key was recreated', async () => {
+  test('the check fails when the transit key was recreated, and advises restoring Vault', async () => {
     const results = await examine({ key: { latest: 1, oldest: 1 } });
     expect(complaints(results)).toEqual(['transit key: prod: Secrets were written with a different transit key']);
     expect(cures(results)[0]).toMatch(/^restore Vault from a backup/);
   });
 
   test.each<[string, AuthorityTrust | undefined, RegExp]>([
-    ['never rotated', undefined, /^cke-client init prod --kms-from CIDR/],
-    ['settled', { stage: 'settled', issuer: 'root-2' }, /^cke-client init prod --kms-from CIDR/],
-    ['on its way', begun, /^the rotation of vault-kms will correct this/],
-  ])('the login trusts other CAs (%s)', async (_, trust, cure) => {
+    ['CA never rotated', undefined, /^cke-client init prod --kms-from CIDR/],
+    ['rotation finished', { stage: 'settled', issuer: 'root-2' }, /^cke-client init prod --kms-from CIDR/],
+    ['rotation in progress', begun, /^the rotation of vault-kms will correct this/],
+  ])('the check fails when the plugin’s Vault login trusts the wrong CAs (%s)', async (_, trust, cure) => {
     const results = await examine({ drift: 'it does not trust the CA root-2 yet', ...(trust && { trust }) });
     expect(complaints(results)).toEqual(['vault-kms login: prod: it does not trust the CA root-2 yet']);
     expect(cures(results)[0]).toMatch(cure);
   });
 });
 
-test('plugins that are not logged in are named, with what they say', async () => {
+test('a plugin that is not logged in is reported with its node and its last log line', async () => {
   const node = (name: string, health: string): NodeView => ({
     name,
     address: '10.0.0.11',

@@ -9,13 +9,13 @@ test.each([
   [31, undefined],
   [29, 'the certificate of etcd ends on 2026-01-30'],
   [-1, 'the certificate of etcd ended on 2025-12-31'],
-])('a certificate of the manager with %i days left', (days, because) => {
+])('a manager certificate gets a warning only when it is close to expiry or expired: %i days left', (days, because) => {
   const found = judgedCertificates([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
   const fix = expect.stringContaining('docs/manager-care.md') as string;
   expect(found).toMatchObject({ state: 'ok', ...(because !== undefined && { warning: { because, fix } }) });
   expect('warning' in found).toBe(because !== undefined);
 });
 
-test('where no server answers, nothing is said of certificates', () => {
+test('the certificate check is skipped when no server responds', () => {
   expect(judgedCertificates([], now)).toMatchObject({ state: 'skipped' });
 });

@@ -4,20 +4,20 @@ import { newDeclaration } from './new-declaration.ts';
 test.each<[string, string[], string[]]>([
   ['three control planes and workers', ['10.0.0.11', '10.0.0.12', '10.0.0.13'], ['10.0.0.21', '10.0.0.22']],
   ['one server', ['192.168.1.10'], []],
-  ['nodes where Services usually are', ['10.96.0.11'], ['10.244.3.4']],
-])('is a new cluster.yaml valid, with no warning? %s', (_, controlPlanes, workers) => {
+  ['node addresses inside the usual Service and pod subnets', ['10.96.0.11'], ['10.244.3.4']],
+])('a new cluster.yaml is valid and has no warnings: %s', (_, controlPlanes, workers) => {
   const { parsing } = newDeclaration({ name: 'prod', controlPlanes, workers, user: 'cke' });
   const declaration = { name: 'prod', ssh: { require_host_keys: true } };
   expect(parsing).toMatchObject({ outcome: 'accepted', warnings: [], declaration });
 });
 
-test('what is typed stays text', () => {
+test('input such as 007 or yes stays a string in the YAML', () => {
   const { parsing, text } = newDeclaration({ name: '007', controlPlanes: ['10.0.0.11'], workers: [], user: 'yes' });
   expect(parsing).toMatchObject({ outcome: 'accepted', declaration: { name: '007', nodes: [{ user: 'yes' }] } });
   expect(text).toContain('name: "007"');
 });
 
-test('host keys that servers have shown are declared, with the command to compare them', () => {
+test('host keys that the servers presented are written to the declaration, with the command to verify them', () => {
   const hostKeys = new Map([['10.0.0.11', `SHA256:${'a'.repeat(43)}`]]);
   const { parsing, text } = newDeclaration({
     name: 'prod',
@@ -33,7 +33,7 @@ test('host keys that servers have shown are declared, with the command to compar
   expect(text).toContain('#   ssh-keygen -lf');
 });
 
-test('an address that is none is refused', () => {
+test('a node address that is not an IP address is refused', () => {
   const { parsing } = newDeclaration({ name: 'prod', controlPlanes: ['cp-1'], workers: [], user: 'cke' });
   expect(parsing.outcome).toBe('refused');
 });

@@ -3,7 +3,7 @@ import { operatorName } from './operator.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('nobody with a login acts under another name', () => {
+test('CKE_OPERATOR cannot override the name of a logged-in user', () => {
   vi.stubEnv('CKE_OPERATOR', 'bob');
   expect(operatorName({ person: { name: 'alice' } })).toBe('alice');
   expect(operatorName({})).toBe('bob');

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { ago, duration, rendered, table } from './output.ts';
 import { colouredText, paintFor } from './paint.ts';
 
-test('a table has capitals above and no lines', () => {
+test('a table has upper-case headers and no borders', () => {
   const rows = [
     ['cp-1', 'yes'],
     ['worker-10', 'no'],
@@ -10,12 +10,12 @@ test('a table has capitals above and no lines', () => {
   expect(table({ columns: ['node', 'ready'], rows }, 0)).toBe('NODE       READY\ncp-1       yes\nworker-10  no');
 });
 
-test('the last column is wrapped to the terminal, the others stay whole', () => {
+test('only the last column is wrapped to the terminal’s width', () => {
   const text = table({ columns: ['node', 'reason'], rows: [['cp-1', 'extra_args changed from nothing to --v=4']] }, 36);
   expect(text).toBe('NODE  REASON\ncp-1  extra_args changed from\n      nothing to --v=4');
 });
 
-test('where columns do not fit each row is a block', () => {
+test('when the columns do not fit, each row is printed as a block of lines', () => {
   const columns = ['node', 'address', 'reason'];
   const rows = [
     ['worker-10', '10.0.0.21', 'extra_args changed'],
@@ -49,7 +49,7 @@ test.each([
   expect(duration(milliseconds)).toBe(text);
 });
 
-test('how long ago', () => {
+test('a past time is printed relative to now', () => {
   const now = Date.parse('2026-01-01T00:10:00Z');
   expect(ago('2026-01-01T00:09:59.500Z', now)).toBe('just now');
   expect(ago('2026-01-01T00:09:30Z', now)).toBe('30 s ago');
@@ -58,7 +58,7 @@ test('how long ago', () => {
 
 const asText = () => 'for people';
 
-test('json and yaml are the data that the table is made of', () => {
+test('the json and yaml formats print the data, and the table format prints the text for people', () => {
   const data = { cluster: 'prod', changes: ['a', 'b'] };
   expect(rendered({ data, format: 'json', asText })).toBe(`${JSON.stringify(data, null, 2)}\n`);
   expect(rendered({ data, format: 'yaml', asText })).toBe('cluster: prod\nchanges:\n  - a\n  - b\n');

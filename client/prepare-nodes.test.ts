@@ -10,7 +10,7 @@ const noPlugin: Lack = { what: 'containerd runs without its CRI plugin', cure: c
 const small: Lack = { what: 'it has 1024 MiB of memory', cure: advice('give it 1536 MiB') };
 
 interface Story {
-  /** What each look at a node finds; the last one stays. */
+  /** For each node, the missing prerequisites that successive inspections find. The last result repeats. */
   looks: Record<string, Lack[][]>;
   answers?: ('yes' | 'no')[];
   fails?: string;
@@ -37,7 +37,7 @@ async function played({ looks, answers = ['yes', 'yes', 'yes'], fails }: Story) 
   return { ran, told: told.join('\n'), questions, states: nodes.map(({ state }) => state) };
 }
 
-test('nothing is asked where nothing is lacking', async () => {
+test('there is no prompt when the nodes have all their prerequisites', async () => {
   expect(await played({ looks: { a: [[]], b: [[]] } })).toEqual({
     ran: [],
     told: 'a, b: has all it needs',
@@ -46,12 +46,12 @@ test('nothing is asked where nothing is lacking', async () => {
   });
 });
 
-test('nothing is run without a yes', async () => {
+test('no command is run without confirmation', async () => {
   const { ran, states } = await played({ looks: { a: [[noDocker]] }, answers: ['no'] });
   expect({ ran, states }).toEqual({ ran: [], states: ['lacking'] });
 });
 
-test('what the installed package lacks is shown, asked for and cured too, and each command is shown before it runs', async () => {
+test('a problem found after installing a package is also fixed after its own prompt, and commands are printed as they run', async () => {
   const { ran, told, questions, states } = await played({ looks: { a: [[noDocker], [noPlugin], []], b: [[]] } });
   expect(ran).toEqual(['a apt-get update', 'a apt-get install docker.io', 'a sed …', 'a restart']);
   expect(questions).toEqual(['Run these as root on a?', 'Run these as root on a?']);
@@ -59,7 +59,7 @@ test('what the installed package lacks is shown, asked for and cured too, and ea
   expect(states).toEqual(['ready', 'ready']);
 });
 
-test('a command that fails ends its own cure, others follow, and it is not tried again for ever', async () => {
+test('a failed command aborts its own fix and is not retried, but the other fixes still run', async () => {
   const { ran, told, states } = await played({
     looks: { a: [[noDocker, noPlugin], [noDocker]] },
     fails: 'apt-get update',
@@ -69,13 +69,13 @@ test('a command that fails ends its own cure, others follow, and it is not tried
   expect(states).toEqual(['lacking']);
 });
 
-test('what only a person can fix is listed and left alone', async () => {
+test('a problem that only a person can fix is listed, and no command is run', async () => {
   const { ran, questions, told } = await played({ looks: { a: [[small]] } });
   expect({ ran, questions }).toEqual({ ran: [], questions: [] });
   expect(told).toContain('give it 1536 MiB');
 });
 
-test('nodes that lack the same are listed together', () => {
+test('nodes with the same problems are listed together', () => {
   const lacking: NodeLook = { state: 'lacking', lacks: [noDocker, small] };
   expect(
     looksText([

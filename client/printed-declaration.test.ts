@@ -12,7 +12,7 @@ const files = folders.flatMap((folder) =>
 );
 
 test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
-  'what validate prints of %s is a declaration that means the same',
+  'the output of validate for %s parses to the same declaration',
   (_, file) => {
     const first = parseDeclaration(readFileSync(file));
     const second = parseDeclaration(writtenDeclaration(stringify(first, { lineWidth: 0 })));
@@ -22,7 +22,7 @@ test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
   },
 );
 
-test('any other text stays as it is', () => {
+test('text that is not validate’s output for an accepted declaration is returned unchanged', () => {
   for (const text of ['name: a\n', 'outcome: refused\nproblems: []\n', '[', ''])
     expect(writtenDeclaration(text)).toBe(text);
 });

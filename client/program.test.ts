@@ -2,7 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { program } from './program.ts';
 import { parsedLine } from './testing/parsed-line.ts';
 
-describe('where may flags stand?', () => {
+describe('global flags may come before or after a command that supports them', () => {
   test.each<[string, string, Record<string, unknown>]>([
     ['nodes prepare cluster.yaml cp-1 --output json', 'nodes prepare', { output: 'json' }],
     ['nodes --output json prepare cluster.yaml', 'nodes prepare', { output: 'json' }],
@@ -26,7 +26,7 @@ describe('where may flags stand?', () => {
   );
 });
 
-describe('one flag, one meaning', () => {
+describe('a flag means the same in every command', () => {
   test.each<[string, Record<string, unknown>]>([
     ['apply cluster.yaml', { wait: true }],
     ['apply cluster.yaml --wait', { wait: true }],
@@ -52,7 +52,7 @@ describe('one flag, one meaning', () => {
   });
 });
 
-describe('a command that is not there', () => {
+describe('an unknown command is reported, with a suggestion if a similar one exists', () => {
   test.each([
     ['nodes prepar cluster.yaml', "error: unknown command 'prepar'\n(Did you mean prepare?)"],
     ['contexts remov prod', "error: unknown command 'remov'\n(Did you mean remove?)"],

@@ -26,7 +26,7 @@ const unreachable = {
   because: 'w-1 does not answer',
 };
 
-/** Plays samples, `[seconds, sample]`, onto a screen and returns what was written. */
+/** Shows each `[seconds, sample]` pair on a fake screen at the given time, and returns the output. */
 function played(samples: [number, Sample][], terminal: 'terminal' | 'pipe'): string {
   let now = 0;
   let text = '';
@@ -45,7 +45,7 @@ function progress(one: OperationProgress) {
 }
 
 describe('without a terminal', () => {
-  test('each phase is a line when it begins and one when it ends, with counts and times', () => {
+  test('each phase prints one line when it begins and another when it ends, with its duration and step count', () => {
     const text = played(
       [
         [0, { seen: 'queued' }],
@@ -67,7 +67,7 @@ describe('without a terminal', () => {
     );
   });
 
-  test('an obstacle is said once, a silence and its end too', () => {
+  test('a blocker and a lost connection are each printed once, and the reconnection is reported', () => {
     const blocked = progress({ ...prepare, blockers: [unreachable] });
     const silent: Sample = { seen: 'silence', because: 'Temporal cannot be reached' };
     const text = played(
@@ -85,7 +85,7 @@ describe('without a terminal', () => {
     expect(text).toContain('connection restored after 5.0 s');
   });
 
-  test('an operation that follows upon another counts from its own beginning', () => {
+  test('the step count and the duration start from zero when a new operation begins', () => {
     const before = progress({ ...proxies, done: ['a', 'b', 'c'] });
     const text = played(
       [
@@ -100,7 +100,7 @@ describe('without a terminal', () => {
     expect(text).toContain('✓ prepare               1.0 s  1 step');
   });
 
-  test('a phase without steps is passed over', () => {
+  test('a phase without steps is not printed', () => {
     const idle = progress({ ...prepare, running: [] });
     expect(
       played(
@@ -114,7 +114,7 @@ describe('without a terminal', () => {
     ).toBe('[   2.0 s] proxies: run rivers on cp-1\n[   3.0 s] ✓ proxies               1.0 s  0 steps\n');
   });
 
-  test('a step that is tried again says why, once', () => {
+  test('the reason for retrying a step is printed once', () => {
     const retry = { because: 'Vault is sealed', code: 'VaultSealed', attempts: 2, steps: 1 };
     const retrying = { ...progress(prepare), retries: [retry] };
     const text = played(
@@ -128,7 +128,7 @@ describe('without a terminal', () => {
     expect(text.match(/Vault is sealed/gu)).toHaveLength(1);
   });
 
-  test('long work prints every 15 s that it goes on', () => {
+  test('a long-running step prints its progress every 15 s', () => {
     const text = played(
       [1, 10, 17, 20, 33].map((at) => [at, progress(prepare)]),
       'pipe',
@@ -137,7 +137,7 @@ describe('without a terminal', () => {
   });
 });
 
-test('on a terminal the phase under way is one line that is rewritten, never wider than the screen', () => {
+test('on a terminal, the current phase is redrawn in a single line that is never wider than the screen', () => {
   const text = played(
     [
       [1, progress(prepare)],
@@ -151,13 +151,13 @@ test('on a terminal the phase under way is one line that is rewritten, never wid
   expect(text).toMatch(/✓.* prepare/u);
 });
 
-test('of many steps the first two are shown, in short', () => {
+test('when many steps are running, only the first two are shown, and long titles are truncated', () => {
   const running = ['run rivers on cp-1', 'x'.repeat(200), 'c', 'd'].map((step) => ({ step, done: 0, of: 1 }));
   const track = advance(atTheStart, progress({ ...prepare, running }), 0).track;
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
 });
 
-test('between steps it says what it looks at or waits for', () => {
+test('between steps, the progress line shows what is being observed or waited for', () => {
   const looking = advance(atTheStart, progress({ ...prepare, running: [] }), 1000).track;
   expect(progressLine(looking, 3000)).toBe('looking at the cluster  2.0 s');
   const waits = [{ on: 'w-1', because: 'its pods are being evicted' }];

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { startCampaign } from './campaign.ts';
 import { askToReconcile } from './requests.ts';
 
-/** A client of Temporal that notes how workflows are to be started. */
+/** A fake Temporal client that records the options with which workflows are started. */
 function noting() {
   const starts: { workflowId?: string; workflowIdConflictPolicy?: string }[] = [];
   const workflow = {
@@ -31,7 +31,7 @@ test('an entity that runs is asked, and never ended or doubled (E-01)', async ()
   expect(starts).toMatchObject([{ workflowId: 'cluster/demo', workflowIdConflictPolicy: 'USE_EXISTING' }]);
 });
 
-test('an entity whose worker has just started is asked again', async () => {
+test('a request to the cluster workflow is retried when the worker has only just started', async () => {
   const { client } = noting();
   const ask = client.workflow.executeUpdateWithStart.bind(client.workflow);
   const details = 'Update-with-Start could not be executed.';

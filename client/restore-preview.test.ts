@@ -53,7 +53,7 @@ test('the preview shows the snapshot, what is lost, where the old data stay, and
   expect(text).toContain('Given up: cp-2.');
 });
 
-test('where a member still has its data, a restore from a snapshot says which command loses less', () => {
+test('if a member has newer data than the snapshot, the preview suggests etcd recover, which loses less', () => {
   const textFor = (revision: string, left = members) =>
     previewText({ cluster: 'demo', source: { snapshot, revision }, nodes: ['cp-1'], members: left, lost: ['cp-2'] });
   expect(textFor('4711')).toContain('\n  cke-client etcd recover --from cp-1 --cluster demo --lost cp-2');
@@ -64,7 +64,7 @@ test('where a member still has its data, a restore from a snapshot says which co
 test.each([
   ['restore', [snapshot], { snapshot, at: '2026-01-01T00:30:00Z', revision: '4711' }],
   ['recover', ['--from', 'cp-1'], { member: 'cp-1' }],
-])('etcd %s --dry-run prints what would be done, and orders nothing', async (command, words, source) => {
+])('etcd %s --dry-run prints what would be done, and starts no workflow', async (command, words, source) => {
   await run('etcd', command, ...words, '--dry-run', '--output', 'json');
   expect(JSON.parse(printed)).toMatchObject({ cluster: 'demo', source, members });
   expect(startCampaign).not.toHaveBeenCalled();
@@ -72,7 +72,7 @@ test.each([
   expect(vi.mocked(askSurvivors).mock.lastCall?.[1], 'the worker looks at it').toMatchObject(named);
 });
 
-test('a restore is shown before it asks for anything', async () => {
+test('the restore preview is printed before any confirmation is required', async () => {
   await expect(run('etcd', 'restore', snapshot, '--confirm', 'demo')).rejects.toThrow(
     'loses all changes since the snapshot',
   );

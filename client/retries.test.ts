@@ -10,7 +10,7 @@ const sealed = {
   },
 };
 
-test('Vault was sealed in the middle: printed once, with the attempts, the place and the fix', () => {
+test('a sealed Vault that fails several steps is printed once, with its address, the attempts and the fix', () => {
   const retries = retriesOf([
     { activityType: { name: 'installFiles' }, attempt: 4, lastFailure: sealed },
     { activityType: { name: 'installFiles' }, attempt: 5, lastFailure: sealed },
@@ -31,6 +31,6 @@ test('a failure without details, or without a message, is printed, too', () => {
   expect(late && retryText(late)).toBe('checkNode did not end in time (NotHealthy; tried once)');
 });
 
-test('nothing failed: nothing is said', () => {
+test('no retry is reported when nothing has failed', () => {
   expect(retriesOf([{ activityType: { name: 'installFiles' }, attempt: 1 }])).toEqual([]);
 });

@@ -5,13 +5,16 @@ import { expect, test } from 'vitest';
 
 const run = new URL('run.ts', import.meta.url).pathname;
 
-test.each([['versions', '-o', 'json'], ['--help']])('cke-client %s on a full disk says so, and fails', (...words) => {
-  const full = openSync('/dev/full', 'w');
-  const { status, stderr } = spawnSync(execPath, [run, ...words], {
-    stdio: ['ignore', full, 'pipe'],
-    encoding: 'utf8',
-  });
-  closeSync(full);
-  expect(stderr).toBe('error: the output cannot be written: the disk is full\n');
-  expect(status).toBe(1);
-});
+test.each([['versions', '-o', 'json'], ['--help']])(
+  'cke-client %s fails with a clear error when its output goes to a full disk',
+  (...words) => {
+    const full = openSync('/dev/full', 'w');
+    const { status, stderr } = spawnSync(execPath, [run, ...words], {
+      stdio: ['ignore', full, 'pipe'],
+      encoding: 'utf8',
+    });
+    closeSync(full);
+    expect(stderr).toBe('error: the output cannot be written: the disk is full\n');
+    expect(status).toBe(1);
+  },
+);

@@ -17,15 +17,15 @@ const saved: SavedPlan = {
   identity: { text: 'aa', steps: [{ title: 'run kubelet on w-1', fingerprint: '1' }], observed: { 'w-1': 'x' } },
 };
 
-test('what was written is read again', () => {
+test('a saved plan is read back unchanged', () => {
   writePlan(file, saved);
   expect(readPlan(file)).toEqual(saved);
 });
 
-describe('a file that is no plan is refused', () => {
+describe('a file that is not a plan is refused', () => {
   test.each([
-    ['no JSON', 'name: prod', 'invalid JSON'],
-    ['another form', '{"version":2}', 'plan.json is not a plan file'],
+    ['not JSON', 'name: prod', 'invalid JSON'],
+    ['another format version', '{"version":2}', 'plan.json is not a plan file'],
   ])('%s', (_case, text, because) => {
     writeFileSync(file, text);
     expect(() => readPlan(file)).toThrow(because === 'invalid JSON' ? 'is not a plan file' : because);

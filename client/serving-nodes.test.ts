@@ -19,22 +19,22 @@ const nodes = [server('cp-1'), server('cp-2'), server('cp-3')];
 
 test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
   [
-    'all others serve',
+    'all other control planes are healthy',
     { nodes, etcd: { state: 'observed', members: [member('cp-1', 'unsynced'), member('cp-2'), member('cp-3')] } },
     undefined,
   ],
   [
-    'the one before is not in sync yet',
+    'another etcd member is not in sync yet',
     { nodes, etcd: { state: 'observed', members: [member('cp-1'), member('cp-2', 'unknown'), member('cp-3')] } },
     'the etcd member on cp-2 is not in sync',
   ],
   [
-    'nobody can see etcd',
+    'etcd cannot be observed',
     { nodes, etcd: { state: 'unobservable', because: 'no quorum' } },
     "etcd can't be observed: no quorum",
   ],
   [
-    'another API server starts',
+    'another API server is still starting',
     {
       nodes: [server('cp-1'), server('cp-2', 'unhealthy: starting')],
       etcd: { state: 'observed', members: [member('cp-1'), member('cp-2')] },
@@ -45,7 +45,7 @@ test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
   expect(whyNotStop(view, 'cp-1')).toBe(why);
 });
 
-test('an operation that begins during a drain does not end it', async () => {
+test('a drain continues under the new epoch when an operation begins in the meantime', async () => {
   const epochs = [7, 8];
   const write = async (epoch: number) => {
     if (epoch === 7) throw fenced('test', epoch, 8);
@@ -67,7 +67,10 @@ vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
   }),
 }));
 
-/** A management etcd in which `because` is the reason of a lease that stands, and others hold `leases`. */
+/**
+ * A session with a fake management etcd. If `because` is given, the node already has a lease with that reason.
+ * `leases` are the node leases that other people hold.
+ */
 function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): Session {
   const drains: Record<string, DrainRecord> = {};
   const store = {
@@ -89,7 +92,7 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
   return { store: () => store, vault: () => ({}) } as unknown as Session;
 }
 
-test('a drain is on record before the cordon: after a crash reconcile knows whose it is', async () => {
+test('a drain is recorded before the node is cordoned, so that after a crash reconcile knows who cordoned it', async () => {
   const ports = servingNodes(sessionWith(), declare());
   did.length = 0;
   await ports.hold('worker-1');
@@ -114,7 +117,7 @@ test('a node that the same person has paused for other work is left alone', asyn
   });
 });
 
-test('a control plane waits while another one is paused, even if that one serves', async () => {
+test('a control plane is not stopped while another is paused, even if the paused node is healthy', async () => {
   const lease = { holder: 'bob@bastion', because: 'new memory', at: '2026-12-01T00:00:00Z' };
   const ports = servingNodes(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
   expect(await ports.whyNeeded('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');

@@ -15,7 +15,7 @@ const right = {
   'client.key': block('EC PRIVATE KEY'),
 };
 
-/** What a command says that asks the management etcd with these files. */
+/** Returns the error that a command prints when it connects to the management etcd with these TLS files. */
 async function saidOf(files: Record<string, string>): Promise<string> {
   for (const [name, text] of Object.entries({ ...right, ...files })) writeFileSync(join(directory, name), text);
   const etcd = {
@@ -38,9 +38,12 @@ test.each([
   ['client.key', block('CERTIFICATE'), /etcd\.key_file .* without a private key[^]*got +certificate\n/],
   ['client.key', '', /etcd\.key_file [^]*got +an empty file\n/],
   ['ca.crt', 'planted', /etcd\.ca_file [^]*got +no PEM file\n/],
-])('%s with %j: are the field and the file named, before etcd is asked?', async (name, text, says) => {
-  const said = await saidOf({ [name]: text });
-  expect(said).toMatch(says);
-  expect(said).toContain(join(directory, name));
-  expect(said).not.toContain('planted');
-});
+])(
+  '%s containing %j is refused before etcd is contacted, and the error names the setting and the file',
+  async (name, text, says) => {
+    const said = await saidOf({ [name]: text });
+    expect(said).toMatch(says);
+    expect(said).toContain(join(directory, name));
+    expect(said).not.toContain('planted');
+  },
+);

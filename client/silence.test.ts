@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createSilence } from './silence.ts';
 
-test('for how long is a server that does not answer asked again?', () => {
+test('an unresponsive server is retried until it has been silent for 120 s', () => {
   let now = 0;
   const silence = createSilence(() => now);
   expect(silence.unheard()).toBe('try again');

@@ -37,20 +37,23 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** What these commands ask, or have the worker ask. kubeconfig and resource list, get and diff need the management etcd and Vault only. */
-describe.concurrent('an API server says nothing', () => {
+/**
+ * Each case is an API request that the named commands make, directly or through the worker.
+ * `kubeconfig` and `resource list`, `get` and `diff` are not listed because they need only the management etcd and Vault.
+ */
+describe.concurrent('an API server that never responds', () => {
   const kubernetes = createKubernetes();
   const draining = servingNodes(session as never, declaration);
 
   test.each<[string, () => Promise<unknown>]>([
-    ['status, nodes, why and doctor, of one control plane', () => kubernetes.probe({ ...servers, address })],
-    ['status and plan, of what is in the cluster', () => kubernetes.observe({ ...servers, declaration })],
+    ['status, nodes, why and doctor, when probing one control plane', () => kubernetes.probe({ ...servers, address })],
+    ['status and plan, when observing the cluster’s objects', () => kubernetes.observe({ ...servers, declaration })],
     ['resource set --wait', () => kubernetes.applyResource({ ...servers, object })],
     ['reconcile, which compares resources', () => kubernetes.listResources({ ...servers, kinds: [object] })],
-    ['nodes prepare --upgrade-runtime, to drain', () => draining.evict('worker-1')],
-    ['nodes prepare --upgrade-runtime, to look', () => draining.observe('worker-1')],
-    ['nodes prepare --upgrade-runtime, to uncordon', () => draining.uncordon('worker-1')],
-  ])('%s: is the silence reported in time?', async (_, ask) => {
+    ['nodes prepare --upgrade-runtime, when draining', () => draining.evict('worker-1')],
+    ['nodes prepare --upgrade-runtime, when observing the node', () => draining.observe('worker-1')],
+    ['nodes prepare --upgrade-runtime, when uncordoning', () => draining.uncordon('worker-1')],
+  ])('%s: a timeout is reported within the time limit', async (_, ask) => {
     const late = new Promise((resolve) => setTimeout(resolve, limitMs, 'it still waits'));
     const said = await Promise.race([ask().then(JSON.stringify, explainFailure), late]);
     expect(said).toContain('no answer in time');

@@ -3,7 +3,7 @@ import type { ServerOutcome } from '../activities/contracts/access.ts';
 import type { SshKeyStage } from '../activities/vault/ssh-keys.ts';
 import { rotateSshKey, type SshKeyPorts } from './ssh-key.ts';
 
-/** Vault, and one server that knows keys. */
+/** A fake of Vault and of one server with its authorised SSH keys. */
 class Site implements SshKeyPorts {
   vault: { used: string; next?: string; previous?: string } = { used: 'a' };
   authorised = new Set(['a']);
@@ -11,7 +11,7 @@ class Site implements SshKeyPorts {
   calls = 0;
   dies = Infinity;
 
-  /** The process is killed before a call, or behind it. */
+  /** Applies `change`. Simulates the process being killed just before or just after it, at the point numbered `dies`. */
   private async step(change: () => void): Promise<void> {
     if (this.calls++ === this.dies) throw new Error('killed');
     change();
@@ -44,15 +44,15 @@ class Site implements SshKeyPorts {
   tell = () => undefined;
 }
 
-describe('another SSH key', () => {
-  test('the new one is used and the old one is gone', async () => {
+describe('rotating the SSH key', () => {
+  test('the new key is used and the old key is removed', async () => {
     const site = new Site();
     expect(await rotateSshKey(site)).toMatchObject({ state: 'done' });
     expect([site.vault, [...site.authorised]]).toEqual([{ used: 'b' }, ['b']]);
   });
 
   test.each([0, 1, 2, 3, 4, 5, 6, 7, 8])(
-    'killed at point %i: the key in use opens the server, and the same command completes the change',
+    'after a kill at point %i, the server still accepts the key in use, and rerunning the command completes the rotation',
     async (dies) => {
       const site = new Site();
       site.dies = dies;
@@ -64,7 +64,7 @@ describe('another SSH key', () => {
     },
   );
 
-  test('a server does not answer: the old key stays in use until it does', async () => {
+  test('the old key stays in use while a server is unreachable', async () => {
     const site = new Site();
     site.isAway = true;
     expect(await rotateSshKey(site)).toMatchObject({ state: 'authorising' });

@@ -47,7 +47,7 @@ const view: ClusterView = {
   kubernetes: 'observed',
   dns: { cluster: { ready: 1, wanted: 2 }, nodes: { ready: 2, wanted: 2 } },
 };
-/** The same cluster, when everything serves. */
+/** The cluster of `view`, but fully healthy. */
 const wellView: ClusterView = {
   ...view,
   nodes: view.nodes.map((node) => ({ ...node, reachable: 'yes', ready: 'true' })),
@@ -55,7 +55,7 @@ const wellView: ClusterView = {
 };
 const member = { node: 'cp-1', id: '1', role: 'voter', sync: 'synced', leader: 'leader' };
 
-/** A node that is well but for this one component. */
+/** A healthy node whose only component is modified by `change`. */
 const nodeWith = (change: Partial<ComponentView>): NodeView => ({
   name: 'cp-1',
   address: '10.0.0.11',
@@ -88,7 +88,7 @@ const calm: ClusterSituation = {
   unknown: [],
 };
 
-test('how is the cluster? Every node has its row, an unreachable one its reason', () => {
+test('the status has a row for every node, and gives the reason why a node is unreachable', () => {
   expect(statusText(calm, look)).toBe(
     [
       'cluster    prod, declaration revision 3',
@@ -107,13 +107,13 @@ test('how is the cluster? Every node has its row, an unreachable one its reason'
   );
 });
 
-test('paused: by whom, since when, why, and how to go on', () => {
+test('a paused cluster shows who paused it, when and why, and how to resume', () => {
   const text = statusText({ ...calm, paused: { by: 'bob@ops', because: 'disks', at: '2026-01-01T00:08:00Z' } }, look);
   expect(text).toContain('paused     by bob@ops 2 min ago: disks');
   expect(text).toContain('Next: cke-client resume');
 });
 
-test('what can’t be observed is shown, never left out, and is no success', () => {
+test('anything that can’t be observed is listed as not known, and the exit code is 3', () => {
   const { view: _view, ...blind } = calm;
   const situation = { ...blind, unknown: ['nodes: no worker picked this up yet'] };
   expect(statusText(situation, look)).toContain('Not known:\n  nodes: no worker picked this up yet');
@@ -121,24 +121,24 @@ test('what can’t be observed is shown, never left out, and is no success', () 
 });
 
 test.each<[question: string, change: Partial<ClusterView>, code: number]>([
-  ['everything is well', {}, 0],
-  ['a node has lost its power since', { nodes: view.nodes }, 3],
+  ['everything is healthy', {}, 0],
+  ['a node has lost power since then', { nodes: view.nodes }, 3],
   ['etcd does not answer', { etcd: { state: 'unobservable', because: 'no member answers' } }, 3],
   ['a voter is not in sync', { etcd: { state: 'observed', members: [{ ...member, sync: 'unsynced' }] } }, 3],
   [
-    'a learner catches up',
+    'a learner is catching up',
     { etcd: { state: 'observed', members: [{ ...member, role: 'learner', sync: 'unsynced' }] } },
     0,
   ],
   ['no API server answers', { kubernetes: { because: 'no API server answers' } }, 3],
   ['there is no CoreDNS', { dns: { cluster: { ready: 0, wanted: 0 }, nodes: { ready: 2, wanted: 2 } } }, 3],
-  ['a component serves and differs', { nodes: [nodeWith({ drift: 'args changed' })] }, 0],
-  ['a component does not serve', { nodes: [nodeWith({ health: 'unhealthy: /readyz answers 500' })] }, 3],
-])('the last operation converged and %s: exit code', (_, change, code) => {
+  ['a component is healthy but has drifted', { nodes: [nodeWith({ drift: 'args changed' })] }, 0],
+  ['a component is unhealthy', { nodes: [nodeWith({ health: 'unhealthy: /readyz answers 500' })] }, 3],
+])('the exit code when the last operation converged and %s', (_, change, code) => {
   expect(statusExitCode({ ...calm, view: { ...wellView, ...change } })).toBe(code);
 });
 
-test('the end of support is shown with the edit that helps, and the cluster still counts as healthy', () => {
+test('the end of support is shown with the version to upgrade to, and the cluster still counts as healthy', () => {
   const support = supportOf({ major: 1, minor: 33, patch: 13 }, Date.parse('2026-12-18T17:00:00Z'));
   const old = { ...calm, view: wellView, support };
   expect(statusText(old, look)).toContain(
@@ -166,7 +166,7 @@ test('a blocker is shown with its fix', () => {
   expect(statusExitCode(situation)).toBe(3);
 });
 
-test('is the latest backup told, and does one that failed ask for a look?', () => {
+test('the latest backup is shown, and a failed backup needs attention', () => {
   const latest = { at: '2026-01-01T00:05:00Z', clusterId: 'c', revision: '4711', bytes: 21_400_000, place: 'm:/a.db' };
   const kept = { ...calm, view: wellView, backups: { kept: [latest] } };
   expect(statusText(kept, look)).toContain('backup     5 min ago: revision 4711, 21.4 MB, m:/a.db');
@@ -202,7 +202,7 @@ test('the last restore drill is shown, and a failed one needs attention', () => 
   );
 });
 
-test('is the inventory told, and does what waits for a person ask for a look?', () => {
+test('the last inventory read is shown, and a removal that awaits approval needs attention', () => {
   const asked = { at: '2026-01-01T00:05:00Z', outcome: 'unchanged' as const, machines: 12, reasons: [] };
   const well = { ...calm, view: wellView, inventory: asked };
   expect(statusText(well, look)).toContain('inventory  12 machines, read 5 min ago');
@@ -217,7 +217,7 @@ test('is the inventory told, and does what waits for a person ask for a look?', 
   expect(statusText(failed, look)).toContain('inventory  read failed 5 min ago: ECONNREFUSED');
 });
 
-test('old container runtimes are shown with the cure, and the cluster is fine: exit code 0', () => {
+test('old container runtimes are shown with their fix, and the exit code stays 0', () => {
   const old = { nodes: ['w-1'], runtime: 'containerd 1.7.24', system: 'Debian GNU/Linux 13 (trixie)' };
   const cure = commands('apt-get install containerd.io');
   const situation = { ...calm, view: { ...wellView, oldRuntimes: [{ ...old, cure }] } };
@@ -232,7 +232,7 @@ Container runtimes that Kubernetes 1.38 refuses:
   expect(statusExitCode(situation)).toBe(0);
 });
 
-test('a drain that is stuck is shown with its age, the pod and its budget; so is a repair that failed', () => {
+test('a stuck drain is shown with its start time, the pod and its disruption budget; a failed repair is shown too', () => {
   const by = { by: 'alice', at: '2026-01-01T00:00:00Z' };
   const because =
     'since 2026-01-01T00:00:00Z: default/db-0: 429 The disruption budget db needs 2 healthy pods and has 2 currently';
@@ -267,21 +267,26 @@ test.each<[what: string, change: Partial<ClusterView>, code: number, next: strin
     3,
     'cke-client repair add w-1 --operation reset --machine-type a --cluster prod (once',
   ],
-  ['a repair that goes on', { repairs: [{ ...ofMachine, stage: 'repairing' }] }, 0, 'cke-client history'],
+  ['a repair in progress', { repairs: [{ ...ofMachine, stage: 'repairing' }] }, 0, 'cke-client history'],
   [
     'a reboot whose command fails',
     { reboots: [{ ...ofNode, stage: 'postponed', needs: 'person' }] },
     3,
     'cke-client reboot w-1 --cluster prod (once',
   ],
-  ['a drain that a budget holds up', { reboots: [{ ...ofNode, stage: 'postponed' }] }, 0, 'cke-client history'],
-])('%s: does a person have to act, and by which command?', (_, change, code, next) => {
+  [
+    'a drain that a disruption budget holds up',
+    { reboots: [{ ...ofNode, stage: 'postponed' }] },
+    0,
+    'cke-client history',
+  ],
+])('%s: the exit code shows whether a person must act, and the next command is suggested', (_, change, code, next) => {
   const situation = { ...calm, view: { ...wellView, ...change } };
   expect(statusExitCode(situation)).toBe(code);
   expect(statusText(situation, look)).toContain(`Next: ${next}`);
 });
 
-test('paused reboots and repairs are shown while nothing is in their queues, and need nobody', () => {
+test('paused reboot and repair queues are shown even when empty, and need no attention', () => {
   const facts = converged();
   const pause = { by: 'bob', at: '2026-01-01T00:05:00Z', because: 'backups run' };
   Object.assign(facts.observation.records, { rebootPause: pause, repairPause: pause });
@@ -299,13 +304,16 @@ test('paused reboots and repairs are shown while nothing is in their queues, and
 test.each([
   [0, true],
   [1, false],
-])('after %i looks of the next operation, is a blocker of the last report still shown? %s', (round, isShown) => {
-  const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
-  const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
-  const running: ClusterSituation = {
-    ...calm,
-    status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
-    progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
-  };
-  expect(statusText(running, look).includes('w-9 is off')).toBe(isShown);
-});
+])(
+  'after %i observations by the next operation, is a blocker from the last report still shown? %s',
+  (round, isShown) => {
+    const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
+    const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
+    const running: ClusterSituation = {
+      ...calm,
+      status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
+      progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
+    };
+    expect(statusText(running, look).includes('w-9 is off')).toBe(isShown);
+  },
+);

@@ -13,7 +13,7 @@ import { explainFailure } from './failure.ts';
 import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
 
-/** Forwards ports as ssh does, to this very machine; refuses any other machine. */
+/** A fake ssh that forwards ports on the local machine. It refuses every user but alice, and never logs in to the host `hangs`. */
 const sshStandIn = `#!${execPath}
 const { connect, createServer } = require('node:net');
 const { pipeline } = require('node:stream');
@@ -37,7 +37,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'cke-ssh-'));
   writeFileSync(join(folder, 'ssh'), sshStandIn, { mode: 0o700 });
   vi.stubEnv('PATH', [folder, env['PATH']].join(delimiter));
-  // Who hears no TLS may hang up at once.
+  // A client that expects TLS may hang up at once, so socket errors are ignored.
   server = createServer((socket) => socket.on('error', () => undefined).end('the manager')).listen(0, '127.0.0.1');
   await once(server, 'listening');
   port = (server.address() as AddressInfo).port;
@@ -67,7 +67,7 @@ test('the manager is reached through ssh', async () => {
   tunnel.close();
 });
 
-test('without ssh in the settings their addresses are used', async () => {
+test('without ssh in the settings, the configured addresses are used directly', async () => {
   expect((await openTunnel(settings())).settings).toEqual(settings());
 });
 
@@ -77,7 +77,7 @@ test('a failed login is reported with the command to try', async () => {
   });
 });
 
-test('a machine that lets nobody in, and says nothing, is given up', async () => {
+test('a login that hangs without output times out', async () => {
   await expect(openTunnel(settings('alice@hangs'), { loginSeconds: 1 })).rejects.toMatchObject({
     complaint: { code: 'ManagerUnreachable', got: 'no login after 1 s' },
   });
@@ -89,7 +89,7 @@ test.each<[string, (here: Settings) => Promise<unknown>]>([
   ['Temporal', (here) => connectTemporal(here, { payloadKeys: async () => undefined })],
   ['etcd', ({ etcd: { endpoints } }) => createStore({ endpoints, credentials: noPem }).declarations.clusters()],
   ['Vault', ({ vault }) => createVaultClient(vault).read({ path: 'sys/health', shape: z.unknown() })],
-])('%s: an error names its own address and the machine in between, not the port of this run', async (_, ask) => {
+])('%s: an error names the server’s real address and the SSH host, not the temporary local port', async (_, ask) => {
   const there = `127.0.0.1:${port}`;
   const tunnel = await openTunnel({ ...settings('alice@manager'), vault: { addresses: [`https://${there}`] } });
   const said = await ask(tunnel.settings).then(() => 'it has answered', explainFailure);

@@ -52,21 +52,21 @@ async function played({ answer = 'yes', broken }: Story) {
 const whole = (node: string) =>
   ['held', 'upgrade', 'switch on', 'docker start kubelet', 'uncordoned', 'given back'].map((one) => `${node} ${one}`);
 
-test('one node after the other, after one question; what the new package lacks is cured before pods come back', async () => {
+test('nodes are upgraded one at a time after a single prompt, and problems of the new package are fixed before uncordoning', async () => {
   const { did, questions, states } = await played({});
   expect(did).toEqual([...whole('w-1'), ...whole('w-2')]);
   expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);
   expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });
 
-test('no node is drained without a yes', async () => {
+test('no node is drained without confirmation', async () => {
   expect(await played({ answer: 'no' })).toMatchObject({
     did: [],
     states: ['w-1 lacking', 'w-0 ready', 'w-2 lacking'],
   });
 });
 
-test('the first failure keeps the next node as it is', async () => {
+test('after the first failure, the remaining nodes are left untouched', async () => {
   const { did, states } = await played({ broken: 'w-1' });
   expect(did).toEqual(['w-1 held', 'w-1 upgrade']);
   expect(states).toEqual(['w-1 unknown', 'w-0 ready', 'w-2 lacking']);

@@ -7,7 +7,7 @@ test.each([
   ['approve', 'fingerprint: as status shows it'],
   ['status prod', '--cluster prod'],
   ['get nodes', 'Did you mean nodes?'],
-])('cke-client %s is answered with: %s', async (line, hint) => {
+])('cke-client %s fails with the hint: %s', async (line, hint) => {
   let said = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((said += String(part))));
   await expect(program().parseAsync(line.split(' '), { from: 'user' })).rejects.toThrow('error');

@@ -14,17 +14,17 @@ test.each([
   ['…', 'VAULT_TOKEN contains the … that stands for your token in the documentation'],
   ['hvs.planted\r', 'VAULT_TOKEN contains a line break'],
   ['hvs.plantéd', 'VAULT_TOKEN contains a character that is invalid in a token'],
-])('the token %j is refused before Vault is asked, and is not shown', (token, got) => {
+])('the token %j is refused before Vault is contacted, and is not shown', (token, got) => {
   vi.stubEnv('VAULT_TOKEN', token);
   expect(operatorToken).toThrow(expect.objectContaining({ complaint: expect.objectContaining({ got }) }));
 });
 
-test('a token is taken as it is', () => {
+test('a valid token is used unchanged', () => {
   vi.stubEnv('VAULT_TOKEN', 'hvs.CAESI-_x');
   expect(operatorToken()).toBe('hvs.CAESI-_x');
 });
 
-/** A program that takes the token and prints it backwards, so that an echo of the terminal looks different. */
+/** A program that reads the token and prints it reversed, so that its output can be told apart from the terminal's echo. */
 const program = (options: string): string[] => [
   '--input-type=module',
   '--eval',
@@ -34,16 +34,28 @@ const program = (options: string): string[] => [
 ];
 
 test.each([
-  ['standard input, before VAULT_TOKEN', '{ vaultTokenStdin: true }', 'hvs.piped\n', 'hvs.set', 'depip.svh'],
-  ['standard input, which is empty', '{ vaultTokenStdin: true }', '', 'hvs.set', 'standard input is empty'],
+  [
+    'standard input, which takes precedence over VAULT_TOKEN',
+    '{ vaultTokenStdin: true }',
+    'hvs.piped\n',
+    'hvs.set',
+    'depip.svh',
+  ],
+  [
+    'standard input, and empty input is an error',
+    '{ vaultTokenStdin: true }',
+    '',
+    'hvs.set',
+    'standard input is empty',
+  ],
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
-  ['nowhere, and nobody can be asked', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
+  ['nowhere, which is an error without a terminal to prompt on', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
 ])('the token comes from %s', async (_, options, input, token, said) => {
   const { stdout } = await attempt(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${said}\n`);
 });
 
-test('who uses VAULT_TOKEN is told where Docker keeps it', async () => {
+test('using VAULT_TOKEN prints a warning that Docker stores environment variables on disk', async () => {
   const said = async (options: string) => {
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
     return (await attempt(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
@@ -52,7 +64,7 @@ test('who uses VAULT_TOKEN is told where Docker keeps it', async () => {
   expect(await said('{ vaultTokenStdin: true }')).toBe('');
 });
 
-test('a person at a terminal is asked for the token, and what is typed is not shown', async () => {
+test('on a terminal, the user is prompted for the token, and the input is not echoed', async () => {
   const words = [execPath, ...program('{}')].map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`).join(' ');
   const terminal = spawn('script', ['--quiet', '--command', words, '/dev/null'], { env: { ...env, VAULT_TOKEN: '' } });
   terminal.stdout.once('data', () => setTimeout(() => terminal.stdin.write('hvs.typed\r'), 1000));

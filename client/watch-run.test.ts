@@ -10,7 +10,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 const failing = (message: string, attempt: number): PendingActivity => ({ attempt, lastFailure: { message } });
 
-/** What is printed for a workflow that has these pending activities, poll by poll, and then ends. */
+/** Returns the output of watching a workflow. Each argument lists the pending activities at one poll; then the workflow ends. */
 async function printedFor(...polls: PendingActivity[][]): Promise<string> {
   let printed = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((printed += String(part))));

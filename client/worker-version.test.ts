@@ -11,9 +11,9 @@ test.each<[string, string[], string | undefined]>([
   ['two other versions', ['cke-0.1.0@a#7', 'cke-0.3.0-rc.1@b#7'], 'worker is version 0.1.0 and 0.3.0-rc.1:'],
   ['the same version', ['cke-0.2.0@manager#7'], undefined],
   ['just upgraded, the old worker still listed', ['cke-0.1.0@manager#7', 'cke-0.2.0@manager#8'], undefined],
-  ['an old worker that tells nothing', ['cke@manager#7'], undefined],
+  ['an old worker that reports no version', ['cke@manager#7'], undefined],
   ['no worker', [], undefined],
-])('is there a warning? %s', (_, workers, expected) => {
+])('a warning is given only if workers report versions and none matches the client: %s', (_, workers, expected) => {
   const warning = versionWarning('0.2.0', workers);
   if (expected === undefined) expect(warning).toBeUndefined();
   else expect(warning).toContain(expected);

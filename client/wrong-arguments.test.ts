@@ -11,7 +11,10 @@ const missing = join(directory, 'missing');
 
 let told = '';
 
-/** The settings name missing certificates and closed ports: a command that contacts a server fails with another error than the expected one. */
+/**
+ * The settings point to missing certificates and closed ports.
+ * A command that tries to contact a server therefore fails with a different error than the test expects.
+ */
 beforeAll(() => {
   const etcd = { endpoints: ['https://127.0.0.1:1'], ca_file: 'a', cert_file: 'b', key_file: 'c' };
   const vault = { address: 'https://127.0.0.1:1', ca_file: 'd' };
@@ -90,11 +93,11 @@ describe.each(['apply', 'plan', 'images pull', 'nodes prepare'])('cke-client %s'
     return outcomeOf([...command.split(' '), file]);
   };
 
-  test('refuses an invalid declaration without a server', async () => {
+  test('refuses an invalid declaration without contacting a server', async () => {
     expect(await given(document({ x: 'colour: red' }))).toMatch(/\/colour: unknown-field/);
   });
 
-  test('prints a broken rule before it asks the management etcd whether this text is accepted already', async () => {
+  test('prints a rule violation before checking in the management etcd whether the declaration was already accepted', async () => {
     expect(await given(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
       /file is configured in the settings/,
     );

@@ -59,24 +59,24 @@ async function complaint(call: Promise<unknown>): Promise<CkeError['complaint']>
   throw new Error(`not refused: ${String(error)}`);
 }
 
-describe('what an add-on consists of', () => {
+describe('reading the manifests of an add-on', () => {
   test.each([
     ['a file', () => file],
-    ['an address', () => url],
-  ])('the objects of %s, each with the name of the add-on', async (_, source) => {
+    ['a URL', () => url],
+  ])('objects are read from %s, and each is marked with the add-on’s name', async (_, source) => {
     const objects = await readAddons([addon({ source: source() })]);
     expect([...objects.keys()]).toEqual(['-/Namespace/-/metrics', 'apps/Deployment/metrics/server']);
     expect([...objects.values()].map(addonOf)).toEqual(['server', 'server']);
   });
 
-  test('with other images where they are declared', async () => {
+  test('images are replaced with the declared overrides', async () => {
     const images = { 'registry.k8s.io/server:v1': 'registry.example.com/server:v1' };
     const objects = JSON.stringify([...(await readAddons([addon({ images })])).values()]);
     expect(objects).toContain('"image":"registry.example.com/server:v1"');
     expect(objects).not.toContain('registry.k8s.io');
   });
 
-  test('nothing, when the manifests are other ones than those that are pinned', async () => {
+  test('manifests that do not match the pinned digest are refused', async () => {
     const said = await complaint(readAddons([addon({ sha256: '0'.repeat(64) })]));
     expect(said).toMatchObject({ got: `sha256 ${sha256}`, want: `sha256 ${'0'.repeat(64)}` });
   });
@@ -88,37 +88,37 @@ describe('what an add-on consists of', () => {
   }
 
   test.each<Bad>([
-    { words: 'a file that is not there', fields: () => ({ source: '/nowhere/a.yaml' }), says: /ENOENT/ },
-    { words: 'an address that has nothing', fields: () => ({ source: `${url}.gone` }), says: /status 404/ },
+    { words: 'a missing file', fields: () => ({ source: '/nowhere/a.yaml' }), says: /ENOENT/ },
+    { words: 'a URL that returns 404', fields: () => ({ source: `${url}.gone` }), says: /status 404/ },
     {
-      words: 'an image that the manifests do not name',
+      words: 'an override of an image that the manifests do not use',
       fields: () => ({ images: { 'a:1': 'b:1' } }),
       says: /do not use the image a:1.*registry\.k8s\.io\/server:v1/s,
     },
-  ])('a complaint about $words', async ({ fields, says }) => {
+  ])('an error is reported for $words', async ({ fields, says }) => {
     expect(JSON.stringify(await complaint(readAddons([addon(fields())])))).toMatch(says);
   });
 
-  test('an object belongs to one of them', async () => {
+  test('two add-ons cannot contain the same object', async () => {
     const said = await complaint(readAddons([addon(), addon({ name: 'again' })]));
     expect(said.message).toMatch(/again is refused: .*belongs to the add-on server already/);
   });
 });
 
-describe('beside what people have set', () => {
+describe('add-ons alongside stored and user-defined resources', () => {
   const stored = (...objects: [ResourceKey, KubernetesObject][]): Definitions =>
     new Map(objects.map(([key, object]) => [key, { resource: { object, by: 'a', at: '' }, revision: '1' }]));
   const namespace = '-/Namespace/-/metrics' as ResourceKey;
   const plain: KubernetesObject = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'metrics' } };
 
-  test('an object that a person has set is left alone, and the add-on refused', async () => {
+  test('an add-on is refused if it contains an object that a user has already set', async () => {
     const wishes = await readAddons([addon()]);
     expect(() => undeclaredAddonKeys(wishes, stored([namespace, plain]))).toThrow(
       /add-on server has an object that was set by a person/,
     );
   });
 
-  test('an add-on that is taken out leaves its definitions over, and nobody else’s', async () => {
+  test('when an add-on is removed from the declaration, only its own objects are listed as undeclared', async () => {
     const wishes = await readAddons([addon()]);
     const mine = ['-/ConfigMap/default/mine' as ResourceKey, { ...plain, kind: 'ConfigMap' }] as const;
     const before = stored(...wishes, [...mine]);
@@ -140,24 +140,24 @@ describe('beside what people have set', () => {
     ['another image is declared', { images: { 'registry.k8s.io/server:v1': 'mirror.example/server:v1' } }, 2],
     ['an object is missing', {}, 1],
     ['nothing is stored', {}, 0],
-  ])('%s: it is fetched', async (_words, fields, objects) => {
+  ])('the add-on is fetched when %s', async (_words, fields, objects) => {
     const before = stored(...[...(await readAddons([addon()]))].slice(0, objects));
     expect(splitAddons([addon(fields)], before)).toEqual({ kept: new Set(), toFetch: [addon(fields)] });
   });
 
-  test('two add-ons with the same object: the one that is stored keeps it', async () => {
+  test('when two add-ons contain the same object, the add-on that is already stored keeps it', async () => {
     const before = stored(...(await readAddons([addon()])));
     const wishes = await readAddons([addon({ name: 'again' })]);
     expect(() => undeclaredAddonKeys(wishes, before, new Set(['server']))).toThrow(/belongs to the add-on server/);
   });
 
-  test('a person’s copy of an add-on’s object belongs to the person', () => {
+  test('a user’s copy of an add-on’s object loses the add-on’s annotations, so it belongs to the user', () => {
     const annotations = { 'cke.cybozu.com/addon': 'server', 'cke.cybozu.com/addon-pin': 'x-1', mine: 'yes' };
     const copy = definitionOf({ ...plain, metadata: { name: 'copy', annotations } });
     expect(copy.metadata.annotations).toEqual({ mine: 'yes' });
   });
 
-  test('a person can neither set nor delete what belongs to an add-on', async () => {
+  test('a user can neither set nor delete an object that belongs to an add-on', async () => {
     const before = stored(...(await readAddons([addon()])));
     expect(() => demandNoAddon([namespace], before)).toThrow(/belongs to the add-on server/);
     expect(() => demandNoAddon(['-/Namespace/-/other'], before)).not.toThrow();
@@ -167,21 +167,21 @@ describe('beside what people have set', () => {
 const addons = (...entries: string[]) => document({ x: `addons: [${entries.join(', ')}]` });
 const pin = `sha256: ${'a1'.repeat(32)}`;
 
-test('well-known ones need no source', () => {
+test('a well-known add-on needs no source', () => {
   const [first] = accepted(addons(`{name: flannel, ${pin}}`)).addons;
   expect(first?.source).toMatch(/^https:\/\/github\.com\/flannel-io\/.*\.yml$/);
 });
 
 // prettier-ignore
 const cases = [
-  bad('A1', 'an add-on that nobody knows, without a source', { source: addons(`{name: mine, ${pin}}`), code: 'missing-field', path: '/addons/0/source' }),
-  bad('A2', 'a chart without its manifests', { source: addons(`{name: cilium, ${pin}}`), code: 'missing-field', says: /helm template/ }),
+  bad('A1', 'an unknown add-on without a source', { source: addons(`{name: mine, ${pin}}`), code: 'missing-field', path: '/addons/0/source' }),
+  bad('A2', 'a Helm chart without rendered manifests', { source: addons(`{name: cilium, ${pin}}`), code: 'missing-field', says: /helm template/ }),
   bad('A3', 'no digest', { source: addons('{name: flannel}'), code: 'required', path: '/addons/0/sha256' }),
-  bad('A4', 'a digest with its prefix', { source: addons(`{name: flannel, sha256: 'sha256:${'a'.repeat(64)}'}`), code: 'invalid-text', path: '/addons/0/sha256' }),
-  bad('A5', 'two of one name', { source: addons(`{name: flannel, ${pin}}`, `{name: flannel, ${pin}}`), code: 'duplicate', path: '/addons/1/name' }),
-  bad('A6', 'another kind of address', { source: addons(`{name: flannel, ${pin}, source: 'ftp://a/b'}`), code: 'invalid-source' }),
+  bad('A4', 'a digest with the sha256: prefix', { source: addons(`{name: flannel, sha256: 'sha256:${'a'.repeat(64)}'}`), code: 'invalid-text', path: '/addons/0/sha256' }),
+  bad('A5', 'two add-ons with the same name', { source: addons(`{name: flannel, ${pin}}`, `{name: flannel, ${pin}}`), code: 'duplicate', path: '/addons/1/name' }),
+  bad('A6', 'an ftp URL as the source', { source: addons(`{name: flannel, ${pin}, source: 'ftp://a/b'}`), code: 'invalid-source' }),
 ];
 
-describe('an add-on is declared badly', () => {
+describe('an invalid add-on declaration is refused', () => {
   judge(cases);
 });

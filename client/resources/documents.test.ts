@@ -6,8 +6,8 @@ const read = (text: string) => readDocuments(text, 'web.yaml');
 const named = (text: string) =>
   read(text).objects.map(({ object, where }) => `${where}: ${object.kind} ${object.metadata.name}`);
 
-describe('what is found in a file', () => {
-  test('several documents, empty ones among them', () => {
+describe('reading objects from a file', () => {
+  test('every document is read, and empty documents are skipped', () => {
     const text = `---
 # nothing but a comment
 ---
@@ -20,13 +20,13 @@ metadata: {name: a}
     expect(named(text)).toEqual(['web.yaml, document 2: ConfigMap a', 'web.yaml, document 3: Secret b']);
   });
 
-  test('the items of a list', () => {
+  test('each item of a List is read as an object', () => {
     const item = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
     const list = { apiVersion: 'v1', kind: 'List', items: [item('a'), item('b')] };
     expect(named(JSON.stringify(list))).toEqual(['web.yaml, item 1: ConfigMap a', 'web.yaml, item 2: ConfigMap b']);
   });
 
-  test('modes are octal and times are texts, as kubectl has them', () => {
+  test('file modes are parsed as octal, and dates and times as strings, as in kubectl', () => {
     const [found] = read(`
 apiVersion: v1
 kind: Thing
@@ -50,7 +50,7 @@ metadata: {name: a, annotations: {helm.sh/hook: "${when}"}}
     expect(read(hook('pre-install,test')).objects).toHaveLength(1);
   });
 
-  test('a duplicate key is reported, and the last one counts', () => {
+  test('a duplicate key is reported, and its last value is used', () => {
     const { objects, notes } = read(`
 apiVersion: v1
 kind: ConfigMap
@@ -68,32 +68,28 @@ const head = 'apiVersion: v1\nkind: ConfigMap\n';
 
 test.each<[string, string, string]>([
   [
-    'no apiVersion',
+    'an object without apiVersion',
     'kind: ConfigMap\nmetadata: {name: a}',
     'apiVersion: want a string such as v1 or apps/v1, got nothing',
   ],
-  ['no kind', 'apiVersion: v1\nmetadata: {name: a}', 'kind: want a string such as ConfigMap, got nothing'],
-  ['no metadata', head, 'metadata: want a mapping with a name, got nothing'],
-  ['no name', `${head}metadata: {}`, 'metadata.name: want a name without slashes, got nothing'],
+  [
+    'an object without kind',
+    'apiVersion: v1\nmetadata: {name: a}',
+    'kind: want a string such as ConfigMap, got nothing',
+  ],
+  ['an object without metadata', head, 'metadata: want a mapping with a name, got nothing'],
+  ['an object without a name', `${head}metadata: {}`, 'metadata.name: want a name without slashes, got nothing'],
   [
     'generateName',
     `${head}metadata: {generateName: a-}`,
     'generateName would create a new object on every apply, so set a name instead',
   ],
-  [
-    'a name that leaves its place',
-    `${head}metadata: {name: a/b}`,
-    'metadata.name: want a name without slashes, got "a/b"',
-  ],
-  [
-    'a namespace that is none',
-    `${head}metadata: {name: a, namespace: A}`,
-    'metadata.namespace: want lower-case letters',
-  ],
-  ['a label that is no text', `${head}metadata: {name: a, labels: {on: 1}}`, 'got 1; put it in quotes'],
-  ['no object at all', '- 1', 'want an object with apiVersion, kind and metadata, got a list'],
-  ['no YAML', 'a: [', 'web.yaml: invalid YAML: '],
-])('%s is refused, with its place', (_, text, problem) => {
+  ['a name with a slash', `${head}metadata: {name: a/b}`, 'metadata.name: want a name without slashes, got "a/b"'],
+  ['an invalid namespace', `${head}metadata: {name: a, namespace: A}`, 'metadata.namespace: want lower-case letters'],
+  ['a label value that is not a string', `${head}metadata: {name: a, labels: {on: 1}}`, 'got 1; put it in quotes'],
+  ['a document that is not an object', '- 1', 'want an object with apiVersion, kind and metadata, got a list'],
+  ['invalid YAML', 'a: [', 'web.yaml: invalid YAML: '],
+])('%s is refused, and the error names the file', (_, text, problem) => {
   const { objects, problems } = read(text);
   expect(objects).toEqual([]);
   expect(problems.join()).toContain(problem);

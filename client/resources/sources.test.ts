@@ -7,10 +7,13 @@ import { readSources } from './sources.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-sources-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test.each(['utf8', 'utf16le'] as const)('manifests in %s, as PowerShell writes them', async (encoding) => {
-  const file = join(directory, 'web.yaml');
-  const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: default}\n';
-  writeFileSync(file, Buffer.from(`\u{feff}${text}`, encoding));
-  const { objects } = await readSources([file]);
-  expect([...objects.values()]).toMatchObject([{ kind: 'ConfigMap', metadata: { name: 'web' } }]);
-});
+test.each(['utf8', 'utf16le'] as const)(
+  'manifests in %s with a byte order mark, as PowerShell writes them, are read',
+  async (encoding) => {
+    const file = join(directory, 'web.yaml');
+    const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: default}\n';
+    writeFileSync(file, Buffer.from(`\u{feff}${text}`, encoding));
+    const { objects } = await readSources([file]);
+    expect([...objects.values()]).toMatchObject([{ kind: 'ConfigMap', metadata: { name: 'web' } }]);
+  },
+);

@@ -104,7 +104,7 @@ const ofKind = (kind: CertificateKind) => {
   return certificateRequest({ kind, declaration, node });
 };
 
-test.each(certificateKinds)('what does a certificate of kind %s say?', (kind) => {
+test.each(certificateKinds)('a certificate of kind %s has the expected CA, subject, SANs and usages', (kind) => {
   const { authority, commonName, organizations, dnsNames, ipAddresses, usages } = ofKind(kind);
   expect({
     authority,
@@ -116,7 +116,7 @@ test.each(certificateKinds)('what does a certificate of kind %s say?', (kind) =>
   }).toEqual({ o: '', dns: '', ip: '', usages: 'client', ...expected[kind] });
 });
 
-test('the declaration names a load balancer: do API servers carry its names, and nobody else?', () => {
+test('the declared SANs of a load balancer are added to the API server’s certificate, but not to the kubelet’s', () => {
   const certificates = { ...declaration.certificates, sans: ['k8s.example.com', '10.0.0.10', 'fd00::10', 'localhost'] };
   const named = { ...declaration, certificates };
   const [plain, server] = [ofKind('apiserver'), certificateRequest({ kind: 'apiserver', declaration: named, node })];
@@ -133,11 +133,14 @@ test.each([
   ['kube-proxy', 720, 240],
   ['etcd-root', 2, 1],
   ['admin', 2, 1],
-] as const)('how long is a certificate of kind %s valid?', (kind, lifetimeHours, renewBeforeHours) => {
-  expect(certificateRequest({ kind, declaration, node })).toMatchObject({ lifetimeHours, renewBeforeHours });
-});
+] as const)(
+  'a certificate of kind %s has the expected lifetime and renewal time',
+  (kind, lifetimeHours, renewBeforeHours) => {
+    expect(certificateRequest({ kind, declaration, node })).toMatchObject({ lifetimeHours, renewBeforeHours });
+  },
+);
 
-test('a cluster with a domain of its own: is it in the API server’s certificate?', () => {
+test('a custom cluster domain replaces cluster.local in the API server’s certificate', () => {
   const request = certificateRequest({
     kind: 'apiserver',
     declaration: declarationWith({ clusterDomain: 'k8s.test' }),
@@ -147,7 +150,7 @@ test('a cluster with a domain of its own: is it in the API server’s certificat
   expect(request.dnsNames).not.toContain('kubernetes.default.svc.cluster.local');
 });
 
-test('a node that is named by its address: is the address no DNS name?', () => {
+test('when a node’s name is its IP address, the address is not listed as a DNS name', () => {
   const nameless = { ...node, name: '10.0.0.11' };
   for (const kind of ['etcd-server', 'etcd-peer', 'apiserver', 'kubelet'] as const) {
     const request = certificateRequest({ kind, declaration, node: nameless });
@@ -156,13 +159,13 @@ test('a node that is named by its address: is the address no DNS name?', () => {
   }
 });
 
-test('is what is wanted free of repetitions?', () => {
+test('a certificate request has no duplicate DNS names or IP addresses', () => {
   const local = { ...node, name: 'localhost', address: '127.0.0.1' };
   const request = certificateRequest({ kind: 'kubelet', declaration, node: local });
   expect([request.dnsNames, request.ipAddresses]).toEqual([['localhost'], ['127.0.0.1']]);
 });
 
-test('may an administrator have a name and groups of one’s own?', () => {
+test('an administrator’s certificate can have a custom user name, groups and lifetime', () => {
   const request = certificateRequest({
     kind: 'admin',
     declaration,
@@ -175,23 +178,23 @@ test('may an administrator have a name and groups of one’s own?', () => {
 
 test.each([
   ['a lifetime of 49 hours', { ttlHours: 49 }],
-  ['no lifetime', { ttlHours: 0 }],
-  ['a lifetime that is no number', { ttlHours: Number.NaN }],
+  ['a lifetime of 0 hours', { ttlHours: 0 }],
+  ['a lifetime that is not a number', { ttlHours: Number.NaN }],
   ['the name of a node', { user: 'system:node:cp-1' }],
   ['the group of nodes', { groups: ['system:nodes'] }],
   ['a wildcard', { user: '*.example.com' }],
   ['an empty name', { user: '' }],
-  ['a comma', { groups: ['ops,system:masters'] }],
-])('an administrator with %s: refused?', (_, wish) => {
+  ['a comma in a group name', { groups: ['ops,system:masters'] }],
+])('an administrator’s certificate with %s is refused', (_, wish) => {
   expect(() => certificateRequest({ kind: 'admin', declaration, ...wish })).toThrow(CkeError);
   expect(adminDefaults.maximumTtlHours).toBe(48);
 });
 
 test.each([
-  ['root', { user: 'root' }],
-  ['the API server’s user', { user: 'kube-apiserver' }],
+  ['the name root', { user: 'root' }],
+  ['the API server’s user name', { user: 'kube-apiserver' }],
   ['a wildcard', { user: '*' }],
-  ['eleven years', { user: 'backup', ttlHours: 96_360 }],
-])('an application’s etcd user with %s: refused?', (_, wish) => {
+  ['a lifetime of eleven years', { user: 'backup', ttlHours: 96_360 }],
+])('a certificate for an application’s etcd user with %s is refused', (_, wish) => {
   expect(() => certificateRequest({ kind: 'etcd-user', declaration, ...wish })).toThrow(CkeError);
 });

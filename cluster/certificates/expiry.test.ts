@@ -21,7 +21,7 @@ const asked = (generation: number, scope: Pick<ReissueOrder, 'kind' | 'node'> = 
 });
 
 test.each([
-  ['a year left, renewed 30 days before', [{}], undefined],
+  ['a year left, with renewal 30 days before expiry', [{}], undefined],
   ['29 days left', [{ notAfter: '2026-11-30T00:00:00Z' }], 'its kubelet certificate expires at 2026-11-30T00:00:00Z'],
   [
     'expired already',
@@ -29,7 +29,7 @@ test.each([
     'its kubelet certificate has expired at 2026-10-01T00:00:00Z',
   ],
   [
-    'two are due: the first to end is named',
+    'two certificates are due, and the first to expire is named',
     [{ notAfter: '2026-11-20T00:00:00Z' }, { notAfter: '2026-11-10T00:00:00Z' }],
     'its kubelet certificate expires at 2026-11-10T00:00:00Z',
   ],
@@ -39,12 +39,12 @@ test.each([
     'its kubelet certificate is not valid before 2026-11-02T00:00:00Z',
   ],
   [
-    'the declared lifetime was shortened meanwhile',
+    'the declared lifetime was shortened after the certificate was issued',
     [{ notAfter: '2036-01-01T00:00:00Z' }],
     'its kubelet certificate ends at 2036-01-01T00:00:00Z, which is later than its lifetime allows now',
   ],
-  ['none at all', [], undefined],
-])('%s', (_name, certificates, sentence) => {
+  ['no certificates', [], undefined],
+])('the reason to renew, if any: %s', (_name, certificates, sentence) => {
   const renewal = {
     certificates: certificates.map(certificate),
     node: 'cp-1',
@@ -56,17 +56,17 @@ test.each([
 });
 
 test.each([
-  ['nobody has asked', [], 1],
-  ['all were asked for', [asked(2)], 2],
-  ['all, and then this kind', [asked(2), asked(3, { kind: 'kubelet' })], 3],
-  ['another kind', [asked(2, { kind: 'kube-proxy' })], 1],
-  ['another node', [asked(2, { node: 'cp-2' })], 1],
-  ['this kind on this node', [asked(5, { kind: 'kubelet', node: 'cp-1' })], 5],
-])('which generation of cp-1’s kubelet certificate is wanted: %s', (_name, rotations, generation) => {
+  ['no reissue was requested', [], 1],
+  ['a reissue of all certificates was requested', [asked(2)], 2],
+  ['a reissue of all certificates was requested, then one of this kind', [asked(2), asked(3, { kind: 'kubelet' })], 3],
+  ['a reissue of another kind was requested', [asked(2, { kind: 'kube-proxy' })], 1],
+  ['a reissue on another node was requested', [asked(2, { node: 'cp-2' })], 1],
+  ['a reissue of this kind on this node was requested', [asked(5, { kind: 'kubelet', node: 'cp-1' })], 5],
+])('the wanted generation of cp-1’s kubelet certificate when %s', (_name, rotations, generation) => {
   expect(wantedGeneration(rotations, { kind: 'kubelet', node: 'cp-1' })).toBe(generation);
 });
 
-test('a rotation was asked for: is a certificate of an older generation due, and a new one not?', () => {
+test('after a rotation is requested, only certificates of an older generation are due for renewal', () => {
   const common = { node: 'cp-1', at, renewBeforeHours: 1, lifetimeHours: 8784, rotations: [asked(2)] };
   expect(whyRenew({ ...common, certificates: [certificate({})] })).toBe(
     'alice asked for generation 2 of its kubelet certificate',

@@ -4,7 +4,7 @@ import { secondsUntilRenewal } from './next-renewal.ts';
 
 const hour = 3_600_000;
 
-/** How long the cluster rests, when certificates of etcd on control planes reach their renewal in so many hours. */
+/** Returns the seconds until the next renewal. Each argument is the hours until one control plane's etcd certificate is due. */
 function rest(...hours: number[]): number {
   const facts = converged();
   const { declaration, observation } = facts;
@@ -20,10 +20,14 @@ function rest(...hours: number[]): number {
 }
 
 test.each<[string, number[], number]>([
-  ['nobody holds any', [], Infinity],
-  ['the first of several counts', [5, 2, 9], 7200],
-  ['one whose time has come wakes nobody every second: it is being renewed, or can’t be', [-1, 3], 10_800],
-  ['all have come to their time', [-1, 0], Infinity],
+  ['without certificates, no renewal is scheduled', [], Infinity],
+  ['the earliest of several renewals is scheduled', [5, 2, 9], 7200],
+  [
+    'a certificate that is already due causes no wake-up every second: it is being renewed, or can’t be renewed',
+    [-1, 3],
+    10_800,
+  ],
+  ['no renewal is scheduled when all certificates are already due', [-1, 0], Infinity],
 ])('%s', (_name, hours, seconds) => {
   expect(rest(...hours)).toBe(seconds);
 });

@@ -4,7 +4,7 @@ import { CkeError } from '../errors.ts';
 import { demandRotatable } from './rotatable.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
-/** What is said to somebody who wants it rotated; undefined when it may be. */
+/** Returns the error for a request to rotate `of`, or undefined if the rotation is allowed. */
 function refusal(of: Rotatable, encryption: string): CkeError['complaint'] | undefined {
   try {
     demandRotatable(declare({ encryption }), of);
@@ -15,12 +15,12 @@ function refusal(of: Rotatable, encryption: string): CkeError['complaint'] | und
   }
 }
 
-test.each(rotatables)('where the provider is kms %s may be rotated', (of) => {
+test.each(rotatables)('with the provider kms, %s may be rotated', (of) => {
   expect(refusal(of, byVault)).toBeUndefined();
 });
 
 test.each(['', '{provider: secretbox}', '{provider: none}'])(
-  'with secrets_encryption %j all but the CA of the plugin',
+  'with secrets_encryption %j, everything except the KMS plugin’s CA may be rotated',
   (encryption) => {
     expect(rotatables.filter((of) => refusal(of, encryption) !== undefined)).toEqual(['vault-kms']);
   },

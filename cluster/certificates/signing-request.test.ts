@@ -25,41 +25,81 @@ const kubeletServer: SigningRequest = {
   usages: ['server auth', 'digital signature'],
 };
 
-describe('which rule of its signer does a request break?', () => {
+describe('a signing request is checked against the rules of its signer', () => {
   test.each<[string, SigningRequest, string | undefined]>([
     ['a person', alice, undefined],
     [
-      'a person who wants more usages of a client',
+      'a person who requests an additional client usage',
       { ...alice, usages: ['key encipherment', 'client auth'] },
       undefined,
     ],
-    ['a person with names', { ...alice, dnsNames: ['a.b'], uris: ['spiffe://x/y'] }, undefined],
-    ['somebody who wants to serve, too', { ...alice, usages: ['client auth', 'server auth'] }, 'usage "server auth"'],
-    ['somebody who wants to sign', { ...alice, usages: ['client auth', 'cert sign'] }, 'usage "cert sign"'],
-    ['a client that is none', { ...alice, usages: ['digital signature'] }, '"client auth" is missing'],
+    ['a person with SANs', { ...alice, dnsNames: ['a.b'], uris: ['spiffe://x/y'] }, undefined],
+    [
+      'a person who also requests server auth',
+      { ...alice, usages: ['client auth', 'server auth'] },
+      'usage "server auth"',
+    ],
+    ['a person who requests cert sign', { ...alice, usages: ['client auth', 'cert sign'] }, 'usage "cert sign"'],
+    ['a client without client auth', { ...alice, usages: ['digital signature'] }, '"client auth" is missing'],
     ['an administrator', { ...alice, organizations: ['dev', 'system:masters'] }, 'system:masters'],
 
     ['a kubelet', kubeletClient, undefined],
-    ['without key encipherment', { ...kubeletClient, usages: ['client auth', 'digital signature'] }, undefined],
-    ['a kubelet in no group', { ...kubeletClient, organizations: [] }, 'organizations are none'],
-    ['a kubelet in one more group', { ...kubeletClient, organizations: ['system:nodes', 'x'] }, '"system:nodes" alone'],
-    ['a person as a kubelet', { ...kubeletClient, commonName: 'alice' }, 'common name "alice"'],
-    ['a kubelet with an address', { ...kubeletClient, ipAddresses: ['10.0.0.1'] }, 'the request has "10.0.0.1"'],
-    ['a kubelet that serves', { ...kubeletClient, usages: ['server auth', 'digital signature'] }, 'usages are'],
-    ['a kubelet that signs nothing', { ...kubeletClient, usages: ['client auth'] }, 'must be "client auth", "dig'],
-
-    ['a kubelet’s server', kubeletServer, undefined],
-    ['one that nobody finds', { ...kubeletServer, dnsNames: [], ipAddresses: [] }, 'no DNS name and no IP address'],
-    ['one with a mail address', { ...kubeletServer, emailAddresses: ['a@b.c'] }, 'the request has "a@b.c"'],
-    ['one that is a client, too', { ...kubeletServer, usages: [...kubeletServer.usages, 'client auth'] }, 'usages are'],
     [
-      'one of another group',
+      'a kubelet without key encipherment',
+      { ...kubeletClient, usages: ['client auth', 'digital signature'] },
+      undefined,
+    ],
+    ['a kubelet in no group', { ...kubeletClient, organizations: [] }, 'organizations are none'],
+    [
+      'a kubelet in an additional group',
+      { ...kubeletClient, organizations: ['system:nodes', 'x'] },
+      '"system:nodes" alone',
+    ],
+    ['a kubelet request with a person’s name', { ...kubeletClient, commonName: 'alice' }, 'common name "alice"'],
+    [
+      'a kubelet client certificate with an IP address',
+      { ...kubeletClient, ipAddresses: ['10.0.0.1'] },
+      'the request has "10.0.0.1"',
+    ],
+    [
+      'a kubelet client certificate with server auth',
+      { ...kubeletClient, usages: ['server auth', 'digital signature'] },
+      'usages are',
+    ],
+    [
+      'a kubelet client certificate without digital signature',
+      { ...kubeletClient, usages: ['client auth'] },
+      'must be "client auth", "dig',
+    ],
+
+    ['a kubelet serving certificate', kubeletServer, undefined],
+    [
+      'a serving certificate without a DNS name or IP address',
+      { ...kubeletServer, dnsNames: [], ipAddresses: [] },
+      'no DNS name and no IP address',
+    ],
+    [
+      'a serving certificate with an email address',
+      { ...kubeletServer, emailAddresses: ['a@b.c'] },
+      'the request has "a@b.c"',
+    ],
+    [
+      'a serving certificate that also has client auth',
+      { ...kubeletServer, usages: [...kubeletServer.usages, 'client auth'] },
+      'usages are',
+    ],
+    [
+      'a serving certificate for another group',
       { ...kubeletServer, organizations: ['system:masters'] },
       'organizations are "system:masters"',
     ],
 
-    ['another signer', { ...alice, signer: 'example.com/x' }, 'example.com/x is not a built-in Kubernetes signer'],
-    ['the signer of old', { ...alice, signer: 'kubernetes.io/legacy-unknown' }, 'not a built-in'],
+    [
+      'a third-party signer',
+      { ...alice, signer: 'example.com/x' },
+      'example.com/x is not a built-in Kubernetes signer',
+    ],
+    ['the legacy signer', { ...alice, signer: 'kubernetes.io/legacy-unknown' }, 'not a built-in'],
   ])('%s', (_who, request, because) => {
     if (because === undefined) expect(whyNotSigned(request)).toBeUndefined();
     else expect(whyNotSigned(request)).toContain(because);
@@ -67,10 +107,10 @@ describe('which rule of its signer does a request break?', () => {
 });
 
 test.each([
-  ['not said', undefined, 8760],
-  ['shorter than others of the cluster', 86_400, 24],
-  ['longer than any of the cluster', 10 * 365 * 86_400, 8760],
-])('how long does it live when that is %s?', (_what, seconds, hours) => {
+  ['not set', undefined, 8760],
+  ['shorter than the cluster’s certificate lifetime', 86_400, 24],
+  ['longer than the cluster’s certificate lifetime', 10 * 365 * 86_400, 8760],
+])('the lifetime of a signed certificate when expirationSeconds is %s', (_what, seconds, hours) => {
   const asked = { ...alice, ...(seconds !== undefined && { expirationSeconds: seconds }) };
   expect(secondsToLive(asked, declare())).toBe(hours * 3600);
 });
@@ -82,7 +122,7 @@ test.each([
   ['--cluster_signing_kubelet_client_cert_file=/a', [kubeletClient]],
   ['--cluster-signing-kubelet-serving-cert-file=/a', [kubeletServer]],
   ['--cluster-signing-kube-apiserver-client-cert-file=/a', [alice]],
-])('what does kube-controller-manager sign with %j?', (flag, wanted) => {
+])('which requests does kube-controller-manager sign when it has the flag %j?', (flag, wanted) => {
   const declaration = declare({ options: `  kube-controller-manager: {extra_args: [${flag}]}` });
   const signs = ({ signer }: SigningRequest) => isSignedByControllerManager(declaration, signer);
   expect([alice, kubeletClient, kubeletServer].filter(signs)).toEqual(wanted);

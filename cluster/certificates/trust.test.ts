@@ -31,14 +31,14 @@ const inForce = (trust: AuthorityTrust | undefined) => ({
   trusted: trustedIssuers(trust && { kubernetes: trust }, 'kubernetes'),
 });
 
-describe('who signs, and who is trusted?', () => {
+describe('the signing CA and the trusted CAs at each stage of a rotation', () => {
   test.each<[string, AuthorityTrust | undefined, string | undefined, string[] | undefined]>([
     ['never rotated', undefined, undefined, undefined],
-    ['both trusted', begun, 'root-1', ['root-1', 'root-2']],
-    ['reissued', { ...begun, stage: 'reissue' }, 'root-2', ['root-1', 'root-2']],
-    ['left to expire', { ...begun, stage: 'overlap' }, 'root-2', ['root-1', 'root-2']],
-    ['old one dropped', { ...begun, stage: 'drop-old' }, 'root-2', ['root-2']],
-    ['done', { stage: 'settled', issuer: 'root-2' }, 'root-2', ['root-2']],
+    ['both CAs are trusted', begun, 'root-1', ['root-1', 'root-2']],
+    ['certificates are being reissued', { ...begun, stage: 'reissue' }, 'root-2', ['root-1', 'root-2']],
+    ['old credentials are left to expire', { ...begun, stage: 'overlap' }, 'root-2', ['root-1', 'root-2']],
+    ['the old CA is dropped', { ...begun, stage: 'drop-old' }, 'root-2', ['root-2']],
+    ['the rotation is finished', { stage: 'settled', issuer: 'root-2' }, 'root-2', ['root-2']],
   ])('%s', (_, trust, signs, trusted) => {
     expect(inForce(trust)).toEqual({ signs, trusted });
   });
@@ -47,35 +47,35 @@ describe('who signs, and who is trusted?', () => {
 test.each([
   ['kubernetes', ['reissue', 'drop-old', 'settled']],
   [tokenSigner, ['reissue', 'overlap', 'drop-old', 'settled']],
-] as const)('in which order does the rotation of %s go?', (of, stages) => {
+] as const)('the rotation of %s goes through its stages in order', (of, stages) => {
   const seen: string[] = [];
   for (let one: AuthorityTrust = begun; one.stage !== 'settled'; seen.push(one.stage))
     one = trustAfterStage(of, one, at);
   expect(seen).toEqual(stages);
 });
 
-test('is a finished rotation no open one?', () => {
+test('a finished rotation is not listed as open', () => {
   expect(openRotations({ server: { stage: 'settled', issuer: 'root-2' }, 'etcd-peer': begun })).toEqual([
     { of: 'etcd-peer', rotation: begun },
   ]);
 });
 
-describe('can a rotation be turned around?', () => {
+describe('rolling back a rotation', () => {
   test.each([
     ['trust-both', 'drop-old', ['root-1']],
     ['reissue', 'reissue', ['root-1', 'root-2']],
     ['overlap', 'reissue', ['root-1', 'root-2']],
-  ] as const)('in %s: it goes on with %s', (stage, next, trusted) => {
+  ] as const)('a rollback in the stage %s continues with the stage %s', (stage, next, trusted) => {
     const back = turnedBack({ ...begun, stage }, at);
     expect(back?.stage).toBe(next);
     expect(back && inForce(back)).toEqual({ signs: 'root-1', trusted });
   });
 
-  test('not once the old CA is being dropped', () => {
+  test('a rollback is impossible once the old CA is being dropped', () => {
     expect(turnedBack({ ...begun, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
-  test('what is signed since says so, then and ever after; the next new CA has nothing to say', () => {
+  test('certificates signed after a rollback record the abandoned CA, until the CA of a later rotation takes over signing', () => {
     const back = turnedBack({ ...begun, stage: 'reissue' }, at);
     if (back === undefined) throw new Error('it can be turned around');
     const mark = { issuer: 'root-1', insteadOf: 'root-2' };
@@ -89,18 +89,18 @@ describe('can a rotation be turned around?', () => {
     expect(done).toEqual({ stage: 'settled', issuer: 'root-3' });
   });
 
-  test('while both CAs are being learned the new one signs nothing, so certificates stay as they are', () => {
+  test('a rollback in the stage trust-both changes no certificates, because the new CA has signed nothing yet', () => {
     const back = turnedBack(begun, at);
     expect(back && signature({ kubernetes: back }, 'kubernetes')).toEqual({ issuer: 'root-1' });
   });
 
-  test('turning it around twice changes nothing', () => {
+  test('a second rollback changes nothing', () => {
     const back = turnedBack({ ...begun, stage: 'reissue' }, at);
     expect(back && turnedBack(back, at)).toBe(back);
   });
 });
 
-/** One program on a node: what it shows and whom it trusts; both change together when it is brought to what is wanted. */
+/** A program on a node: the CA of the certificate it presents, and the CAs it trusts. An update of the node changes both at once. */
 interface Peer {
   shows: string;
   trusts: string[];
@@ -116,7 +116,7 @@ const isAs = (peer: Peer, wanted: Peer): boolean =>
 
 type Event = { kind: 'bring'; node: number } | { kind: 'advance' } | { kind: 'turn back' };
 
-/** What may happen: a node is brought to what is wanted, the stage advances if all are, or a person turns it around. */
+/** A random event: a node is updated, the stage advances if all nodes are up to date, or a person rolls the rotation back. */
 const event: fc.Arbitrary<Event> = fc.oneof(
   { weight: 6, arbitrary: fc.record({ kind: fc.constant('bring' as const), node: fc.nat(4) }) },
   { weight: 2, arbitrary: fc.constant({ kind: 'advance' as const }) },
@@ -139,7 +139,7 @@ describe('whatever the order in which nodes change, do any two of them trust eac
     return undefined;
   }
 
-  test('yes, when a stage is entered only after the one before is complete on all', () => {
+  test('yes, when a stage is entered only after the previous stage is complete on all nodes', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 120 }), (events) => {
         expect(mistrust(events, (peers, wanted) => peers.every((peer) => isAs(peer, wanted)))).toBeUndefined();
@@ -148,7 +148,7 @@ describe('whatever the order in which nodes change, do any two of them trust eac
     );
   });
 
-  test('no, when one node is forgotten: so the test above can fail', () => {
+  test('no, when a stage advances without waiting for one node; this shows that the previous test can fail', () => {
     const seen = fc.check(
       fc.property(
         fc.array(event, { maxLength: 120 }),

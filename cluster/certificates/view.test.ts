@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { byVault, converged, declare, seen } from '../decide/testing/fleet.ts';
 import { isAlarming, viewCertificates, type CertificatesView } from './view.ts';
 
-/** Looked at 2026-01-01; certificates are renewed 30 days before their end, people are told 15 days before it. */
+/** The view on 2026-01-01. Certificates are renewed 30 days before expiry, and need attention from 15 days before expiry. */
 function viewWith(notAfter: string): CertificatesView {
   const facts = converged(declare({ encryption: byVault }));
   const container = seen(facts, 'cp-2').containers['vault-kms'];
@@ -12,7 +12,7 @@ function viewWith(notAfter: string): CertificatesView {
   return viewCertificates(facts);
 }
 
-test('a certificate is listed with its node, subject, end, renewal and generation, that of a plugin too', () => {
+test('a certificate, here the KMS plugin’s, is listed with its node, subject, renewal time and generation', () => {
   expect(viewWith('2026-12-01T00:00:00Z').certificates).toMatchObject([
     {
       node: 'cp-2',
@@ -34,13 +34,13 @@ test.each([
   ['overdue', '2026-01-16T00:00:00Z', 'yes'],
   ['overdue', '2026-01-01T00:00:01Z', 'yes'],
   ['expired', '2026-01-01T00:00:00Z', 'yes'],
-])('%s, it ends at %s: has a person to look? %s', (state, notAfter, look) => {
+])('a certificate is %s if it expires at %s; needs attention: %s', (state, notAfter, look) => {
   const view = viewWith(notAfter);
   expect(view.certificates[0]?.state).toBe(state);
   expect(isAlarming(view)).toBe(look === 'yes');
 });
 
-test('a node whose certificates can’t be seen is named, and a person has to look', () => {
+test('a node whose certificates can’t be observed is listed, and needs attention', () => {
   const facts = converged();
   facts.observation.nodes['worker-2'] = { state: 'unreachable', code: 'NodeUnreachable', because: 'no route to host' };
   const view = viewCertificates(facts);

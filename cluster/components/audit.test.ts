@@ -23,12 +23,12 @@ const logMounts = ({ container: { mounts } }: ComponentSpec) =>
 const policyOf = ({ files }: ComponentSpec) => files.find(({ path }) => path.endsWith('audit-policy.yaml'));
 
 describe('the audit log of an API server', () => {
-  test('can be off: no flag, no policy, no directory', () => {
+  test('has no flags, policy file or directory when it is disabled', () => {
     const spec = apiServer('audit_log_enabled: false');
     expect([flags(spec), policyOf(spec), logMounts(spec)]).toEqual([[], undefined, []]);
   });
 
-  test('on standard output it is not rotated by us, and needs no directory', () => {
+  test('is not rotated and needs no directory when it goes to standard output', () => {
     const spec = audited(', audit_log_path: "-"');
     expect(flags(spec)).toEqual([
       '--audit-log-path=-',
@@ -38,7 +38,7 @@ describe('the audit log of an API server', () => {
     expect(policyOf(spec)).toMatchObject({ content: 'text', text: policy, mode: '0600' });
   });
 
-  test('in a file it is rotated, and its directory is the node’s', () => {
+  test('is rotated when it goes to a file, and its directory is mounted from the node', () => {
     const spec = audited(', audit_log_path: /var/log/kubernetes/audit.log');
     expect(flags(spec)).toEqual([
       '--audit-log-path=/var/log/kubernetes/audit.log',
@@ -50,7 +50,7 @@ describe('the audit log of an API server', () => {
     expect(logMounts(spec)).toEqual([['/var/log/kubernetes', '/var/log/kubernetes', 'rw']]);
   });
 
-  test('declared arguments decide about its rotation', () => {
+  test('is rotated according to extra_args, which override the default flags', () => {
     const spec = audited(', audit_log_path: /var/log/audit.log, extra_args: ["--audit-log-maxsize=5"]');
     expect(flags(spec).filter((flag) => flag.startsWith('--audit-log-maxsize'))).toEqual([
       '--audit-log-maxsize=100',
@@ -58,7 +58,7 @@ describe('the audit log of an API server', () => {
     ]);
   });
 
-  test('a declared bind mount with its directory replaces ours', () => {
+  test('uses a declared bind mount that contains its directory, instead of the default mount', () => {
     const bind = 'extra_binds: [{source: /data/log, destination: /var/log, read_only: false}]';
     const spec = audited(`, audit_log_path: /var/log/kubernetes/audit.log, ${bind}`);
     expect(logMounts(spec)).toEqual([['/data/log', '/var/log', 'rw']]);

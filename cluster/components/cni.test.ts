@@ -13,7 +13,7 @@ test.each([
   ['none is declared', {}, '10.244.1.0/24', undefined],
   ['the node has its CIDR', file('$POD_CIDR'), '10.244.1.0/24', { path, text: plugin('10.244.1.0/24') }],
   ['the node has no CIDR yet', file('$POD_CIDR'), undefined, undefined],
-  ['it names no CIDR of the node', file('10.9.0.0/16'), undefined, { path, text: plugin('10.9.0.0/16') }],
+  ['the file does not use $POD_CIDR', file('10.9.0.0/16'), undefined, { path, text: plugin('10.9.0.0/16') }],
 ])('the CNI configuration when %s', (_, fields: Record<string, string>, podCidr, expected) => {
   expect(cniConfiguration({ declaration: accepted(document(fields)), node: {}, podCidr })).toEqual(expected);
 });

@@ -7,7 +7,7 @@ import type { ComponentSpec } from './spec.ts';
 
 type Config = Record<string, Json>;
 
-/** The configuration file that a component gets when the declaration says `config: {…}` of it. */
+/** The configuration file that a component gets when its declared `config: {…}` contains `fields`. */
 function configOf(component: 'kube-scheduler' | 'kube-proxy', fields: string): Config {
   const [group, kind] =
     component === 'kube-scheduler'
@@ -28,7 +28,7 @@ function textIn({ files }: ComponentSpec): Config {
 describe('the configuration of kube-scheduler', () => {
   const kubeconfig = '/etc/kubernetes/scheduler/kubeconfig';
 
-  test('profiles and extenders are as the declaration has them', () => {
+  test('declared profiles and extenders are passed through unchanged', () => {
     const profiles = [
       { schedulerName: 'default-scheduler' },
       {
@@ -52,7 +52,7 @@ describe('the configuration of kube-scheduler', () => {
     expect(configOf('kube-scheduler', `, ${said}`)).toMatchObject({ profiles, extenders });
   });
 
-  test('the user can’t change its identity or the leader election', () => {
+  test('the user can’t change the kubeconfig or disable leader election', () => {
     const said =
       ', clientConnection: {kubeconfig: /tmp/mine, qps: 99}, leaderElection: {leaderElect: false, leaseDuration: 30s}';
     expect(configOf('kube-scheduler', said)).toMatchObject({
@@ -61,14 +61,14 @@ describe('the configuration of kube-scheduler', () => {
     });
   });
 
-  test('profiling is off unless it is asked for', () => {
+  test('profiling is off unless the declaration enables it', () => {
     expect(configOf('kube-scheduler', '')['enableProfiling']).toBe(false);
     expect(configOf('kube-scheduler', ', enableProfiling: true')['enableProfiling']).toBe(true);
   });
 });
 
 describe('the configuration of kube-proxy', () => {
-  test.each(['iptables', 'ipvs', 'nftables', ''])('mode "%s"', (mode) => {
+  test.each(['iptables', 'ipvs', 'nftables', ''])('the mode "%s" is passed through', (mode) => {
     expect(configOf('kube-proxy', `, mode: "${mode}"`)).toMatchObject({
       mode,
       hostnameOverride: 'cp-1',
@@ -76,11 +76,11 @@ describe('the configuration of kube-proxy', () => {
     });
   });
 
-  test('without a mode Kubernetes’ default counts', () => {
+  test('no mode is set unless one is declared, so Kubernetes’ default applies', () => {
     expect(configOf('kube-proxy', '')).not.toHaveProperty('mode');
   });
 
-  test('a declared part of an object keeps our defaults for the other parts', () => {
+  test('declaring one field of an object keeps our defaults for its other fields', () => {
     const { conntrack, hostnameOverride } = configOf('kube-proxy', ', conntrack: {maxPerCore: 0}');
     expect(conntrack).toEqual({ maxPerCore: 0, tcpEstablishedTimeout: '24h', tcpCloseWaitTimeout: '1h' });
     expect(hostnameOverride).toBe('cp-1');

@@ -46,7 +46,12 @@ describe('what a node runs', () => {
   const everywhere = declare(options('etcd-rivers', 'on_workers: true'));
   test.each([
     ['a control plane: everything', declare(), 0, components],
-    ['a control plane that holds its keys', accepted(document()), 0, components.filter((one) => one !== 'vault-kms')],
+    [
+      'a control plane without the provider kms: everything but vault-kms',
+      accepted(document()),
+      0,
+      components.filter((one) => one !== 'vault-kms'),
+    ],
     ['a worker: proxy to the API, kubelet, kube-proxy', declare(), 1, ['rivers', 'kubelet', 'kube-proxy']],
     ['a worker without kube-proxy', disabled, 1, ['rivers', 'kubelet']],
     ['a worker with the proxy to etcd', everywhere, 1, ['rivers', 'etcd-rivers', 'kubelet', 'kube-proxy']],
@@ -60,7 +65,7 @@ describe('every component', () => {
   const all = components.map((component) => spec(declare(), component));
 
   test.each(all.map((one) => [one.component, one] as const))(
-    '%s keeps its files below its root, keys at 0600',
+    '%s keeps its files under its root directory, with mode 0600 except for certificates and public keys',
     (_, one) => {
       for (const file of one.files) {
         expect(file.path.startsWith(`${one.root}/`)).toBe(true);
@@ -73,7 +78,7 @@ describe('every component', () => {
   );
 
   test.each(all.map((one) => [one.component, one] as const))(
-    '%s reads no file below /etc that its set lacks',
+    '%s refers to no file under /etc other than its own files',
     (_, one) => {
       const own = new Set(one.files.map(({ path }) => path));
       const text = [
@@ -85,19 +90,19 @@ describe('every component', () => {
     },
   );
 
-  test('no two of them have a file of the same path', () => {
+  test('no two components have a file at the same path', () => {
     const paths = all.flatMap(({ files }) => files.map(({ path }) => path));
     expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);
   });
 
-  test('each certificate kind is asked for once per node', () => {
+  test('each certificate kind is requested once per node', () => {
     const kinds = all.flatMap(({ files }) => [
       ...new Set(files.flatMap((file) => ('certificate' in file ? [file.certificate.kind] : []))),
     ]);
     expect(kinds.filter((kind, index) => kinds.indexOf(kind) !== index)).toEqual([]);
   });
 
-  test('only kube-proxy may write to its root; labels of the others never mention it', () => {
+  test('only kube-proxy has a writable root filesystem; the spec labels of other components omit root_filesystem', () => {
     const mentioning = all.filter((one) => specText(one).includes('root_filesystem'));
     expect(mentioning.map(({ component }) => component)).toEqual(['kube-proxy']);
   });
@@ -141,7 +146,7 @@ describe('what the user adds', () => {
     });
   });
 
-  test('the bind of containerd’s directory replaces ours', () => {
+  test('a declared bind mount of containerd’s directory replaces the default mount', () => {
     const own = declare(
       options(
         'kubelet',
@@ -153,9 +158,13 @@ describe('what the user adds', () => {
   });
 
   test.each([
-    ['anonymous requests by our file', '[]', true],
-    ['OIDC flags, which don’t go with a file', '["--oidc-issuer-url=https://id.example"]', false],
-    ['anonymous requests switched off', '["--anonymous-auth=false"]', false],
+    ['by default, our configuration file controls anonymous requests', '[]', true],
+    [
+      'our configuration file is omitted with OIDC flags, which conflict with it',
+      '["--oidc-issuer-url=https://id.example"]',
+      false,
+    ],
+    ['our configuration file is omitted when a flag disables anonymous requests', '["--anonymous-auth=false"]', false],
   ])('authentication: %s', (_, args, ours) => {
     const { container, files } = spec(declare(options('kube-api', `extra_args: ${args}`)), 'kube-apiserver');
     expect(container.command.some((text) => text.startsWith('--authentication-config='))).toBe(ours);
@@ -174,7 +183,7 @@ describe('what the user adds', () => {
 });
 
 describe('etcd', () => {
-  test('the first start names all members, and is not repeated by Docker', () => {
+  test('the container for the first start lists all members, and Docker does not restart it', () => {
     const { container } = spec(declare(), 'etcd', first);
     expect(container.restart).toBe('no');
     expect(container.command).toContain('--initial-cluster=10.0.0.11=https://10.0.0.11:2380');
@@ -198,7 +207,7 @@ describe('etcd', () => {
     });
   });
 
-  test('IPv6: brackets in every URL', () => {
+  test('IPv6 addresses are in brackets in every URL', () => {
     const declaration = accepted(
       document({
         ...nodes('address: "fd00::11", hostname: cp-1, user: cke, control_plane: true'),
@@ -217,12 +226,12 @@ describe('configuration files', () => {
     expect(kubelet(', runtimeRequestTimeout: 5m')).toContain('runtimeRequestTimeout: "5m"'));
   test('forced values replace the user’s', () =>
     expect(kubelet(', authorization: {mode: AlwaysAllow}')).toContain('mode: Webhook'));
-  test('the rest of a forced object is the user’s', () =>
+  test('the user can still set the other fields of an object that has forced values', () =>
     expect(kubelet(', authorization: {webhook: {cacheAuthorizedTTL: 3m}}')).toContain('cacheAuthorizedTTL: "3m"'));
   test('a bare CRI socket becomes a URL', () =>
     expect(kubelet('')).toContain('containerRuntimeEndpoint: "unix:///run/containerd/containerd.sock"'));
   test.each(['unix:///var/run/crio/crio.sock', '/var/run/crio/crio.sock', '/run/crio/crio.sock'])(
-    'CRI-O by %s: the kubelet reaches the socket, and sees the disk of its images',
+    'with CRI-O at %s, the kubelet can reach the socket and CRI-O’s image storage',
     (endpoint) => {
       const own = spec(declare(options('kubelet', `cri_endpoint: '${endpoint}'`)), 'kubelet');
       expect(textOf(own, 'kubelet/config.yml')).toContain('containerRuntimeEndpoint: "unix:///run/crio/crio.sock"');
@@ -240,7 +249,7 @@ describe('configuration files', () => {
     expect(text).toContain('value: boot');
     expect(text).toContain('key: b');
   });
-  test('kube-proxy learns the pod subnet', () => {
+  test('kube-proxy gets the pod subnet as clusterCIDR', () => {
     const text = textOf(spec(declare({ pods: 'pod_subnet: 10.244.0.0/16' }), 'kube-proxy'), 'proxy/config.yml');
     expect(text).toContain('clusterCIDR: "10.244.0.0/16"');
   });
@@ -249,7 +258,7 @@ describe('configuration files', () => {
 describe('private registries', () => {
   const registries = 'private_registries: [{host: registry.example.com, credentials_secret: harbor}]';
 
-  test('the kubelet has their logins where it looks for them, by name', () => {
+  test('the kubelet gets a Docker config file in its home directory, and the spec refers to the credentials only by name', () => {
     const own = spec(declare({ registries }), 'kubelet');
     const file = own.files.find(({ content }) => content === 'registry-logins');
     expect(file).toEqual({
@@ -260,7 +269,10 @@ describe('private registries', () => {
     });
   });
 
-  test.each(components.filter((one) => one !== 'kubelet'))('%s is the same with and without them', (component) => {
-    expect(spec(declare({ registries }), component)).toEqual(spec(declare(), component));
-  });
+  test.each(components.filter((one) => one !== 'kubelet'))(
+    '%s is the same with and without private registries',
+    (component) => {
+      expect(spec(declare({ registries }), component)).toEqual(spec(declare(), component));
+    },
+  );
 });

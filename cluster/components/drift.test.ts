@@ -19,7 +19,13 @@ const cp = (index: number) => `address: 10.0.0.1${index}, hostname: cp-${index},
 
 const rows: [string, Component, Record<string, string>, Record<string, string>, string | undefined][] = [
   ['nothing', 'kubelet', {}, {}, undefined],
-  ['another node is none of it', 'rivers', nodes(cp(1)), nodes(cp(1), 'address: 10.0.0.30, user: cke'), undefined],
+  [
+    'the workers, which does not affect rivers',
+    'rivers',
+    nodes(cp(1)),
+    nodes(cp(1), 'address: 10.0.0.30, user: cke'),
+    undefined,
+  ],
   [
     'an argument’s value',
     'kube-scheduler',
@@ -27,9 +33,15 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     options('kube-scheduler', 'extra_args: ["--v=4"]'),
     'args: --v=2 → --v=4',
   ],
-  ['an argument added', 'kube-scheduler', {}, options('kube-scheduler', 'extra_args: ["--v=4"]'), 'args: --v=4 added'],
   [
-    'an argument removed',
+    'the arguments (one added)',
+    'kube-scheduler',
+    {},
+    options('kube-scheduler', 'extra_args: ["--v=4"]'),
+    'args: --v=4 added',
+  ],
+  [
+    'the arguments (one removed)',
     'kube-scheduler',
     options('kube-scheduler', 'extra_args: ["--v=4"]'),
     {},
@@ -57,7 +69,7 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     'env: HTTPS_PROXY changed',
   ],
   [
-    'a bind',
+    'a bind mount',
     'kubelet',
     {},
     options('kubelet', 'extra_binds: [{source: /data, destination: /data}]'),
@@ -79,18 +91,18 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
   ],
 ];
 
-test.each(rows)('the text for a change of %s', (_, component, before, after, expected) => {
+test.each(rows)('the drift explanation, if any, for a change of %s', (_, component, before, after, expected) => {
   const label = canonicalJson(specOf(component, before));
   expect(explainDrift(specOf(component, after), label)).toBe(expected);
 });
 
-test('kube-proxy of an earlier release is recreated because its root was read-only', () => {
+test('kube-proxy of an earlier release is recreated because its root filesystem was read-only', () => {
   const wanted = specOf('kube-proxy', {});
   const { root_filesystem: _, ...container } = wanted.container;
   expect(explainDrift(wanted, canonicalJson({ ...wanted, container }))).toBe('root_filesystem: read-only → writable');
 });
 
-test('a certificate renewed earlier than before is no drift', () => {
+test('a change of renew_before_hours is not drift', () => {
   const label = canonicalJson(
     specOf('kubelet', { certificates: 'certificates: {lifetime_hours: 800, renew_before_hours: 300}' }),
   );
@@ -99,14 +111,14 @@ test('a certificate renewed earlier than before is no drift', () => {
 });
 
 test.each([
-  ['no label', undefined],
-  ['no JSON', 'etcd'],
-  ['JSON of something else', '{"container":{}}'],
+  ['no spec label', undefined],
+  ['a spec label that is not JSON', 'etcd'],
+  ['a spec label whose JSON is not a spec', '{"container":{}}'],
 ])('a container with %s has drifted', (_, label) => {
   expect(explainDrift(specOf('kubelet', {}), label)).toMatch(/specification/);
 });
 
-test('many differences stay within 160 characters', () => {
+test('the explanation of many differences is at most 160 characters long', () => {
   const many = options(
     'kubelet',
     `extra_args: [${Array.from({ length: 9 }, (_, n) => `"--flag-number-${n}=${'x'.repeat(9)}"`).join(', ')}]`,

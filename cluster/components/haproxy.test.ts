@@ -15,11 +15,12 @@ test.each([
   ['', 'srvtcpka-idle 2s', 'server cp-1 10.0.0.11:6443 tcp-ut 5000ms'],
   ['--dial-keep-alive=6s', 'srvtcpka-idle 6s', 'tcp-ut 9000ms'],
   ['--dial-keep-alive=1m', 'srvtcpka-idle 1m', 'tcp-ut 63000ms'],
-])('a silent upstream is probed three times before it is left: %s', (flags, ...settings) => {
+])('an unresponsive upstream is probed three times before its connection is dropped: %s', (flags, ...settings) => {
   for (const setting of settings) expect(configurationWith(flags)).toContain(setting);
 });
 
-test('a failed check ends no connection', () => expect(configurationWith('')).not.toContain('on-marked-down'));
+test('a failed health check does not close existing connections', () =>
+  expect(configurationWith('')).not.toContain('on-marked-down'));
 
-test('where no check passes, every upstream is tried', () =>
+test('when all health checks fail, every upstream is still tried', () =>
   expect(configurationWith('')).toContain('server cp-1_unchecked 10.0.0.11:6443 tcp-ut 5000ms no-check backup'));

@@ -11,18 +11,23 @@ function installed(resolvConf: string, { flags = [], text = 'kind: x\n' }: { fla
   return file?.content === 'text' ? file.text : undefined;
 }
 
-test('a node whose resolvers stand in /etc/resolv.conf needs no line', () => {
+test('resolvConf is not added when the node’s resolvers are listed in /etc/resolv.conf', () => {
   expect(installed('/etc/resolv.conf')).toBe('kind: x\n');
 });
 
-test('the list of systemd-resolved is marked as found', () => {
+test('the resolv.conf of systemd-resolved is added, with a comment that it was found on the node', () => {
   expect(installed(resolved)).toBe(`kind: x\nresolvConf: ${resolved} # found on the node\n`);
 });
 
-test.each(['/etc/resolv.conf', resolved])('what a flag says stands in the file for checks of it, with %s', (found) => {
-  expect(installed(found, { flags: ['--resolv-conf=/etc/pods.conf'] })).toBe('kind: x\nresolvConf: "/etc/pods.conf"\n');
-});
+test.each(['/etc/resolv.conf', resolved])(
+  '--resolv-conf is copied into the configuration file so that file checks see it, when the node uses %s',
+  (found) => {
+    expect(installed(found, { flags: ['--resolv-conf=/etc/pods.conf'] })).toBe(
+      'kind: x\nresolvConf: "/etc/pods.conf"\n',
+    );
+  },
+);
 
-test('a declared list stays', () => {
+test('a declared resolvConf is kept', () => {
   expect(installed(resolved, { text: 'resolvConf: /etc/pods.conf\n' })).toBe('resolvConf: /etc/pods.conf\n');
 });

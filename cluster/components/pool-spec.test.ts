@@ -11,7 +11,7 @@ const declared = nodes(
 const kubelet = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const proxy = 'apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration';
 
-/** Everything that a component is on the node of the pool and on another one, as text. */
+/** Returns a component's spec as JSON, both for a node in the pool (`member`) and for a node outside it (`plain`). */
 function specs(component: Component, settings: string): { plain: string; member: string } {
   const key = component === 'kubelet' ? 'kubelet' : 'kube-proxy';
   const pools = `pools: [{name: gpu, ${key}: {${settings}}}]`;
@@ -24,7 +24,7 @@ function specs(component: Component, settings: string): { plain: string; member:
   return { plain: on('plain'), member: on('member') };
 }
 
-describe('a setting of a pool is in the container or the files of its nodes, and of no others', () => {
+describe('a pool’s setting reaches the containers or files of that pool’s nodes only', () => {
   test.each<[Component, string, RegExp]>([
     ['kubelet', 'extra_args: [--v=7]', /"--v=7"/],
     ['kubelet', 'extra_env: {GODEBUG: x}', /"GODEBUG":"x"/],
@@ -43,7 +43,7 @@ describe('a setting of a pool is in the container or the files of its nodes, and
     expect(plain).not.toMatch(found);
   });
 
-  test('what is forced is forced in a pool, too', () => {
+  test('a pool cannot override forced values', () => {
     const { member } = specs('kubelet', `config: {${kubelet}, tlsCertFile: /mine, readOnlyPort: 10255}`);
     expect(member).toMatch(/tlsCertFile: \/etc\/kubernetes\/pki\/kubelet.crt/);
     expect(member).toMatch(/readOnlyPort: 10255/);

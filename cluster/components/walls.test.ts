@@ -14,18 +14,21 @@ function specs(generation: number, fields: Record<string, string> = {}): Compone
 
 const isBelow = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
 
-/** Where a set's files lie: what stands at their paths are links. */
+/** The directory that really holds a component's files. The paths in the spec are symlinks into this directory. */
 const setOf = ({ root, component }: ComponentSpec) => `${root}/.sets/${component}`;
 
 describe('the second generation of defaults', () => {
   const all = specs(2);
 
-  test.each(all.map((one) => [one.component, one] as const))('%s sees its own files, and nobody else’s', (_, one) => {
-    const sources = one.container.mounts.map(({ source }) => source);
-    const seen = all.filter((other) => sources.some((source) => isBelow(setOf(other), source)));
-    expect(seen.map(({ component }) => component)).toEqual([one.component]);
-    for (const { path } of one.files) expect(sources.some((source) => isBelow(path, source))).toBe(true);
-  });
+  test.each(all.map((one) => [one.component, one] as const))(
+    '%s sees its own files, and no other component’s',
+    (_, one) => {
+      const sources = one.container.mounts.map(({ source }) => source);
+      const seen = all.filter((other) => sources.some((source) => isBelow(setOf(other), source)));
+      expect(seen.map(({ component }) => component)).toEqual([one.component]);
+      for (const { path } of one.files) expect(sources.some((source) => isBelow(path, source))).toBe(true);
+    },
+  );
 
   test('only kubelet and kube-proxy have all capabilities', () => {
     const unbounded = all.filter(({ container }) => container.capabilities === undefined);
@@ -33,7 +36,7 @@ describe('the second generation of defaults', () => {
     for (const { container } of unbounded) expect(container.privilege).toBe('privileged');
   });
 
-  test('pods that break the baseline are logged, and their creators warned', () => {
+  test('pods that violate the baseline Pod Security Standard are audited, and their creators get a warning', () => {
     const server = all.find(({ component }) => component === 'kube-apiserver');
     const file = server?.files.find(({ path }) => path.endsWith('admission.yml'));
     expect(server?.container.command).toContain(`--admission-control-config-file=${file?.path}`);
@@ -42,7 +45,7 @@ describe('the second generation of defaults', () => {
     });
   });
 
-  test('an admission configuration of the user replaces ours', () => {
+  test('the user’s admission configuration replaces ours', () => {
     const flag = '--admission-control-config-file=/srv/admission.yml';
     const own = specs(2, options('kube-api', `extra_args: ["${flag}"]`));
     const server = own.find(({ component }) => component === 'kube-apiserver');
@@ -51,7 +54,7 @@ describe('the second generation of defaults', () => {
   });
 });
 
-test('containers of the first generation see the same files as before, and their labels have no capabilities', () => {
+test('with the first generation of defaults, containers still mount their whole root directory, and spec labels omit capabilities', () => {
   for (const one of specs(1)) {
     expect(one.container.mounts.some(({ source }) => source === one.root)).toBe(true);
     expect(specText(one)).not.toContain('capabilities');
@@ -64,7 +67,7 @@ test.each<[Component, RegExp]>([
     /^capabilities: as Docker has them → none; args: --bind-address=127.0.0.1 added, --profiling=false added, /u,
   ],
   ['rivers', /^capabilities: as Docker has them → SETGID, SETUID; mounts: /u],
-])('a plan says what another generation changes for %s', (component, because) => {
+])('a plan explains what the second generation of defaults changes for %s', (component, because) => {
   const [before, after] = [1, 2].map((generation) => specs(generation).find((one) => one.component === component)!);
   expect(explainDrift(after!, specText(before!))).toMatch(because);
 });

@@ -10,7 +10,7 @@ function plain(value: unknown): Json {
   return JSON.parse(JSON.stringify(value)) as Json;
 }
 
-test('whatever is written is read back as it was', () => {
+test('any JSON value written as YAML is parsed back unchanged', () => {
   assert(
     property(jsonValue({ maxDepth: 4 }), (value) => {
       const json = plain(value);
@@ -36,11 +36,11 @@ test.each([
   '2024-01-01',
   '.inf',
   'a #b',
-])('the string %j stays a string, for YAML 1.1, too', (text) => {
+])('the string %j stays a string, even for a YAML 1.1 parser', (text) => {
   expect(parse(blockYaml({ a: text }), { version: '1.1' })).toEqual({ a: text });
 });
 
-test('objects and lists in block style', () => {
+test('objects and lists are written in block style', () => {
   expect(blockYaml({ kind: 'X', list: [{ a: 1, b: [2, 3] }, 'c'], empty: {}, none: [] })).toBe(
     'kind: X\nlist:\n  - a: 1\n    b:\n      - 2\n      - 3\n  - c\nempty: {}\nnone: []\n',
   );

@@ -31,34 +31,38 @@ test.each<[question: string, change: Change, expected: string[]]>([
     none,
     ['run kube-apiserver on cp-1 cp-2 cp-3'],
   ],
-  ['the same with a control plane out of reach', all(none, unreachable('cp-3')), ['run kube-apiserver on cp-1 cp-2']],
+  [
+    'there is no API server yet, and a control plane is unreachable: the other two come up together',
+    all(none, unreachable('cp-3')),
+    ['run kube-apiserver on cp-1 cp-2'],
+  ],
   [
     'a control plane is off: its address is taken out of the endpoints',
     unreachable('cp-1'),
     ['endpoints ready cp-2 cp-3 | not ready cp-1'],
   ],
   [
-    'a control plane is off and out of the endpoints: nothing more',
+    'a control plane is off and already out of the endpoints: nothing more is done',
     all(endpoints(['cp-2', 'cp-3'], ['cp-1']), unreachable('cp-1')),
     [],
   ],
   [
-    'all have another spec: one is withdrawn first',
+    'all API servers are outdated: one is withdrawn from the endpoints first',
     outdated('kube-apiserver', ...every),
     ['endpoints ready cp-2 cp-3 | not ready cp-1'],
   ],
   [
-    'the first one is withdrawn: it is replaced',
+    'an outdated API server has been withdrawn from the endpoints: it is replaced',
     all(outdated('kube-apiserver', ...every), endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])),
     ['run kube-apiserver on cp-1 (restart)'],
   ],
   [
-    'it was withdrawn for a replacement, and does not serve any more: it drains no longer',
+    'an API server withdrawn for replacement has become unhealthy: it is no longer marked as draining',
     all(unhealthy('kube-apiserver', 'cp-1'), endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])),
     ['endpoints ready cp-2 cp-3 | not ready cp-1'],
   ],
   [
-    'the first one has just been replaced and is starting: nobody else is touched',
+    'the first API server has just been replaced and is starting: the others are not touched',
     all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
       starting('kube-apiserver', 'cp-1'),
@@ -67,27 +71,27 @@ test.each<[question: string, change: Change, expected: string[]]>([
     [],
   ],
   [
-    'the first one serves again: it is sent clients, and the second one is withdrawn',
+    'the first API server is healthy again: it returns to the endpoints, and the second is withdrawn',
     all(outdated('kube-apiserver', 'cp-2', 'cp-3'), endpoints(['cp-2', 'cp-3'], ['cp-1'])),
     ['endpoints ready cp-1 cp-3 | not ready cp-2'],
   ],
   [
-    'two were killed: both start at once',
+    'two API servers were killed: both start at once',
     all(stopped('kube-apiserver', 'cp-2', 'cp-3')),
     ['start kube-apiserver on cp-2 cp-3', 'endpoints ready cp-1 | not ready cp-2 cp-3'],
   ],
   [
-    'one was killed, another is outdated and serves: only the first is touched',
+    'one API server was killed, another is outdated but healthy: only the killed server is touched',
     all(stopped('kube-apiserver', 'cp-1'), outdated('kube-apiserver', 'cp-3')),
     ['start kube-apiserver on cp-1', 'endpoints ready cp-2 cp-3 | not ready cp-1'],
   ],
   [
-    'one is outdated, another does not serve: no API server is stopped',
+    'one API server is outdated, another is unhealthy: neither is stopped',
     all(outdated('kube-apiserver', 'cp-2'), unhealthy('kube-apiserver', 'cp-3'), endpoints(['cp-1', 'cp-2'], ['cp-3'])),
     [],
   ],
   [
-    'two are outdated and do not serve at the moment: one at a time, since they may recover',
+    'two API servers are outdated and unhealthy: they are replaced one at a time, since they may recover',
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
       unhealthy('kube-apiserver', 'cp-1', 'cp-2'),
@@ -96,22 +100,22 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['run kube-apiserver on cp-1'],
   ],
   [
-    'one is outdated and dies again and again, and clients are sent to it: it may come back, and is withdrawn first',
+    'an outdated API server keeps crashing but is still in the endpoints: it is withdrawn first, since it may recover',
     all(outdated('kube-apiserver', 'cp-3'), dying('kube-apiserver', 'cp-3')),
     ['endpoints ready cp-1 cp-2 | not ready cp-3'],
   ],
   [
-    'one is outdated, runs and does not serve, and clients are sent to it: the same',
+    'an outdated API server is running but unhealthy, and still in the endpoints: it is withdrawn first',
     all(outdated('kube-apiserver', 'cp-3'), unhealthy('kube-apiserver', 'cp-3')),
     ['endpoints ready cp-1 cp-2 | not ready cp-3'],
   ],
   [
-    'the same while Kubernetes can’t be observed: whether clients are sent to it is not known',
+    'an API server is outdated and unhealthy, and Kubernetes can’t be observed: it is left alone, since it may still get clients',
     all(outdated('kube-apiserver', 'cp-3'), unhealthy('kube-apiserver', 'cp-3'), unobserved),
     [],
   ],
   [
-    'two are outdated and die again and again: one after the other, since each may serve again',
+    'two are outdated and die again and again: these API servers are replaced one at a time, since each may recover',
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
       dying('kube-apiserver', 'cp-1', 'cp-2'),
@@ -120,7 +124,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['run kube-apiserver on cp-1'],
   ],
   [
-    'one is outdated and does not serve, another keeps crashing: the other comes first',
+    'one outdated API server is unhealthy, another keeps crashing: the crashing server is replaced first',
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
       unhealthy('kube-apiserver', 'cp-1'),
@@ -130,12 +134,12 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['run kube-apiserver on cp-2'],
   ],
   [
-    'all are outdated and die again and again: nothing serves that could withdraw them, and they take turns all the same',
+    'all API servers are outdated and keep crashing: none can be withdrawn, but they are still replaced one at a time',
     all(outdated('kube-apiserver', ...every), dying('kube-apiserver', ...every), unobserved),
     ['run kube-apiserver on cp-1'],
   ],
   [
-    'all are outdated and die again and again, and the first one’s image can’t be had: the next',
+    'all API servers are outdated and keep crashing, and the image is missing on cp-1: cp-2’s server is replaced',
     all(
       outdated('kube-apiserver', ...every),
       dying('kube-apiserver', ...every),
@@ -145,7 +149,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['run kube-apiserver on cp-2'],
   ],
   [
-    'one lost etcd-rivers and is outdated while another is being brought up: only the other',
+    'one API server is outdated and unhealthy (as after losing etcd-rivers), another is missing: only the missing server is created',
     all(
       outdated('kube-apiserver', 'cp-3'),
       unhealthy('kube-apiserver', 'cp-3'),
@@ -155,7 +159,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['run kube-apiserver on cp-1'],
   ],
   [
-    'the health of one is unknown: no API server is stopped',
+    'the health of one API server is unknown: none is stopped',
     all(
       outdated('kube-apiserver', ...every),
       unknownHealth('kube-apiserver', 'cp-2'),
@@ -168,7 +172,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
   expect(steps(change(converged()))).toEqual(expected);
 });
 
-test('the only API server that stays is outdated: those that leave are withdrawn before it is replaced (A-01)', () => {
+test('departing API servers are withdrawn from the endpoints before the only remaining, outdated server is replaced (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is observed');
@@ -177,7 +181,7 @@ test('the only API server that stays is outdated: those that leave are withdrawn
   expect(steps(endpoints(['cp-1'], [])(facts))).toEqual(['run kube-apiserver on cp-1 (outage)']);
 });
 
-test('the endpoints can’t be observed: the only API server that stays is replaced once there is no other (A-01)', () => {
+test('the endpoints can’t be observed: the only declared API server is replaced only once no departing server is left (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   facts.observation.kubernetes = { state: 'unobservable', because: 'it does not answer' };
   const former = seen(facts, 'worker-1');
@@ -202,12 +206,12 @@ describe('a new spec that crashes', () => {
     );
   });
 
-  test('another API server is killed meanwhile: it is started with the spec that it had', () => {
+  test('another API server is killed meanwhile: it is started with its old spec', () => {
     const facts = all(tried, stopped('kube-apiserver', 'cp-2'))(converged());
     expect(steps(facts)).toEqual(['start kube-apiserver on cp-2', 'endpoints ready cp-3 | not ready cp-1 cp-2']);
   });
 
-  test('the declaration is corrected: the crashing one is replaced at once', () => {
+  test('the declaration is corrected: the crashing API server is replaced at once', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-1'),
       dying('kube-apiserver', 'cp-1'),
@@ -216,7 +220,7 @@ describe('a new spec that crashes', () => {
     expect(steps(facts)).toEqual(['run kube-apiserver on cp-1']);
   });
 
-  test('it failed in this operation, and its node can’t be observed now: it still goes to no other node', () => {
+  test('is not deployed to another node after failing in this operation, even if the node where it failed is now unreachable', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
       endpoints(['cp-2', 'cp-3'], ['cp-1']),
@@ -227,7 +231,7 @@ describe('a new spec that crashes', () => {
   });
 });
 
-describe('what can’t be seen', () => {
+describe('an incomplete observation', () => {
   test('a control plane can’t be observed: outdated API servers keep running, and the plan says why', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),

@@ -43,7 +43,7 @@ function running(declaration: Declaration, name: string, component: Component): 
   return { id, state: 'running', upSeconds: 900, spec: canonicalJson(spec), epoch: 1, certificates: [], health };
 }
 
-/** A cluster that runs as `made` says, and serves. */
+/** The observation of a healthy cluster that matches the declaration `made`. */
 function observed(made: Declaration): Observation {
   const seen = (name: string, components: Component[]): ObservedNode => ({
     state: 'observed',
@@ -108,7 +108,7 @@ function observed(made: Declaration): Observation {
   };
 }
 
-/** Fingerprints that people can read; `answers` by subject. */
+/** Approval facts in which every request has the given `state`. The fingerprint of a request is its subject in readable text. */
 function answered(state: ApprovalState, revision = 7): ApprovalFacts {
   return { revision, fingerprintOf: subjectText, stateOf: () => state };
 }
@@ -126,7 +126,7 @@ describe('an upgrade that a person has to approve', () => {
   const wished = declare(later, ['version-upgrade'], ', labels: { a: b }');
   const plan = decide(facts(wished, answered({ state: 'open' })));
 
-  test('is asked for once, for all of Kubernetes, with from and to', () => {
+  test('needs a single approval for all Kubernetes components, which names the old and the new version', () => {
     expect(plan.pending).toMatchObject([
       {
         kind: 'upgrade',
@@ -140,16 +140,16 @@ describe('an upgrade that a person has to approve', () => {
     ]);
   });
 
-  test('none of its steps begins: no API server is replaced, or withdrawn from the endpoints', () => {
+  test('does not begin before approval: no API server is replaced, or withdrawn from the endpoints', () => {
     expect(kinds(plan.steps)).not.toContain('run-component');
     expect(kinds(plan.steps)).not.toContain('update-api-endpoints');
   });
 
-  test('what is safe goes on meanwhile', () => {
+  test('does not hold up safe steps while it waits', () => {
     expect(kinds(plan.steps)).toContain('update-node-attributes');
   });
 
-  test('is asked for where a container is gone, too: the others show that the new one would have another version', () => {
+  test('also needs approval to recreate a missing container, because the other containers show that its version would change', () => {
     const lacking = facts(wished, answered({ state: 'open' }));
     const seen = lacking.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers['kube-apiserver'];
@@ -158,7 +158,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(kinds(steps)).not.toContain('run-component');
   });
 
-  test('is not what a node is asked about that left as a worker while it votes: it is a control plane still', () => {
+  test('a departing node that is still an etcd voter needs approval as a control-plane removal, not as a worker removal', () => {
     const made = declare(later, ['control-plane-removal']);
     const left = { ...facts(made), observation: observed(made) };
     const nodes = made.nodes.filter(({ name }) => name !== 'n-2');
@@ -172,7 +172,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(asked).toMatchObject({ steps: [], pending: [{ risk: 'control-plane-removal', nodes: ['n-2'] }] });
   });
 
-  test('of etcd is asked for before a new member would run the new version', () => {
+  test('needs approval before a new etcd member is added with a newer etcd version', () => {
     const made = declare(later, ['version-upgrade']);
     const lacking = { ...facts(made), observation: observed(made) };
     const images = { ...made.images, etcd: 'quay.io/coreos/etcd:v3.6.17' };
@@ -185,7 +185,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(asked).toMatchObject({ steps: [], pending: [{ target: 'etcd', to: 'v3.6.17', nodes: ['n-2'] }] });
   });
 
-  test('is begun once it is approved: the API server is withdrawn first', () => {
+  test('begins once it is approved: the API server is withdrawn first', () => {
     const approved = decide(facts(wished, answered({ state: 'approved' })));
     expect(approved.pending).toBeUndefined();
     expect(kinds(approved.steps)).toContain('update-api-endpoints');
@@ -201,7 +201,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(step?.approvals).toHaveLength(1);
   });
 
-  test('rejected: it is not done, and the plan says by whom and why', () => {
+  test('is not carried out if it is rejected, and the plan says who rejected it and why', () => {
     const no = decide(facts(wished, answered({ state: 'rejected', by: 'bob', reason: 'not on Friday' })));
     expect(kinds(no.steps)).not.toContain('run-component');
     expect(no.blockers.map(({ because }) => because)).toContain(
@@ -209,7 +209,7 @@ describe('an upgrade that a person has to approve', () => {
     );
   });
 
-  test('one person can’t lower a policy that wants another person: it counts until somebody approves', () => {
+  test('a policy that requires a second person can’t be relaxed by one person: it applies until the change is approved', () => {
     const lowered = declare(later, []);
     const policy = { required_for: ['version-upgrade' as const], expire_after_hours: 24, by_another_person: true };
     const asked = (state: ApprovalState) => {
@@ -226,19 +226,19 @@ describe('an upgrade that a person has to approve', () => {
     expect(asked({ state: 'approved' }).pending).toBeUndefined();
   });
 
-  test('without anybody to ask, it waits: the default is the safe one', () => {
+  test('waits when no approval information is available, which is the safe default', () => {
     const unknown = decide(facts(wished));
     expect(unknown.pending).toHaveLength(1);
     expect(kinds(unknown.steps)).not.toContain('run-component');
   });
 
-  test('a policy without this risk does not ask', () => {
+  test('needs no approval if the policy does not list version-upgrade', () => {
     const free = decide(facts(declare(later, []), answered({ state: 'open' })));
     expect(free.pending).toBeUndefined();
     expect(kinds(free.steps)).toContain('update-api-endpoints');
   });
 
-  test('another image registry alone is no upgrade', () => {
+  test('changing only the image registry is not an upgrade', () => {
     const mirrored = { ...declare(earlier, ['version-upgrade']) };
     mirrored.images = { ...mirrored.images, 'kube-apiserver': 'registry.example.com/kube-apiserver:v1.34.3' };
     const moved = decide(facts(mirrored, answered({ state: 'open' })));
@@ -247,11 +247,11 @@ describe('an upgrade that a person has to approve', () => {
   });
 });
 
-describe('a fingerprint', () => {
+describe('the fingerprint of an approval request', () => {
   const upgrade = (labels: string, revision: number) =>
     decide(facts(declare(later, ['version-upgrade'], labels), answered({ state: 'open' }, revision))).pending?.[0];
 
-  test('survives unrelated change', () => {
+  test('stays the same after an unrelated change', () => {
     expect(upgrade(', labels: { a: b }', 7)?.fingerprint).toBe(upgrade('', 7)?.fingerprint);
   });
 
@@ -260,7 +260,7 @@ describe('a fingerprint', () => {
   });
 });
 
-describe('taking nodes out', () => {
+describe('approvals for removing or stopping nodes', () => {
   const wished = declare(earlier, ['worker-removal', 'control-plane-removal', 'outage']);
   const because = 'it has left the declaration';
   const open = facts(wished, answered({ state: 'open' }));
@@ -268,13 +268,13 @@ describe('taking nodes out', () => {
   const drain: Step = { kind: 'drain-node', before: 'departure', targets, disruption: 'drain' };
   const remove: Step = { kind: 'remove-node', targets, disruption: 'none' };
 
-  test('draining and removing a node are one question', () => {
+  test('draining and removing a node need a single approval', () => {
     const { steps, pending } = askForApproval(open, [drain, remove]);
     expect(steps).toEqual([]);
     expect(pending).toMatchObject([{ kind: 'remove-node', target: 'w-9', to: 'gone', risk: 'worker-removal' }]);
   });
 
-  test('each node is a question of its own, and those that are approved go on', () => {
+  test('each node needs its own approval, and approved nodes proceed without waiting for the rest', () => {
     const approvals: ApprovalFacts = {
       ...answered({ state: 'open' }),
       stateOf: (fingerprint) => ({ state: fingerprint.includes('w-8') ? 'approved' : 'open' }),
@@ -285,7 +285,7 @@ describe('taking nodes out', () => {
     expect(pending).toMatchObject([{ target: 'w-9' }]);
   });
 
-  test('a voter that goes is the removal of a control plane, a learner is not', () => {
+  test('removing an etcd voter counts as a control-plane removal, but removing a learner does not', () => {
     const member: Step = {
       kind: 'remove-etcd-member',
       target: { node: 'n-3', because },
@@ -297,7 +297,7 @@ describe('taking nodes out', () => {
     expect(askForApproval(open, [{ ...member, manner: 'learner' }]).pending).toEqual([]);
   });
 
-  test('the question about an outage names the container that is stopped', () => {
+  test('the approval request for an outage names the container that will be stopped', () => {
     const target = { node: 'n-1', because: 'args changed', containerId: 'a'.repeat(64) };
     const stop: Step = { kind: 'restart-etcd-member', target, disruption: 'outage' };
     expect(askForApproval(open, [stop]).pending).toMatchObject([{ risk: 'outage', from: 'aaaaaaaaaaaa' }]);
