@@ -10,32 +10,32 @@ const member = { directory: 'm-1', state: 'settled' as const };
 
 test.each<[string, Parameters<typeof condemned>[1], Parameters<typeof condemned>[2], ReturnType<typeof condemned>]>([
   [
-    'all that are declared',
+    'all declared nodes',
     { etcd: { state: 'never' } },
     undefined,
     { workers: ['worker-1', 'worker-2'], controlPlanes: ['cp-1', 'cp-2', 'cp-3'] },
   ],
   [
-    'and one that left and was not cleaned; with a member of etcd it counts as a control plane',
+    'also a removed node that was never cleaned; a worker with an etcd member counts as a control plane',
     { etcd: { state: 'done', token: 't', memberships: { 'worker-2': member } }, nodes: { old: gone } },
     undefined,
     { workers: ['worker-1', 'old'], controlPlanes: ['cp-1', 'cp-2', 'cp-3', 'worker-2'] },
   ],
   [
-    'only what an earlier attempt had to leave',
+    'only the nodes that an earlier attempt could not clean',
     { etcd: { state: 'never' } },
     [{ node: 'worker-2', because: 'no answer' }],
     { workers: ['worker-2'], controlPlanes: [] },
   ],
-])('which nodes does a destruction clean? %s', (_, records, left, wanted) => {
+])('which nodes are cleaned when a cluster is destroyed? %s', (_, records, left, wanted) => {
   expect(condemned(declaration, records, left)).toEqual(wanted);
 });
 
 test.each([
-  ['without an order on record', { cluster: 'wanted', container: 'absent' }, 'refused'],
-  ['while etcd runs on it', { cluster: 'given up', container: 'running' }, 'refused'],
-  ['while nobody knows whether etcd runs on it', { cluster: 'given up', container: 'unknown' }, 'unknown'],
-  ['on a person’s order, etcd stopped', { cluster: 'given up', container: 'stopped' }, 'allowed'],
-] as const)('W-01: may the data of a member that counts be given up? %s', (_, facts, kind) => {
+  ['not without a recorded order to destroy the cluster', { cluster: 'wanted', container: 'absent' }, 'refused'],
+  ['not while etcd is running on the data', { cluster: 'given up', container: 'running' }, 'refused'],
+  ['unknown if the state of the etcd container is unknown', { cluster: 'given up', container: 'unknown' }, 'unknown'],
+  ['yes, if a person ordered it and etcd is stopped', { cluster: 'given up', container: 'stopped' }, 'allowed'],
+] as const)('W-01: may the data of a current etcd member be discarded? %s', (_, facts, kind) => {
   expect(mayGiveUp(facts).kind).toBe(kind);
 });

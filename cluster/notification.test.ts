@@ -36,7 +36,7 @@ const failed: OperationReport = {
   failed: [{ step: 'run kubelet on w-1: args changed', code: 'NotHealthy', message: 'it is not healthy' }],
 };
 
-/** The events of each report, in turn. */
+/** For each report in order, the events that it causes to be sent. */
 function heard(reports: OperationReport[]): string[][] {
   let told: Told = {};
   return reports.map((report) => {
@@ -46,24 +46,28 @@ function heard(reports: OperationReport[]): string[][] {
   });
 }
 
-describe('who is told what, and how often', () => {
+describe('which notifications are sent, and how often', () => {
   test.each<[string, OperationReport[], string[][]]>([
-    ['a calm cluster says nothing', [calm, calm], [[], []]],
-    ['the same story once, whatever its numbers', [lost('w-1', 5), lost('w-1', 65)], [['blocked'], []]],
-    ['another node is another story', [lost('w-1', 5), lost('w-2', 5)], [['blocked'], ['blocked']]],
-    ['good news after bad news only', [lost('w-1', 5), calm, calm], [['blocked'], ['converged'], []]],
+    ['a converged cluster sends nothing', [calm, calm], [[], []]],
     [
-      'the same trouble after the good news',
+      'the same problem is sent once, even if the numbers in its message change',
+      [lost('w-1', 5), lost('w-1', 65)],
+      [['blocked'], []],
+    ],
+    ['the same problem on another node is sent again', [lost('w-1', 5), lost('w-2', 5)], [['blocked'], ['blocked']]],
+    ['"converged" is sent only after a problem', [lost('w-1', 5), calm, calm], [['blocked'], ['converged'], []]],
+    [
+      'a problem that returns after "converged" is sent again',
       [lost('w-1', 5), calm, lost('w-1', 5)],
       [['blocked'], ['converged'], ['blocked']],
     ],
-    ['a crash loop is told as one', [loop, loop], [['crash-loop'], []]],
-    ['a failed step', [failed, failed, calm], [['failed'], [], ['converged']]],
+    ['a crash loop is sent once, as the event "crash-loop"', [loop, loop], [['crash-loop'], []]],
+    ['a failed step is sent once', [failed, failed, calm], [['failed'], [], ['converged']]],
   ])('%s', (_case, reports, events) => {
     expect(heard(reports)).toEqual(events);
   });
 
-  test('a question for approval names the command that answers it', () => {
+  test('a request for approval includes the command to approve it', () => {
     const pending = {
       kind: 'upgrade',
       target: 'etcd',
@@ -80,7 +84,7 @@ describe('who is told what, and how often', () => {
     expect(story?.lines[0]).toContain('cke-client approve 3f9c2a71d04be85c6a10 --cluster prod');
   });
 
-  test('a certificate that nobody renews is reported with its date', () => {
+  test('a certificate that is not being renewed is reported with its expiry date', () => {
     const because = 'its etcd-server certificate expires at 2026-02-01T00:00:00Z';
     const report = {
       ...calm,

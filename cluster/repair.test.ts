@@ -33,19 +33,29 @@ const ended = { at, endedAt: after(10) };
 
 describe('the machine is still not healthy', () => {
   test.each<[question: string, record: Partial<RepairRecord>, seconds: number, expected: Partial<RepairRecord>]>([
-    ['before the first command: nothing changes', {}, 0, { step: 0 }],
-    ['while it is watched: nothing changes', { command: ended }, 309, { step: 0, command: ended }],
-    ['after the watch: the next step', { command: ended }, 310, { step: 1 }],
+    ['before the first repair command: nothing changes', {}, 0, { step: 0 }],
+    ['during the watch period after a command: nothing changes', { command: ended }, 309, { step: 0, command: ended }],
+    ['after the watch period: the repair moves to the next step', { command: ended }, 310, { step: 1 }],
     [
-      'the worker died in the command: watched until the command must have ended',
+      'the Temporal worker died during the command: the repair waits for the command’s timeout plus the watch period',
       { command: { at } },
       329,
       { step: 0, command: { at } },
     ],
-    ['then the same step once more', { command: { at } }, 330, { step: 0, repeated: 'step' }],
-    ['and no third time', { command: { at }, repeated: 'step' }, 330, { step: 1 }],
     [
-      'after the last step: it has failed',
+      'after the wait for an interrupted command: the step is repeated',
+      { command: { at } },
+      330,
+      { step: 0, repeated: 'step' },
+    ],
+    [
+      'the repeated command was interrupted too: the step is not run a third time',
+      { command: { at }, repeated: 'step' },
+      330,
+      { step: 1 },
+    ],
+    [
+      'after the last step: the repair has failed',
       { step: 1, command: ended },
       10,
       {
@@ -58,7 +68,7 @@ describe('the machine is still not healthy', () => {
       },
     ],
     [
-      'a later declaration has fewer steps: it has failed',
+      'a newer declaration has fewer steps than were already run: the repair has failed',
       { step: 2 },
       0,
       {
@@ -80,7 +90,7 @@ test.each<[stage: string, record: Partial<RepairRecord>, drained: 'drained' | 'n
   ['repairing', { step: 1, unhealthyAt: at, command: { at } }, 'drained'],
   ['postponed', { postponed: { times: 1, because: 'a', until: after(60) } }, 'not drained'],
   ['failed', { over: { result: 'failed', at, because: 'a' } }, 'drained'],
-])('%s: %j, %s', (stage, record, drained) => {
+])('the stage is %s for the repair record %j when the node is %s', (stage, record, drained) => {
   const procedures = [{ machine_types: ['type1'], repair_operations: [operation] }];
   const repair = {
     repair_procedures: procedures,

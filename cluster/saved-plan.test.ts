@@ -16,24 +16,29 @@ const saved: SavedPlan = {
 };
 
 test.each<[string, number, Partial<PlanIdentity>, string[]]>([
-  ['nothing: it may be applied', 4, {}, []],
+  ['nothing, so the plan may be applied', 4, {}, []],
   [
-    'somebody applied meanwhile',
+    'somebody applied a declaration in the meantime',
     5,
     {},
     ['the declaration was applied by somebody else: the plan was made for revision 4, and would now run as revision 5'],
   ],
-  ['another text', 4, { text: 'bb' }, ['the text of the declaration is not the one that was planned']],
-  ['a step less', 4, { steps: [] }, ['no longer wanted: run kubelet on w-1']],
   [
-    'a step more',
+    'the text of the declaration differs',
+    4,
+    { text: 'bb' },
+    ['the text of the declaration is not the one that was planned'],
+  ],
+  ['a step is no longer needed', 4, { steps: [] }, ['no longer wanted: run kubelet on w-1']],
+  [
+    'a new step is needed',
     4,
     { steps: [...identity.steps, { title: 'run rivers on w-2', fingerprint: '2' }] },
     ['new: run rivers on w-2'],
   ],
   ['a node changed', 4, { observed: { 'w-1': 'z', etcd: 'y' } }, ['w-1 is not as it was when the plan was made']],
   [
-    'a node came',
+    'a node was added',
     4,
     { observed: { ...identity.observed, 'w-2': 'n' } },
     ['w-2 is not as it was when the plan was made'],
@@ -42,7 +47,7 @@ test.each<[string, number, Partial<PlanIdentity>, string[]]>([
   expect(changedSince(saved, { revision, identity: { ...identity, ...change } })).toEqual(lines);
 });
 
-test('the same plan may be carried out; another one is refused, and the refusal says what differs', () => {
+test('an unchanged plan may run; a changed plan is refused with the differences', () => {
   expect(() => demandUnchanged(saved, { revision: 4, identity })).not.toThrow();
   const other = { ...identity, observed: { 'w-1': 'z', etcd: 'y' } };
   expect(() => demandUnchanged(saved, { revision: 4, identity: other })).toThrow('w-1 is not as it was');

@@ -20,7 +20,7 @@ test.each([
     '2026-12-18',
     'Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
   ],
-])('is there something to say of the support of %s on %s? %s', (version, day, because) => {
+])('the support warning for %s on %s is: %s', (version, day, because) => {
   expect(supportOf(versionOf(version), on(day)).warning?.because).toBe(because);
 });
 
@@ -28,7 +28,7 @@ test.each([
   ['1.33.2', 'kubernetes_version: 1.34.4  # one minor at a time'],
   ['1.34.9', 'kubernetes_version: 1.35.12  # one minor at a time'],
   ['1.37.3', 'install a newer release of the manager: this one was tested up to Kubernetes 1.37.3'],
-])('%s is out of support: what helps? %s', (version, fix) => {
+])('when %s is out of support, the suggested fix is: %s', (version, fix) => {
   expect(supportOf(versionOf(version), on('2028-01-01')).warning?.fix).toBe(fix);
 });
 
@@ -41,7 +41,7 @@ test.each([
   expect(supportOf(versionOf(version), on('2026-12-18')).newer).toEqual(newer);
 });
 
-test('a script gets the numbers, and none for a minor whose end nobody knows', () => {
+test('the result has the end date and days left for scripts, but no days left if the end of support is unknown', () => {
   expect(supportOf(versionOf('1.36.8'), on('2026-12-18'))).toEqual({
     version: '1.36.8',
     supportedUntil: '2027-06-28',
@@ -69,14 +69,14 @@ const node = (change: Partial<NodeView>): NodeView => ({
 });
 
 test.each([
-  ['half upgraded: the older one counts', ['v1.35.12', 'v1.34.4', 'v1.35.12'], '1.34.4'],
-  ['no API server is seen', [], undefined],
+  ['the older version, in the middle of an upgrade', ['v1.35.12', 'v1.34.4', 'v1.35.12'], '1.34.4'],
+  ['unknown, if no API server is observed', [], undefined],
 ])('which version runs? %s', (_, tags, version) => {
   const nodes = [...tags.map((tag) => node({ components: [apiServer({ version: tag })] })), node({})];
   expect(runningVersion({ nodes })).toEqual(version && versionOf(version));
 });
 
-test('an image without a tag: the version comes from the control plane’s kubelet, not from a worker’s', () => {
+test('if the API server’s image has no tag, the version comes from the control plane’s kubelet, not from a worker’s', () => {
   const nodes = [
     node({ kubeletVersion: 'v1.34.4', components: [apiServer({})] }),
     node({ kubeletVersion: 'v1.33.13', role: 'worker' }),

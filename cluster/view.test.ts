@@ -4,7 +4,7 @@ import { converged } from './decide/testing/fleet.ts';
 import { viewCluster } from './view.ts';
 import { isClusterWell } from './well.ts';
 
-test('a former control plane shows what it still runs, and none of it as different', () => {
+test('a former control plane shows the components that it still runs, without reporting drift for them', () => {
   const { declaration, observation } = converged();
   const nodes = declaration.nodes.map((node) => (node.name === 'cp-3' ? { ...node, control_plane: false } : node));
   const view = viewCluster({ declaration: { ...declaration, nodes }, revision: 2, observation });
@@ -16,7 +16,7 @@ test('a former control plane shows what it still runs, and none of it as differe
 
 const isServer = ({ component }: { component: string }): boolean => component === 'kube-apiserver';
 
-test('an old container runtime is shown, and leaves the cluster well and converged', () => {
+test('an old container runtime is shown, but the cluster still counts as healthy and converged', () => {
   const facts = converged();
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') for (const node of kubernetes.nodes) node.runtime = 'containerd://1.7.24';

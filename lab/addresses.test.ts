@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { addressesOf, labId, networkOf, nextNodeAddress, nodeNames, preferredSlot, slots } from './addresses.ts';
 
-describe('where does a lab live?', () => {
+describe('the addresses and ports of a lab', () => {
   test('no two slots share a port or a subnet', () => {
     const all = Array.from({ length: slots }, (_, slot) => addressesOf({ slot }));
     const ports = all.flatMap((lab) => Object.values(lab.ports));
@@ -10,7 +10,7 @@ describe('where does a lab live?', () => {
     expect(Math.max(...ports)).toBeLessThan(32_768);
   });
 
-  test('a lab finds its slot and id again', () => {
+  test('a lab’s state directory determines its slot and its id', () => {
     expect(preferredSlot('/a/.lab/demo')).toBe(preferredSlot('/a/.lab/demo'));
     expect(labId('/a/.lab/demo')).not.toBe(labId('/b/.lab/demo'));
     expect(labId('/a/.lab/demo')).toHaveLength(6);
@@ -33,12 +33,12 @@ test.each([
 });
 
 describe('which address does a new node get?', () => {
-  test('the first free one', () => {
+  test('the first free address', () => {
     expect(nextNodeAddress('10.88.7.0/24', [])).toBe('10.88.7.11');
     expect(nextNodeAddress('10.88.7.0/24', ['10.88.7.11', '10.88.7.13'])).toBe('10.88.7.12');
   });
 
-  test('none when all are taken', () => {
+  test('none: an error is thrown when all addresses are taken', () => {
     const used = Array.from({ length: 240 }, (_, i) => `10.88.7.${i + 11}`);
     expect(() => nextNodeAddress('10.88.7.0/24', used)).toThrow(/no free address/);
   });

@@ -25,14 +25,14 @@ export interface LabAddresses {
   readonly ports: LabPorts;
 }
 
-/** How many slots there are; each has a /24 of 10.88.0.0/16 and 20 ports from 21000 on. */
+/** The number of slots. Each slot has its own /24 within 10.88.0.0/16 and its own 20 ports; the first slot's ports start at 21000. */
 export const slots = 256;
 const firstPort = 21_000;
 const portsPerSlot = 20;
 const firstNode = 11;
 const lastNode = 250;
 
-/** The slot a lab tries first: taken from its state directory, so that it is the same each time. */
+/** The slot that a lab tries first. It is a hash of the state directory's path, so it is the same each time. */
 export function preferredSlot(stateDirectory: string): number {
   return createHash('sha256').update(stateDirectory).digest().readUInt8(0);
 }
@@ -42,7 +42,7 @@ export function labId(stateDirectory: string): string {
   return createHash('sha256').update(stateDirectory).digest('hex').slice(0, 6);
 }
 
-/** Addresses of the lab in `slot`; `network` (three octets) and `portBase` replace the derived ones. */
+/** Addresses of the lab in `slot`; `network` (three octets) and `portBase` override the values derived from the slot. */
 export function addressesOf({
   slot,
   network = `10.88.${slot}`,
@@ -71,7 +71,7 @@ export function addressesOf({
   };
 }
 
-/** The next free node address of a lab's /24, given those in use. Throws RangeError when there is none left. */
+/** The next free node address of a lab's /24, given the addresses in use. Throws RangeError when no address is left. */
 export function nextNodeAddress(subnet: string, used: readonly string[]): string {
   const network = subnet.split('.').slice(0, 3).join('.');
   for (let host = firstNode; host <= lastNode; host++) {
@@ -81,7 +81,7 @@ export function nextNodeAddress(subnet: string, used: readonly string[]): string
   throw new RangeError(`no free address left in ${subnet}`);
 }
 
-/** The three octets of a /24 such as "10.88.7.0/24", or undefined when it is not one. */
+/** The first three octets of a /24 such as "10.88.7.0/24", or undefined if `subnet` is not a /24. */
 export function networkOf(subnet: string): string | undefined {
   const match = /^((?:\d{1,3}\.){2}\d{1,3})\.0\/24$/.exec(subnet);
   const network = match?.[1];

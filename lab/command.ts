@@ -7,7 +7,7 @@ export interface RunOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** Text, or a stream such as another command's output, for standard input. */
   readonly input?: string | Readable;
-  /** Called with each line of standard error as it comes. */
+  /** Called with each line of standard error as it arrives. */
   readonly onErrorLine?: (line: string) => void;
 }
 
@@ -46,11 +46,11 @@ export async function run(command: string, args: readonly string[], options: Run
   throw new LabError({
     what: `${[command, ...args].join(' ').slice(0, 200)} failed with exit code ${result.code}`,
     why: last === '' ? 'it printed nothing' : last,
-    cure: 'the lines above are its own words',
+    cure: 'see the command’s output above',
   });
 }
 
-/** Starts a program whose standard output becomes another one's input, as in a shell pipe. */
+/** Starts a program whose standard output becomes another program's input, as in a shell pipe. */
 export function stream(command: string, args: readonly string[]): Readable {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   child.on('error', (error) => child.stdout.destroy(error));

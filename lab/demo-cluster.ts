@@ -35,10 +35,10 @@ export interface Operation {
   readonly milliseconds: number;
 }
 
-/** A demo that was killed may leave things behind that make the first operation fail; the next one adopts them. */
+/** A demo that was killed may leave things behind that make the first operation fail. The next operation adopts the leftovers. */
 const attempts = 3;
 
-/** Applies the declaration, with the client's own progress on the terminal. Throws LabError unless it ends converged. */
+/** Applies the declaration, showing cke-client's progress on the terminal. Throws LabError unless the cluster converges. */
 export async function applyDeclaration(lab: Lab, progress: Progress, declaration: string): Promise<Operation> {
   const begun = performance.now();
   progress.say('cke-client apply');
@@ -69,7 +69,7 @@ function obstacles({ outcome, failed: failures, blockers, waits }: OperationRepo
     ...blockers.map(({ because }) => because),
     ...waits.map(({ on, because }) => `waiting for ${on}: ${because}`),
   ];
-  return all.length === 0 ? [`it ended ${outcome}`] : all;
+  return all.length === 0 ? [`the operation ended with the outcome ${outcome}`] : all;
 }
 
 export async function takeKubeconfig(lab: Lab): Promise<void> {
@@ -77,7 +77,7 @@ export async function takeKubeconfig(lab: Lab): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, `${text}\n`, 0o600);
 }
 
-/** Waits until every Node of the lab is Ready, and adds routes to its pods to the lab's network. */
+/** Waits until every Node of the lab is Ready, then adds a route to each Node's pods to the lab's network. */
 export async function waitForNodes(lab: Lab): Promise<void> {
   const names = lab.nodes().map(({ name }) => `node/${name}`);
   await output(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');

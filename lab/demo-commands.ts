@@ -16,7 +16,7 @@ export interface Shown {
   readonly stdout: string;
 }
 
-/** Like `output`, but shows the program's standard error as it comes, and leaves the exit code to the caller. */
+/** Like `output`, but shows the program's standard error as it arrives, and leaves the exit code to the caller. */
 export function shown(lab: Lab, command: string, ...args: readonly string[]): Promise<Shown> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...lab.environment() };
@@ -28,7 +28,7 @@ export function shown(lab: Lab, command: string, ...args: readonly string[]): Pr
   });
 }
 
-/** An error that says where to look. */
+/** Builds an error that points to the worker's log and to the commands to try next. */
 export function failed(lab: Lab, what: string, why: string): LabError {
   const cure = [
     `see ${lab.paths.log('worker-1')}, and:`,

@@ -12,21 +12,21 @@ const example = join(repository, 'examples', 'demo.yaml');
 /** Matches a node in the example: the address line, which gets the lab's address, and the hostname line below it. */
 const nodeLines = /address: \S+\n(\s+)hostname: (\S+)/g;
 
-/** Makes the lab fit the example, whatever was done to it: adds missing nodes, and heals network partitions. */
+/** Makes the lab match the example, whatever state the lab is in: adds missing nodes, and heals network partitions. */
 export async function ensureNodes(lab: Lab, kind: NodeKindOptions): Promise<void> {
   const there = new Set(lab.nodes().map(({ name }) => name));
   for (const name of namesInExample()) if (!there.has(name)) await lab.addNode(name, kind);
   await Promise.all(lab.nodes().map((node) => node.heal()));
 }
 
-/** The example for nodes on this machine: their kubelets refuse cgroup version 1 unless `failCgroupV1` is false. */
+/** The example declaration, adapted to this machine: on cgroup version 1, kubelets only start if `failCgroupV1` is false. */
 export function exampleDeclaration(): Document {
   const document = parseDocument(readFileSync(example, 'utf8'));
   if (cgroupVersion() === 1) document.setIn(['options', 'kubelet', 'config', 'failCgroupV1'], false);
   return document;
 }
 
-/** Writes the example with this lab's addresses beside the lab's other files, and returns the path. */
+/** Writes the example declaration, with this lab's addresses, into the lab's directory. Returns the file's path. */
 export function writeDeclaration(lab: Lab): string {
   const file = join(lab.paths.directory, 'cluster.yaml');
   const text = exampleDeclaration()

@@ -5,13 +5,13 @@ export function labOption(name: string): string {
   return name === 'demo' ? '' : ` --name ${name}`;
 }
 
-/** What a person may do with a demo that has ended in the middle. */
+/** Returns the text that tells the user how to continue, inspect or remove an interrupted demo. */
 export function howToGoOn(name: string): string {
   const again = name === 'demo' ? 'npm run demo' : `CKE_LAB_NAME=${name} npm run demo`;
-  return `What was started keeps running, and the worker goes on with what it was told.
-  go on      ${again}
-  look       npm run lab -- status${labOption(name)}
-  remove it  npm run lab -- down${labOption(name)}
+  return `Everything started so far keeps running, and the worker continues its current operation.
+  continue   ${again}
+  inspect    npm run lab -- status${labOption(name)}
+  remove     npm run lab -- down${labOption(name)}
 `;
 }
 
@@ -19,8 +19,8 @@ export function howToGoOn(name: string): string {
 const clientsLastWords = 300;
 
 /**
- * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything made so far. The returned signal is aborted when the
- * process begins to end; errors after that are not reported.
+ * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything created so far. The returned signal is aborted when
+ * the process begins to exit; errors after that are not reported.
  */
 export function endOnSignal(lab: string): AbortSignal {
   const ending = new AbortController();

@@ -15,7 +15,7 @@ export interface ReportInput {
   readonly later: Operation;
 }
 
-/** What the demo ends with: what runs, how long it took, where to look, what to try. */
+/** The demo's final report: what is running, how long each phase took, the Web UI's address, and commands to try next. */
 export async function reportText({ lab, progress, ...found }: ReportInput): Promise<string> {
   const nodes = await output(lab, 'kubectl', 'get', 'nodes', '--no-headers');
   return `
@@ -63,7 +63,7 @@ function whatRuns({
       `${ready.length} of ${lines.length} Ready: ${ready.map(([name]) => name).join(', ')} (${version})`,
     ],
     ['Deployment and Service', `echo at http://${fromNodes.address}, answers on ${fromNodes.answers.length} nodes`],
-    ['a pod’s view', `from ${fromPod.node}: ${new Set(fromPod.answers).size} pods answer, and the Service`],
+    ['a pod’s view', `from ${fromPod.node}: ${new Set(fromPod.answers).size} pods and the Service answer`],
     ['cke-client apply', `${bootstrap.report.outcome}, ${stepsIn(bootstrap)}`],
     ['cke-client reconcile', `${later.report.outcome}, ${stepsIn(later)}`],
   );

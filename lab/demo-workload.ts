@@ -12,13 +12,13 @@ export async function runWorkload(lab: Lab): Promise<void> {
     await output(lab, 'kubectl', 'rollout', 'status', `deployment/${name}`, '--timeout=120s');
 }
 
-/** What the Service answered to each node. */
+/** The response that each node got from the Service. */
 export interface NodeAnswers {
   readonly address: string;
   readonly answers: readonly { readonly node: string; readonly answer: string }[];
 }
 
-/** Asks the Service at its cluster IP from every node: each node's kube-proxy must have rules for the Service. */
+/** Sends a request to the Service's cluster IP from every node, so each node's kube-proxy must have rules for the Service. */
 export async function askFromNodes(lab: Lab): Promise<NodeAnswers> {
   const address = await output(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const answers = await Promise.all(
@@ -42,10 +42,10 @@ export interface PodAnswers {
   readonly answers: readonly string[];
 }
 
-/** `nc` would need the request spelt out; the image's wget knows no time limit of its own. */
+/** Uses wget because `nc` would need a hand-written HTTP request, and `timeout` because the image's wget has no time limit of its own. */
 const asking = 'for url in "$@"; do timeout 3 wget -qO- "$url" || exit 1; done';
 
-/** From inside one pod: every pod of the Deployment by its own address, then the Service. */
+/** From inside one pod, sends a request to each pod of the `echo` Deployment at its pod address, and then to the Service. */
 export async function askFromPod(lab: Lab): Promise<PodAnswers> {
   const podsNode = 'jsonpath={.items[0].spec.nodeName}';
   const running = '--field-selector=status.phase=Running';

@@ -9,12 +9,12 @@ import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
 import { Progress } from './progress.ts';
 
-/** This Debian release has containerd 2: Kubernetes 1.37 is the last that works with containerd 1. */
+/** Chosen because this Debian release has containerd 2. Kubernetes 1.37 is the last version that works with containerd 1. */
 const system = 'forky';
 
 /**
- * `npm run demo`: a lab, a worker, a cluster from examples/demo.yaml, a Deployment on it, and answers through its Service. Each phase
- * reuses what already exists: the demo may be run again, however the last one ended.
+ * `npm run demo` starts a lab and a worker, builds a cluster from examples/demo.yaml, runs a Deployment and sends requests to its Service.
+ * Each phase reuses what already exists, so the demo can be run again no matter how the last run ended.
  */
 async function demo(lab: Lab, progress: Progress): Promise<void> {
   await lab.up({ systems: [system] });

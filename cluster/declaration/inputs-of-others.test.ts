@@ -4,7 +4,7 @@ import { accepted, document, options, refused, worker } from './testing/minimal.
 
 const warningsOf = (text: string) => parseDeclaration(text).warnings;
 
-test('what ckecli cluster get prints is accepted: an optional text that is empty is absent', () => {
+test('the output of ckecli cluster get is accepted: an empty optional string counts as absent', () => {
   const declaration = accepted(`name: prod
 nodes:
 - {address: 10.0.0.11, annotations: null, control_plane: true, hostname: "", labels: {edge: ""}, taints: null, user: cke}
@@ -35,12 +35,12 @@ options:
   expect(declaration.options.kubelet).not.toHaveProperty('cni_conf_file');
 });
 
-test('a text that is needed may not be empty', () => {
+test('a required string must not be empty', () => {
   expect(refused(document({ name: 'name: ""' }))).toMatchObject([{ path: '/name' }]);
   expect(refused(document(options('kubelet', 'cni_conf_file: {name: "", content: "{}"}')))).not.toEqual([]);
 });
 
-test('a label that CKE read as a boolean is warned of once, with both quoted forms', () => {
+test('a label value that CKE read as a boolean gets one warning, which offers both quoted forms', () => {
   const fields = 'address: 10.0.0.2, user: cke, labels: {ssd: yes, gpu: Off, quoted: "yes", word: yesterday}';
   const text = document(worker(`${fields}}\n  - {address: 10.0.0.3, user: cke, labels: {ssd: yes}`));
   expect(warningsOf(text)).toMatchObject([
@@ -57,26 +57,26 @@ test.each([
     /U\+00A0.*line 5/,
   ],
   [
-    'one that YAML stumbles over lines later',
+    'a no-break space that causes a YAML error several lines later',
     document({ name: 'name:\u{a0}demo\n\n# a comment\n' }),
     /U\+00A0.*line 1/,
   ],
-  ['one in an indentation', document().replace('  - {', '\u{a0} - {'), /U\+00A0.*line 3, column 1/],
+  ['a no-break space in indentation', document().replace('  - {', '\u{a0} - {'), /U\+00A0.*line 3, column 1/],
   ['a zero-width space in a name', document({ name: 'name: de\u{200b}mo' }), /zero-width space \(U\+200B\).*line 1/],
   ['a no-break space in a key', `${document()}dns_servers\u{a0}: []\n`, /U\+00A0.*line 6/],
-])('%s is named, with its line', (_, text, says) => {
+])('%s is reported with its line number', (_, text, says) => {
   expect(refused(text)).toContainEqual(
     expect.objectContaining({ code: 'invisible-character', got: expect.stringMatching(says) as unknown }),
   );
 });
 
-test('an invisible character that does no harm is left alone', () => {
+test('a harmless invisible character is kept and not reported', () => {
   const text = document(worker('address: 10.0.0.2, user: cke, annotations: {note: a\u{a0}b}'));
   expect(accepted(text).nodes[1]?.annotations).toEqual({ note: 'a\u{a0}b' });
   expect(refused(`${text}# a\u{a0}comment\nunknown: 1\n`)).toMatchObject([{ code: 'unknown-field' }]);
 });
 
-test('a cluster.yml of RKE gets one answer, which names its own fields', () => {
+test('an RKE cluster.yml is refused with a single problem, which maps the RKE fields to ours', () => {
   const [problem, ...others] = refused(`cluster_name: prod
 nodes:
   - {address: 10.0.0.11, hostname_override: cp-1, user: k8s, port: 2222, role: [controlplane, etcd, worker]}
@@ -94,20 +94,23 @@ services:
   ]);
 });
 
-test('manifests of Kubernetes get one answer, whether one or several', () => {
+test('a file with one or several Kubernetes manifests is refused with a single problem', () => {
   const manifest = (kind: string) => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: web}\nspec: {}\n`;
   const one = refused(manifest('Deployment'));
   expect(one).toMatchObject([{ code: 'no-declaration' }]);
   expect(refused(`${manifest('Deployment')}---\n${manifest('Service')}`)).toEqual(one);
 });
 
-test.each(['success_timeout_seconds', 'success_command_timeout_seconds'])('%s is success_command_timeout', (name) => {
-  const operation = `{operation: a, health_check_command: [b], ${name}: 3, repair_steps: [{repair_command: [c]}]}`;
-  const repair = `repair: {repair_procedures: [{machine_types: [d], repair_operations: [${operation}]}]}`;
-  expect(refused(document({ repair }))).toMatchObject([{ code: 'unknown-field', want: 'success_command_timeout' }]);
-});
+test.each(['success_timeout_seconds', 'success_command_timeout_seconds'])(
+  'the unknown field %s is refused, and success_command_timeout is suggested',
+  (name) => {
+    const operation = `{operation: a, health_check_command: [b], ${name}: 3, repair_steps: [{repair_command: [c]}]}`;
+    const repair = `repair: {repair_procedures: [{machine_types: [d], repair_operations: [${operation}]}]}`;
+    expect(refused(document({ repair }))).toMatchObject([{ code: 'unknown-field', want: 'success_command_timeout' }]);
+  },
+);
 
-test('an add-on whose project has ended still has its manifests, and a warning', () => {
+test('an add-on whose project is retired still resolves to its manifests, with a warning', () => {
   const text = document({ addons: `addons: [{name: ingress-nginx, sha256: ${'a'.repeat(64)}}]` });
   expect(accepted(text).addons[0]?.source).toMatch(/^https:.*ingress-nginx/);
   expect(warningsOf(text)).toMatchObject([{ code: 'retired-addon', path: '/addons/0/name' }]);

@@ -27,7 +27,7 @@ function refused(source: string) {
   return parsing.problems.map(({ code, path, line }) => `${code} ${path} ${line}`);
 }
 
-test('a template names its inventory, its nodes by role, and everything else of a cluster.yaml', () => {
+test('a template holds an inventory, node templates by role, and all other settings of a cluster.yaml', () => {
   const { inventory, fleet, declaration } = accepted(text);
   expect(inventory).toEqual({ sabakan: { url: 'http://10.0.0.5:10080' }, every_minutes: 5, maximum_removals: 5 });
   expect(fleet.workers.map(({ labels }) => labels['cke.cybozu.com/role'])).toEqual(['cs', 'ss']);
@@ -37,7 +37,7 @@ test('a template names its inventory, its nodes by role, and everything else of 
   });
 });
 
-test('what is generated from it is a valid cluster.yaml, from which its nodes are read again', () => {
+test('a template generates a valid cluster.yaml, from which the generated nodes can be read back', () => {
   const next = nextNodes(facts({ template: accepted(text).fleet, machines: machines(1000) }));
   if (next.outcome === 'refused') throw new Error(next.refusal.message);
   const generated = generatedText(text, next.nodes);
@@ -51,16 +51,28 @@ describe('a mistake is reported with its line in the template', () => {
   test.each([
     ['no inventory', text.replace(/inventory:\n.*\n/, ''), 'required /inventory undefined'],
     ['two inventories', text.replace('  sabakan', '  command: [machines]\n  sabakan'), 'one-of /inventory 4'],
-    ['an unencrypted generic one', text.replace(/sabakan.*/, 'url: http://10.0.0.5/'), 'invalid-url /inventory/url 5'],
     [
-      'an address',
+      'a generic inventory with an unencrypted URL',
+      text.replace(/sabakan.*/, 'url: http://10.0.0.5/'),
+      'invalid-url /inventory/url 5',
+    ],
+    [
+      'a node template with an address',
       text.replace('user: cke, labels', 'address: 10.0.0.1, user: cke, labels'),
       'invalid-template /nodes/1/address 8',
     ],
     ['no control plane', text.replace('control_plane: true, ', ''), 'invalid-template /nodes 6'],
-    ['one role twice', text.replace('role: ss', 'role: cs'), 'invalid-template /nodes/2/labels/cke.cybozu.com~1role 9'],
-    ['an even number', text.replace('count: 3', 'count: 2'), 'control-plane-count /nodes 6'],
-    ['no number', text.replace('control_plane_count: 3', ''), 'required /constraints/control_plane_count 3'],
+    [
+      'the same worker role twice',
+      text.replace('role: ss', 'role: cs'),
+      'invalid-template /nodes/2/labels/cke.cybozu.com~1role 9',
+    ],
+    ['an even control_plane_count', text.replace('count: 3', 'count: 2'), 'control-plane-count /nodes 6'],
+    [
+      'no control_plane_count',
+      text.replace('control_plane_count: 3', ''),
+      'required /constraints/control_plane_count 3',
+    ],
     ['an unknown setting', text.replace('name: prod', 'name: prod\ncolour: red'), 'unknown-field /colour 2'],
     ['a wrong subnet', text.replace('10.96.0.0/16', '10.96.0.0'), 'invalid-subnet /service_subnet 2'],
   ])('%s', (_case, source, problem) => {
@@ -68,11 +80,11 @@ describe('a mistake is reported with its line in the template', () => {
   });
 });
 
-test("CKE's templates have empty addresses", () => {
+test('empty addresses, as in CKE’s templates, are accepted', () => {
   expect(accepted(text.replaceAll('user: cke', 'address: "", user: cke')).fleet.workers).toHaveLength(2);
 });
 
-test('a template that was accepted by an older release is opened without rules', () => {
+test('a template that an older release accepted is opened without applying the validation rules', () => {
   const broken = text.replace('count: 3', 'count: 2');
   expect(openTemplate({ text: broken })?.declaration.constraints.control_plane_count).toBe(2);
   expect(openTemplate({ text: 'nodes: [' })).toBeUndefined();

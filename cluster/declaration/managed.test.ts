@@ -7,7 +7,10 @@ import { flagStanding } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 import { accepted, document, withKms } from './testing/minimal.ts';
 
-/** Flags that we set and users may set again, of each component or of one: the later value wins, or both are joined. */
+/**
+ * Flags that we set and that a user may set again: the later value wins, or the two values are joined. An entry `component/flag` applies
+ * to that component only.
+ */
 const open = new Set([
   'admission-control-config-file',
   'audit-log-maxage',
@@ -31,7 +34,7 @@ const open = new Set([
   'tls-min-version',
 ]);
 
-/** Binds of ours that a user may replace by others at the same place. */
+/** Destinations at which a user may replace our bind mount with their own. */
 const replaceable = new Set(['/opt/volume/bin', '/var/lib/containerd', '/var/log/kubernetes']);
 
 const programs: Record<ServiceName, Component> = {
@@ -51,8 +54,8 @@ const audited =
 const declaration = accepted(document({ x: audited, ...withKms }));
 const membership = { start: 'first', directory: 'm', token: 't', cluster: 'new', members: [] } as const;
 
-describe('what a component has from us, a user cannot give it a second time', () => {
-  test('every component is looked at', () => {
+describe('a user cannot set a flag or a mount that we already set for a component', () => {
+  test('these tests cover every component', () => {
     expect(Object.values(programs).toSorted()).toEqual([...components].toSorted());
   });
 

@@ -8,14 +8,14 @@ import { accepted, document, options, refused } from './testing/minimal.ts';
 const at = (version: string, more = '') => document({ x: `kubernetes_version: ${version}\n${more}` });
 const untested = 'untested_version: true';
 
-describe('a minor that came out after this release', () => {
+describe('a Kubernetes minor version that came out after this release', () => {
   test('is refused, and the hint names the field that allows it', () => {
     expect(refused(at('1.38.0'))).toMatchObject([
       { code: 'unsupported-version', path: '/kubernetes_version', hint: expect.stringContaining(untested) },
     ]);
   });
 
-  test('is built by the newest rules when the field allows it, with a warning', () => {
+  test('is accepted with untested_version, with a warning, and is treated like the newest known minor version', () => {
     const parsing = parseDeclaration(at('1.38.0', untested));
     expect(parsing).toMatchObject({
       outcome: 'accepted',
@@ -24,7 +24,7 @@ describe('a minor that came out after this release', () => {
     });
   });
 
-  test('stays when both lines are taken out of the file of a cluster that runs it', () => {
+  test('is kept by a cluster that runs it when kubernetes_version and untested_version are removed from the file', () => {
     expect(parseDeclaration(document(), { kubernetesVersion: '1.38.0' })).toMatchObject({
       outcome: 'accepted',
       declaration: { kubernetes_version: '1.38.0' },
@@ -32,13 +32,16 @@ describe('a minor that came out after this release', () => {
   });
 });
 
-test.each(['1.32.9', '2.0.0'])('the field helps no other version: %s', (version) => {
-  const [problem] = refused(at(version, untested));
-  expect(problem).toMatchObject({ code: 'unsupported-version' });
-  expect(problem?.hint).not.toContain(untested);
-});
+test.each(['1.32.9', '2.0.0'])(
+  'untested_version does not allow an old version or a new major version: %s',
+  (version) => {
+    const [problem] = refused(at(version, untested));
+    expect(problem).toMatchObject({ code: 'unsupported-version' });
+    expect(problem?.hint).not.toContain(untested);
+  },
+);
 
-test('the field changes nothing for a minor that is known', () => {
+test('untested_version changes nothing for a known minor version', () => {
   const { untested_version: _, ...declaration } = accepted(at('1.36.8', untested));
   expect(accepted(at('1.36.8'))).toMatchObject(declaration);
   expect(parseDeclaration(at('1.36.8', untested)).warnings).toEqual([]);
@@ -67,12 +70,12 @@ test('every unknown admission plug-in of a flag is named', () => {
   expect(problems.map(({ want }) => want)).toEqual(['no PodGroupWorkloadExists here', 'no JobValidation here']);
 });
 
-test('the newest minor is the last of the table', () => {
+test('the newest minor version is the last entry in the table of supported versions', () => {
   expect(supportedMinors.at(-1)).toBe(newestMinor);
 });
 
-describe('what Kubernetes has withdrawn', () => {
-  test.each(withdrawn)('$what: $last takes it, $first does not', ({ last, first, fields, path, says }) => {
+describe('flags, feature gates and plug-ins that Kubernetes has withdrawn', () => {
+  test.each(withdrawn)('$what is accepted for $last and refused for $first', ({ last, first, fields, path, says }) => {
     expect(accepted(at(last, fields))).toMatchObject({ kubernetes_version: last });
     expect(refused(at(first, fields))).toMatchObject([{ path, hint: expect.stringMatching(says) }]);
     expect(openDeclaration({ text: at(first, fields) }), 'it may have been accepted before').toMatchObject({
@@ -80,7 +83,7 @@ describe('what Kubernetes has withdrawn', () => {
     });
   });
 
-  test.each(Object.values(minors))('none of it is among our own flags for $tested', ({ tested }) => {
+  test.each(Object.values(minors))('our own flags for $tested use nothing that was withdrawn', ({ tested }) => {
     const declaration = accepted(at(tested));
     const flags = declaration.nodes.flatMap((node) =>
       componentsOf(declaration, node).flatMap((component) => {

@@ -14,7 +14,7 @@ const oldKubelet = [
   'container_runtime_endpoint: unix:///var/run/k8s.sock, container_log_max_size: 1000, container_log_max_files: 3',
 ].join(', ');
 
-describe('the forms of older releases of CKE', () => {
+describe('syntax from older releases of CKE', () => {
   test('nodes[].name is the host name', () => {
     const { declaration, warnings } = acceptedWithWarnings(
       document(nodes('name: cp-1, address: 10.0.0.1, user: cybozu, control_plane: true')),
@@ -23,7 +23,7 @@ describe('the forms of older releases of CKE', () => {
     expect(warnings).toMatchObject([{ code: 'older-form', path: '/nodes/0/name', want: 'hostname', line: 3 }]);
   });
 
-  test('the kubelet’s settings of 1.14 are fields of its configuration', () => {
+  test('kubelet settings in the form of CKE 1.14 are converted to the current fields, with warnings', () => {
     const { declaration, warnings } = acceptedWithWarnings(document(options('kubelet', oldKubelet)));
     expect(declaration.options.kubelet).toMatchObject({
       config: { clusterDomain: 'neco.local', failSwapOn: false, containerLogMaxSize: '1000', containerLogMaxFiles: 3 },
@@ -47,7 +47,7 @@ describe('the forms of older releases of CKE', () => {
       left: ['--enable-admission-plugins=PodNodeSelector'],
     },
     { entry: '--enable-admission-plugins=PodNodeSelector', left: ['--enable-admission-plugins=PodNodeSelector'] },
-  ])('$entry: Kubernetes has it no longer', ({ entry, left }) => {
+  ])('$entry: only plug-ins that Kubernetes has removed are dropped, with a warning', ({ entry, left }) => {
     const { declaration, warnings } = acceptedWithWarnings(document(options('kube-api', `extra_args: ['${entry}']`)));
     const args = declaration.options['kube-api'].extra_args.filter((text) => text.includes('admission-plugins'));
     expect(args).toEqual(left);
@@ -65,20 +65,20 @@ describe('the forms of older releases of CKE', () => {
     if (parsing.outcome === 'accepted') expect(parsing.declaration.options.etcd.extra_binds).toEqual([]);
   });
 
-  test('constraints with hyphens, as ckecli has them', () => {
+  test('constraint names with hyphens, as ckecli writes them, are accepted with a warning', () => {
     const { declaration, warnings } = acceptedWithWarnings(document({ x: 'constraints: {minimum-workers-rate: 50}' }));
     expect(declaration.constraints.minimum_workers_rate).toBe(50);
     expect(warnings).toMatchObject([{ want: 'minimum_workers_rate' }, { code: 'needs-inventory' }]);
   });
 
-  test('a backup that is switched off means nothing', () => {
+  test('a disabled etcd_backup is ignored, with a warning', () => {
     const old = 'etcd_backup: {enabled: false, pvc_name: etcdbackup-pvc, schedule: "* * * * *", rotate: 14}';
     const { declaration, warnings } = acceptedWithWarnings(document({ x: old }));
     expect(declaration.etcd_backup).toBeUndefined();
     expect(warnings).toMatchObject([{ code: 'older-form', path: '/etcd_backup' }]);
   });
 
-  test('node CIDRs by extra_args, as CKE’s tutorial has them, overlapping the nodes', () => {
+  test('a cluster CIDR in extra_args that overlaps the node addresses, as in CKE’s tutorial, is accepted with warnings', () => {
     const args = 'extra_args: [--flex-volume-plugin-dir=/v, --allocate-node-cidrs=true, --cluster-cidr=10.0.0.0/16]';
     const { warnings } = acceptedWithWarnings(document(options('kube-controller-manager', args)));
     expect(warnings.map(({ code }) => code)).toEqual(['older-form', 'address-in-subnet']);

@@ -20,7 +20,7 @@ describe('the examples', () => {
   });
 });
 
-describe('what is filled in', () => {
+describe('default values', () => {
   const declaration = accepted(document());
 
   test('names, ports and addresses follow from other fields', () => {
@@ -35,7 +35,7 @@ describe('what is filled in', () => {
     expect(declaration.constraints.control_plane_count).toBe(1);
   });
 
-  test('images follow the version', () => {
+  test('the default images depend on the Kubernetes version', () => {
     const { images } = accepted(document({ x: 'kubernetes_version: 1.34.5' }));
     expect(images['kube-apiserver']).toBe('registry.k8s.io/kube-apiserver:v1.34.5');
     expect(images.kubelet).toBe('ghcr.io/siderolabs/kubelet:v1.34.5');
@@ -43,7 +43,7 @@ describe('what is filled in', () => {
     expect(declaration.images.kubelet).toBe(`ghcr.io/siderolabs/kubelet:v${defaultKubernetesVersion}`);
   });
 
-  test('a mirror replaces the registry, an override stays as it is', () => {
+  test('a mirror replaces the registry of default images, but not of an image that is set explicitly', () => {
     const digest = `sha256:${'0'.repeat(64)}`;
     const { images } = accepted(
       document({ x: `images: {registry_mirror: '10.0.0.9:5000/k8s', coredns: 'example.com/dns:1@${digest}'}` }),
@@ -53,16 +53,16 @@ describe('what is filled in', () => {
     expect(images.coredns).toBe(`example.com/dns:1@${digest}`);
   });
 
-  test('a short certificate lifetime shortens the time of renewal', () => {
+  test('a short certificate lifetime lowers the default of renew_before_hours', () => {
     expect(accepted(document({ x: 'certificates: {lifetime_hours: 24}' })).certificates.renew_before_hours).toBe(8);
   });
 
-  test('a declaration survives JSON, which is how it travels', () => {
+  test('a declaration survives a JSON round trip, because it is transmitted as JSON', () => {
     expect(JSON.parse(JSON.stringify(declaration))).toEqual(declaration);
   });
 });
 
-describe('what is accepted', () => {
+describe('input that is accepted without a warning', () => {
   // prettier-ignore
   const cases = [
     { words: 'merge keys and anchors', source: document(nodes('<<: &n {user: cke}, address: 10.0.0.1, control_plane: true', '<<: *n, address: 10.0.0.2')) },
@@ -82,7 +82,7 @@ describe('what is accepted', () => {
   });
 });
 
-describe('the answer to a bad document', () => {
+describe('the problem report for an invalid document', () => {
   const planted = 'hvs.CAESIJlU9JMYEhOPYv4igdhm9PnZDrab';
 
   test('names all problems at once, in the order of the file, with their lines', () => {
@@ -108,7 +108,7 @@ describe('the answer to a bad document', () => {
     ['in broken YAML', `name: [${planted}\n`],
     ['as alias', `name: *${planted}\n`],
     ['in a tag', `name: !${planted} x\n`],
-  ])('never echoes a secret that stands there %s', (_, source) => {
+  ])('never echoes a secret that appears %s', (_, source) => {
     expect(JSON.stringify(refused(source))).not.toContain(planted.slice(4, 20));
   });
 

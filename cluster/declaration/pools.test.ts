@@ -10,7 +10,7 @@ const ours = nodes(
 const kubeletConfig = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const proxyConfig = 'apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration';
 
-/** A cluster with these options, and a pool with those fields, which gpu-1 is in. */
+/** A declaration with the cluster-wide `options` and one pool, which contains gpu-1 and has the extra fields in `pool`. */
 function pooled(options: string, pool: string) {
   return accepted(document({ ...ours, options: `options: {${options}}`, pools: `pools: [{name: gpu${pool}}]` }));
 }
@@ -22,7 +22,7 @@ function onNodes(options: string, pool: string) {
   return { declaration, plain, member };
 }
 
-describe.each(['kubelet', 'kube-proxy'] as const)('what a pool says of %s lies over what the cluster says', (name) => {
+describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings override the cluster’s', (name) => {
   const both = (options: string, pool: string) => onNodes(`${name}: {${options}}`, `, ${name}: {${pool}}`);
 
   test('extra_args: a flag replaces the cluster’s flag of the same name, however it is written', () => {
@@ -34,12 +34,12 @@ describe.each(['kubelet', 'kube-proxy'] as const)('what a pool says of %s lies o
     expect(plain[name].extra_args).toEqual(['--v=1', '--feature-gates=A=true']);
   });
 
-  test('extra_env: by name', () => {
+  test('extra_env: variables are merged by name', () => {
     const { member } = both('extra_env: {A: a, B: b}', 'extra_env: {B: of the pool, C: c}');
     expect(member[name].extra_env).toEqual({ A: 'a', B: 'of the pool', C: 'c' });
   });
 
-  test('extra_binds: by destination', () => {
+  test('extra_binds: binds are merged by destination', () => {
     const { member } = both(
       'extra_binds: [{source: /a, destination: /opt/a}, {source: /b, destination: /opt/b}]',
       'extra_binds: [{source: /c, destination: /opt/b, read_only: true}]',
@@ -60,18 +60,18 @@ describe.each(['kubelet', 'kube-proxy'] as const)('what a pool says of %s lies o
     expect(plain[name].config).toMatchObject({ deep: { a: 1, b: { c: 2 } }, list: [1, 2] });
   });
 
-  test('config: the pool’s alone, and the cluster’s alone', () => {
+  test('config: if only the pool or only the cluster has a config, that config is used', () => {
     const config = `config: {${name === 'kubelet' ? kubeletConfig : proxyConfig}, field: 1}`;
     expect(both('', config).member[name].config).toMatchObject({ field: 1 });
     expect(both(config, '').member[name].config).toMatchObject({ field: 1 });
   });
 });
 
-describe('the other settings of kubelet', () => {
+describe('the remaining settings', () => {
   const below =
     'kubelet: {boot_taints: [{key: a, effect: NoExecute}], cri_endpoint: /run/a.sock, in_place_update: false}';
 
-  test('are the cluster’s where the pool has none', () => {
+  test('the cluster’s kubelet settings apply if the pool does not set them', () => {
     expect(onNodes(below, ', kubelet: {extra_args: [--v=4]}').member.kubelet).toMatchObject({
       boot_taints: [{ key: 'a', value: '', effect: 'NoExecute' }],
       cri_endpoint: '/run/a.sock',
@@ -79,7 +79,7 @@ describe('the other settings of kubelet', () => {
     });
   });
 
-  test('are the pool’s where it has some', () => {
+  test('the pool’s kubelet settings apply if the pool sets them', () => {
     const pool = 'boot_taints: [{key: b, effect: NoSchedule}], cri_endpoint: /run/b.sock, in_place_update: true';
     const { plain, member } = onNodes(below, `, kubelet: {${pool}}`);
     expect(member.kubelet).toMatchObject({
@@ -90,7 +90,7 @@ describe('the other settings of kubelet', () => {
     expect(plain.kubelet).toMatchObject({ cri_endpoint: '/run/a.sock', in_place_update: false });
   });
 
-  test('kube-proxy is disabled for the whole cluster', () => {
+  test('disabling kube-proxy for the cluster also disables it in a pool', () => {
     expect(onNodes('kube-proxy: {disable: true}', '').member['kube-proxy'].disable).toBe(true);
   });
 });
@@ -99,7 +99,7 @@ describe('labels and taints of a pool', () => {
   const pool =
     ', labels: {tier: back, gpu: a100}, taints: [{key: a, value: pool, effect: NoSchedule}, {key: a, effect: NoExecute}]';
 
-  test('are added to those of its nodes, whose own take precedence', () => {
+  test('are added to the pool’s nodes, and a node’s own labels and taints take precedence', () => {
     const [plain, member] = pooled('', pool).nodes;
     expect(member).toMatchObject({
       labels: { tier: 'front', gpu: 'a100' },
@@ -126,7 +126,7 @@ describe('warnings', () => {
       ['managed-field /pools/0/kubelet/config/tlsCertFile'],
     ],
     [
-      'the label of control planes: once, where it stands',
+      'the control plane label is reported once, at its path in the pool',
       '{name: gpu, labels: {cke.cybozu.com/master: "true"}}',
       ['managed-field /pools/0/labels/cke.cybozu.com~1master'],
     ],

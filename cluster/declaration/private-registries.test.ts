@@ -5,7 +5,7 @@ import { loginFor } from './private-registries.ts';
 
 const registries = (...entries: string[]) => document({ x: `private_registries: [${entries.join(', ')}]` });
 
-describe('whose login an image is pulled with', () => {
+describe('which login is used to pull an image', () => {
   const declaration = accepted(
     registries(
       '{host: docker.io, credentials_secret: hub}',
@@ -30,11 +30,11 @@ describe('whose login an image is pulled with', () => {
 // prettier-ignore
 const cases = [
   bad('R1', 'a login in the declaration', { source: registries('{host: a.example.com, username: robot, password: hunter2}'), code: 'secret-literal', path: '/private_registries/0/password' }),
-  bad('R2', 'an address instead of a host', { source: registries("{host: 'https://a.example.com', credentials_secret: a}"), code: 'invalid-registry', path: '/private_registries/0/host' }),
-  bad('R3', 'a path behind the host', { source: registries('{host: a.example.com/k8s, credentials_secret: a}'), code: 'invalid-registry' }),
+  bad('R2', 'a URL instead of a host', { source: registries("{host: 'https://a.example.com', credentials_secret: a}"), code: 'invalid-registry', path: '/private_registries/0/host' }),
+  bad('R3', 'a path after the host', { source: registries('{host: a.example.com/k8s, credentials_secret: a}'), code: 'invalid-registry' }),
   bad('R4', 'two logins for one registry', { source: registries('{host: a.example.com, credentials_secret: a}', '{host: a.example.com, credentials_secret: b}'), code: 'duplicate', path: '/private_registries/1/host' }),
 ];
 
-describe('a private registry is bad', () => {
+describe('an invalid private registry is refused', () => {
   judge(cases);
 });

@@ -17,7 +17,7 @@ service_subnet: 10.96.0.0/16
 `;
 
 describe('one machine replaces another', () => {
-  test('role, labels and the rest of the text stay; a declared host key goes', () => {
+  test('the role, the labels and the rest of the file are kept; a declared host key is removed', () => {
     const after = replaceNodeText({ text, old: 'cp-1', address: '10.0.0.9', hostname: 'cp-9' });
     expect(after).toContain('address: 10.0.0.9');
     expect(after).toContain('hostname: cp-9');
@@ -39,7 +39,7 @@ describe('one machine replaces another', () => {
   test.each([
     ['a node that is not declared', { old: 'cp-7', address: '10.0.0.9' }, /cp-7 is not in the declaration/],
     [
-      'a machine that is part of it already',
+      'a replacement machine that is already declared',
       { old: 'cp-1', address: '10.0.0.2' },
       /10\.0\.0\.2 is in the declaration already/,
     ],

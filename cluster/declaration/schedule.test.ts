@@ -21,7 +21,7 @@ describe('the schedule of backups', () => {
     ['0 2 * ja *', /^month/],
     ['0 2 * * ', /^day of week/],
     ['0 2 * *', /^five cron fields/],
-  ])('%s is refused, as Temporal refuses it', (schedule, want) => {
+  ])('%s is refused, because Temporal would refuse it', (schedule, want) => {
     expect(refused(scheduled(schedule))).toMatchObject([
       { code: 'invalid-schedule', path: '/etcd_backup/schedule', want: expect.stringMatching(want) as unknown },
     ]);

@@ -9,12 +9,12 @@ const certificate = ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFIC
 
 test.each([
   ['a certificate', certificate, undefined],
-  ['two of them', certificate + certificate, undefined],
-  ['what is inside of one, by itself', lines.join('\n'), 'a long random text'],
-  ['a certificate with something behind it', `${certificate}${lines[0]}`, 'a long random text'],
+  ['two certificates', certificate + certificate, undefined],
+  ['the body of a certificate without its BEGIN and END lines', lines.join('\n'), 'a long random text'],
+  ['a certificate followed by random text', `${certificate}${lines[0]}`, 'a long random text'],
   ['a long path', '/opt/Machines7/Tools-of-QA/check-BMC_Power9x', undefined],
   ['a secret in a path', `/run/${lines[0]}/check`, 'a long random text'],
-  ['a random text that begins as a path does', `/${lines[0]}`, 'a long random text'],
+  ['random text that begins with a slash', `/${lines[0]}`, 'a long random text'],
   ['a certificate with a key', `${certificate}-----BEGIN EC PRIVATE KEY-----`, 'a private key'],
 ])('%s: does it hold a secret?', (_, text, expected) => {
   expect(secretIn(text)).toBe(expected);

@@ -7,10 +7,10 @@ import type { VersionsInForce } from './versions-in-force.ts';
 
 const kubernetesVersion = defaultKubernetesVersion;
 const { etcd } = defaultImages(kubernetesVersion);
-/** As if this release paired the version with a newer etcd than the one that accepted it. */
+/** The etcd version stored with the cluster, as if an earlier release had paired this Kubernetes version with an older etcd. */
 const older = 'v3.6.16';
 
-/** The image that reconcile wants, and that plan compares with. */
+/** Returns the etcd image that `reconcile` would deploy, and checks that `plan` compares against the same image. */
 function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, etcd: older }): string {
   const opening = openDeclaration({ text, ...versions });
   const wish = parseDeclaration(text, versions);
@@ -19,8 +19,8 @@ function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, e
   return opening.declaration.images.etcd;
 }
 
-describe('etcd of an accepted cluster when a newer release pairs its version with another minor', () => {
-  test('stays', () => {
+describe('an existing cluster’s etcd version, when a newer release pairs its Kubernetes version with another etcd minor', () => {
+  test('stays the same', () => {
     expect(etcdIn(document())).toBe(`quay.io/coreos/etcd:${older}`);
     expect(etcdIn(document({ x: `kubernetes_version: ${kubernetesVersion}` }))).toBe(`quay.io/coreos/etcd:${older}`);
     expect(etcdIn(document({ x: 'images: {registry_mirror: mirror.example.com}' }))).toBe(
@@ -28,13 +28,13 @@ describe('etcd of an accepted cluster when a newer release pairs its version wit
     );
   });
 
-  test('follows patches, the file and another version of Kubernetes', () => {
+  test('changes with an etcd patch release, an image set in the file, or another Kubernetes version', () => {
     expect(etcdIn(document(), { kubernetesVersion, etcd: 'v3.7.0' })).toBe(etcd);
     expect(etcdIn(document({ x: 'images: {etcd: "example.com/etcd:v3.7.1"}' }))).toBe('example.com/etcd:v3.7.1');
     expect(etcdIn(document({ x: 'kubernetes_version: 1.36.8' }))).toBe(defaultImages('1.36.8').etcd);
   });
 
-  test('is the present one where none was stored', () => {
+  test('is the current default if no etcd version was stored', () => {
     expect(etcdIn(document(), { kubernetesVersion: versionBeforeStored })).toBe(
       defaultImages(versionBeforeStored).etcd,
     );

@@ -15,7 +15,7 @@ const begun = (from: Cipher[], to: Cipher): EncryptionRecord => ({
   change: { stage: 'adding', to, by: 'ann', since: '2026-01-01T00:00:00Z' },
 });
 
-/** The record at each stage, the settled one before and the one after included. */
+/** The record at each stage of a key change, including the settled records before and after the change. */
 function walk(from: Cipher[], to: Cipher): EncryptionRecord[] {
   const first = begun(from, to);
   const { change: _none, ...before } = first;
@@ -52,7 +52,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'switched on: identity first, then both',
+    'encryption is switched on (identity writes first, then the new key)',
     ['identity'],
     'secretbox key-2',
     [
@@ -65,7 +65,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'to Vault: its plugin is read with before it is written with',
+    'to Vault (its plugin is used for reading before it is used for writing)',
     ['secretbox key-1'],
     'kms v1',
     [
@@ -78,7 +78,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'another version of the transit key: nothing changes for API servers',
+    'another version of the transit key (nothing changes for API servers)',
     ['kms v1'],
     'kms v2',
     Array.from({ length: 6 }, () => 'kms vault, identity'),
@@ -97,7 +97,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'switched off',
+    'encryption is switched off',
     ['secretbox key-1'],
     'identity',
     [
@@ -109,7 +109,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
       'identity',
     ],
   ],
-])('%s: with what do API servers write and read, stage by stage?', (_, from, to, expected) => {
+])('%s: which ciphers do API servers write and read with at each stage?', (_, from, to, expected) => {
   expect(walk(from, to).map((record) => ciphersOf(record).join(', '))).toEqual(expected);
 });
 
@@ -118,7 +118,7 @@ test.each<[Cipher[], Cipher]>([
   [['aescbc a', 'aescbc b'], 'secretbox key-2'],
   [['identity'], 'aescbc key-2'],
   [['secretbox key-1'], 'identity'],
-])('%s → %s: can servers of neighbouring stages read what each other write (C-05)?', (from, to) => {
+])('%s → %s: API servers at neighbouring stages can read each other’s writes (C-05)', (from, to) => {
   const stages = walk(from, to);
   stages.slice(1).forEach((next, index) => {
     const before = stages[index];
@@ -138,7 +138,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undef
     ['away from Vault', ['kms v1'], 'secretbox key-2', never, never],
   ],
 )(
-  '%s: which version must API servers know of, and which is the oldest that is kept, stage by stage?',
+  '%s: at each stage, which transit key version must API servers know, and which is the oldest version kept?',
   (_, from, to, notice, keep) => {
     const stages = walk(from, to);
     expect(stages.map(versionToNotice)).toEqual(notice);
@@ -146,12 +146,12 @@ test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undef
   },
 );
 
-test('after the change, is its key the only one, and its number the last?', () => {
+test('after a key change, the record holds only the new key and the new generation number', () => {
   const [last] = walk(['secretbox key-1'], 'secretbox key-2').toReversed();
   expect(last).toEqual({ generation: 2, settled: ['secretbox key-2'] });
 });
 
-test('the count of one stage is not shown in the next', () => {
+test('the progress count of one stage is not carried into the next stage', () => {
   const record = begun(['secretbox key-1'], 'secretbox key-2');
   const counted = {
     ...record,
@@ -168,10 +168,10 @@ test.each<[Cipher, string, boolean]>([
   ['secretbox key-1', 'k8s\u0000\n\f\n\u0002v1', false],
   ['identity', 'k8s\u0000\n\f\n\u0002v1', true],
   ['identity', 'k8s:enc:secretbox:v1:key-1:\u00f1', false],
-])('%s: did it write %j? %s', (cipher, start, expected) => {
+])('did the cipher %s write the value %j? %s', (cipher, start, expected) => {
   expect(isWrittenWith(cipher, Buffer.from(start, 'latin1'))).toBe(expected);
 });
 
-test('what is declared for what is in force', () => {
+test('each cipher maps to the provider name used in the declaration', () => {
   expect((['identity', 'aescbc x', 'secretbox y'] as const).map(providerOf)).toEqual(['none', 'aescbc', 'secretbox']);
 });

@@ -5,13 +5,13 @@ import { readFields } from './protobuf.ts';
 
 const ascii = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
 
-/** A field with a length, which takes one or two bytes. */
+/** Encodes a length-delimited protobuf field. The length takes one or two bytes. */
 function field(number: number, bytes: number[]): number[] {
   const length = bytes.length < 0x80 ? [bytes.length] : [(bytes.length & 0x7f) | 0x80, bytes.length >> 7];
   return [(number << 3) | 2, ...length, ...bytes];
 }
 
-/** A value as an API server writes it: what is encrypted, the key's id, the wrapped key, an annotation, and the kind of key. */
+/** A value as an API server writes it: the ciphertext, the key's id, the wrapped key, an annotation, and the kind of key. */
 function value({ id, wrapped, plugin = 'vault', encrypted = 300 }: Value): Uint8Array {
   const annotation = field(4, [...field(1, ascii('a')), ...field(2, [1])]);
   return Uint8Array.from([
@@ -36,19 +36,19 @@ interface Value {
 }
 
 test.each<[what: string, stored: Value, expected: KmsVersions | undefined]>([
-  ['of the first version', { id: '1', wrapped: 'vault:v1:hfTasX79' }, { named: 1, wrappedBy: 1 }],
-  ['of a later one, with two digits', { id: '12', wrapped: 'vault:v12:hfTasX79' }, { named: 12, wrappedBy: 12 }],
+  ['written with the first key version', { id: '1', wrapped: 'vault:v1:hfTasX79' }, { named: 1, wrappedBy: 1 }],
+  ['written with a two-digit key version', { id: '12', wrapped: 'vault:v12:hfTasX79' }, { named: 12, wrappedBy: 12 }],
   ['of a large Secret', { id: '3', wrapped: 'vault:v3:x', encrypted: 16_000 }, { named: 3, wrappedBy: 3 }],
-  ['wrapped before the version was asked for', { id: '3', wrapped: 'vault:v2:x' }, { named: 3, wrappedBy: 2 }],
-  ['wrapped by a version that the id is behind', { id: '2', wrapped: 'vault:v3:x' }, { named: 2, wrappedBy: 3 }],
+  ['wrapped by an older key version than its id names', { id: '3', wrapped: 'vault:v2:x' }, { named: 3, wrappedBy: 2 }],
+  ['wrapped by a newer key version than its id names', { id: '2', wrapped: 'vault:v3:x' }, { named: 2, wrappedBy: 3 }],
   ['of another plugin', { id: '1', wrapped: 'vault:v1:x', plugin: 'other' }, undefined],
-  ['with an id that is no version', { id: 'one', wrapped: 'vault:v1:x' }, undefined],
-  ['that something else has wrapped', { id: '1', wrapped: 'aws:x' }, undefined],
-])('a value %s: what does it say of the key?', (_, stored, expected) => {
+  ['whose id is not a version number', { id: 'one', wrapped: 'vault:v1:x' }, undefined],
+  ['that was not wrapped by Vault', { id: '1', wrapped: 'aws:x' }, undefined],
+])('which key versions are read from a value %s?', (_, stored, expected) => {
   expect(kmsVersionsOf(value(stored), 'vault')).toEqual(expected);
 });
 
-test('which of two versions has written it?', () => {
+test('a value is attributed only to the key version that wrote it', () => {
   const stored = value({ id: '2', wrapped: 'vault:v2:x' });
   expect(isWrittenWith('kms v2', stored)).toBe(true);
   expect(isWrittenWith('kms v1', stored)).toBe(false);
@@ -56,14 +56,14 @@ test('which of two versions has written it?', () => {
   expect(isWrittenWith('identity', stored)).toBe(false);
 });
 
-test('named after a version that did not wrap it: is it neither, and known for what it is?', () => {
+test('a value whose id names a newer key version than the one that wrapped it matches neither version, and is detected as torn', () => {
   const torn = value({ id: '3', wrapped: 'vault:v2:x' });
   expect([isWrittenWith('kms v2', torn), isWrittenWith('kms v3', torn)]).toEqual([false, false]);
   expect([isTorn('kms v3', torn), isTorn('kms v2', torn), isTorn('identity', torn)]).toEqual([true, false, false]);
   expect(isTorn('kms v2', value({ id: '2', wrapped: 'vault:v2:x' }))).toBe(false);
 });
 
-test('a value that is cut off anywhere: is nothing wrong said of it?', () => {
+test('a truncated value never yields wrong key versions, wherever it is cut off', () => {
   const whole = value({ id: '2', wrapped: 'vault:v2:x' });
   const told = Array.from({ length: whole.length }, (_, length) => kmsVersionsOf(whole.subarray(0, length), 'vault'));
   expect(told.filter((one) => one !== undefined && (one.named !== 2 || one.wrappedBy !== 2))).toEqual([]);
@@ -71,13 +71,13 @@ test('a value that is cut off anywhere: is nothing wrong said of it?', () => {
 });
 
 test.each<[string, number[], unknown]>([
-  ['nothing', [], []],
+  ['empty input', [], []],
   [
     'a number of ten bytes',
     [0x08, ...Array.from({ length: 9 }, () => 0xff), 0x01],
     [{ number: 1, value: 2n ** 64n - 1n }],
   ],
-  ['a number of eleven', [0x08, ...Array.from({ length: 10 }, () => 0xff), 0x01], undefined],
+  ['a number of eleven bytes', [0x08, ...Array.from({ length: 10 }, () => 0xff), 0x01], undefined],
   [
     'numbers of fixed length',
     [0x09, ...Array.from({ length: 8 }, () => 1), 0x15, 1, 2, 3, 4],

@@ -11,26 +11,36 @@ const add = (change: Partial<AddLearner>) =>
 
 describe('may a member be added', () => {
   test.each<[string, Partial<AddLearner>, string, string]>([
-    ['to three in sync?', {}, 'allowed', ''],
-    ['to three that are to stay three, for a swap?', { wantedSize: 3 }, 'allowed', ''],
+    ['to three voters that are in sync?', {}, 'allowed', ''],
+    ['to three voters when three are wanted, to replace one of them?', { wantedSize: 3 }, 'allowed', ''],
     [
-      'to four that are to be three?',
+      'to four voters when three are wanted?',
       { etcd: etcdWith({ synced: 4 }), wantedSize: 3 },
       'I-18',
       'a voter must be removed first',
     ],
-    ['while one is down?', { etcd: etcdWith({ synced: 2, down: 1 }) }, 'I-06', 'a failed member has to be removed'],
-    ['while one cannot be observed?', { etcd: etcdWith({ synced: 2, unobserved: 1 }) }, 'I-06', 'cannot observe cp-3'],
+    ['while a voter is down?', { etcd: etcdWith({ synced: 2, down: 1 }) }, 'I-06', 'a failed member has to be removed'],
     [
-      'while another learner is there?',
+      'while a voter cannot be observed?',
+      { etcd: etcdWith({ synced: 2, unobserved: 1 }) },
+      'I-06',
+      'cannot observe cp-3',
+    ],
+    [
+      'while another learner exists?',
       { etcd: etcdWith({ synced: 3, learner: {} }) },
       'I-04',
       'one membership change at a time',
     ],
     ['5 s after the last change?', { stableSeconds: 5 }, 'I-04', 'for 5 s'],
-    ['with a peer URL that is there?', { peerUrl: 'https://10.0.0.2:2380' }, 'I-12', 'member 2 has the peer URL'],
     [
-      'while a store is full?',
+      'with a peer URL that is already in use?',
+      { peerUrl: 'https://10.0.0.2:2380' },
+      'I-12',
+      'member 2 has the peer URL',
+    ],
+    [
+      'while a member’s database is full?',
       { etcd: changed(etcdWith({ synced: 3 }), '3', { alarms: ['NOSPACE'] }) },
       'I-15',
       'cp-3: NOSPACE',
@@ -42,19 +52,19 @@ describe('may a member be added', () => {
       '3.6.16, 3.6.17',
     ],
     [
-      'in the middle of an upgrade of two, of which none may be restarted?',
+      'in the middle of upgrading two voters, neither of which may be restarted?',
       { etcd: changed(etcdWith({ synced: 2 }), '2', { version: '3.6.17' }), wantedSize: 3 },
       'allowed',
       '',
     ],
     [
-      'when only one that leaves has another version, which it keeps?',
+      'when the only member with a different version is leaving and will not be upgraded?',
       { etcd: changed(etcdWith({ synced: 3 }), '3', { version: '3.6.15' }), staying: ['cp-1', 'cp-2', 'cp-4'] },
       'allowed',
       '',
     ],
     [
-      'to three of which none stays, for the only one that is wanted?',
+      'to three voters that are all leaving, when the new member is the only one wanted?',
       { wantedSize: 1, staying: ['cp-9'] },
       'allowed',
       '',
@@ -80,15 +90,15 @@ describe('may a learner become a voter', () => {
     ['when it has caught up?', promote({}), 'allowed'],
     ['when it was never started?', promote({ name: '' }), 'refused'],
     ['on the directory of another membership?', promote({}, { directory: 'differs' }), 'refused'],
-    ['when its directory was not looked at?', promote({}, { directory: 'unknown' }), 'unknown'],
-    ['when it was seen caught up just now?', promote({}, { caughtUpSeconds: 0 }), 'refused'],
+    ['when its directory was not inspected?', promote({}, { directory: 'unknown' }), 'unknown'],
+    ['when it has only just caught up?', promote({}, { caughtUpSeconds: 0 }), 'refused'],
     ['when it is 501 of 50000 entries behind?', promote({ appliedIndex: '49499' }), 'refused'],
     ['when it is 500 of 50000 entries behind?', promote({ appliedIndex: '49500' }), 'allowed'],
     ['when it has the newer version already?', promote({ version: '3.6.17' }), 'allowed'],
     ['when it votes already?', promote({ role: 'voter' }), 'refused'],
-    ['when it is gone?', promote({}, { memberId: '9' }), 'refused'],
+    ['when it is no longer a member?', promote({}, { memberId: '9' }), 'refused'],
     [
-      'while the store of a voter is full?',
+      'while a voter’s database is full?',
       promote({}, { etcd: changed(etcdWith({ synced: 3, learner: {} }), '2', { alarms: ['NOSPACE'] }) }),
       'refused',
     ],
@@ -114,7 +124,7 @@ function withoutIndex(member: EtcdMember): EtcdMember {
   return copy;
 }
 
-test('is a learner caught up when nobody knows how far it is, or how far the leader?', () => {
+test('whether a learner has caught up is unknown if its applied index or the leader’s is unknown', () => {
   const { members } = etcdWith({ synced: 1, learner: {} });
   const [leader, learner] = members.map(withoutIndex);
   if (!leader || !learner || !members[0]) throw new Error('two members are needed');

@@ -17,28 +17,28 @@ const backup = (place: string, revision = '10'): Backup => ({
   place,
 });
 
-test('the latest stands first, what was deleted to make room is no longer listed, and an earlier failure is over', () => {
+test('a new backup is listed first, backups deleted to make room are dropped, and an earlier failure is cleared', () => {
   const before = { kept: [backup('m:/b'), backup('m:/a')], failed: { at: '2026-01-01T00:00:00.000Z', because: 'x' } };
   expect(withBackup(before, { backup: backup('m:/c'), dropped: ['m:/a'] })).toEqual({
     kept: [backup('m:/c'), backup('m:/b')],
   });
 });
 
-test('a place that is written again is listed once', () => {
+test('a backup location that is overwritten is listed once', () => {
   const before = { kept: [backup('m:/a', '10')] };
   expect(withBackup(before, { backup: backup('m:/a', '11'), dropped: [] }).kept).toEqual([backup('m:/a', '11')]);
 });
 
-test('revision, size and place are shown', () =>
+test('a backup is described by its revision, size and location', () =>
   expect(describeBackup(backup('m:/a'))).toBe('revision 10, 21.4 MB, m:/a'));
 
-test('until the copy to the bucket is there, an earlier failure stays', () => {
+test('an earlier failure stays on record until the backup has been copied to the bucket', () => {
   const failed = { at: '2026-01-01T00:00:00.000Z', because: 'x' };
   const before = { kept: [], failed };
   expect(withBackup(before, { backup: backup('m:/a'), dropped: [], copy: 'to come' })).toHaveProperty('failed', failed);
 });
 
-test('the time of the last passed drill is kept, however many are skipped or fail after it', () => {
+test('the time of the last successful restore drill is kept when later drills are skipped or fail', () => {
   const [day1, day2, day3] = ['2026-01-01T00:00:00Z', '2026-01-02T00:00:00Z', '2026-01-03T00:00:00Z'] as const;
   const passed: Drill = { outcome: 'passed', at: day1, place: 'm:/a', keys: 9 };
   const skipped: Drill = { outcome: 'skipped', at: day2, because: 'no room' };
@@ -49,7 +49,7 @@ test('the time of the last passed drill is kept, however many are skipped or fai
   expect(withDrill(after, { ...passed, at: day3 }).drill).toEqual({ ...passed, at: day3 });
 });
 
-test('a snapshot with other keys than the cluster: each prefix is listed with both numbers', () => {
+test('each prefix whose key count differs between snapshot and cluster is listed with both counts', () => {
   const wanted = { '/registry/pods/': 5, '/registry/secrets/': 2 };
   expect(keyCountDifferences(wanted, { ...wanted })).toEqual([]);
   expect(keyCountDifferences(wanted, { '/registry/pods/': 3, '/registry/secrets/': 2, '/x/': 1 })).toEqual([

@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.ts';
 const say = (verdict: Verdict) => (verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`);
 const ours: DirectoryFacts = { state: 'intact', memberId: '9', clusterId: '77' };
 
-describe('may a data directory go to the trash', () => {
+describe('may a data directory be moved to the trash', () => {
   const wipe = (change: Partial<WipeDirectory>) =>
     mayWipe({
       directory: ours,
@@ -18,29 +18,37 @@ describe('may a data directory go to the trash', () => {
       ...change,
     });
   test.each<[string, Partial<WipeDirectory>, string]>([
-    ['of a member that was removed?', {}, 'allowed'],
-    ['of a voter that still is counted?', { directory: { ...ours, memberId: '2' } }, 'refused W-01'],
+    ['if its member was removed?', {}, 'allowed'],
+    ['if its member is still a voter?', { directory: { ...ours, memberId: '2' } }, 'refused W-01'],
     [
-      'of a counted voter that a person gave up?',
+      'if its member is still a voter, and a person agreed to lose the data?',
       { directory: { ...ours, memberId: '2' }, condemned: 'yes' },
       'refused W-01',
     ],
-    ['of another cluster?', { directory: { ...ours, clusterId: '5' } }, 'refused W-01'],
-    ['of another cluster, given up?', { directory: { ...ours, clusterId: '5' }, condemned: 'yes' }, 'allowed'],
-    ['that cannot be looked at?', { directory: { state: 'unknown' } }, 'unknown W-01'],
-    ['that cannot be read?', { directory: { state: 'intact' } }, 'refused W-03'],
-    ['that cannot be read, given up?', { directory: { state: 'intact' }, condemned: 'yes' }, 'allowed'],
+    ['if it belongs to another cluster?', { directory: { ...ours, clusterId: '5' } }, 'refused W-01'],
     [
-      'that cannot be read, given up, its URL still listed?',
+      'if it belongs to another cluster, and a person agreed to lose the data?',
+      { directory: { ...ours, clusterId: '5' }, condemned: 'yes' },
+      'allowed',
+    ],
+    ['if it cannot be inspected?', { directory: { state: 'unknown' } }, 'unknown W-01'],
+    ['if its ids cannot be read?', { directory: { state: 'intact' } }, 'refused W-03'],
+    [
+      'if its ids cannot be read, and a person agreed to lose the data?',
+      { directory: { state: 'intact' }, condemned: 'yes' },
+      'allowed',
+    ],
+    [
+      'if its ids cannot be read and a person agreed to lose the data, but its peer URL is still in the member list?',
       { directory: { state: 'intact' }, condemned: 'yes', peerUrl: 'https://10.0.0.2:2380' },
       'refused W-03',
     ],
     ['while a container uses it?', { container: 'running' }, 'refused W-07'],
-    ['while nobody knows whether a container uses it?', { container: 'unknown' }, 'unknown W-07'],
+    ['if it is unknown whether a container uses it?', { container: 'unknown' }, 'unknown W-07'],
   ])('%s', (_, change, expected) => expect(say(wipe(change))).toBe(expected));
 });
 
-test('what is it called in the trash?', () =>
+test('a directory in the trash is named after its member id, the epoch and the time', () =>
   expect(trashName({ memberId: '9', epoch: 4, at: 1_700_000_000 })).toBe('9-4-1700000000'));
 
 describe('may etcd start on an empty directory', () => {
@@ -69,17 +77,17 @@ describe('may etcd start on an empty directory', () => {
     ['its data are lost', mayStartEmpty({ record: done, ...(voter && { member: voter }) })],
     ['token must be recorded before', mayStartEmpty({ record: { state: 'never' } })],
     ['was bootstrapped before', mayStartEmpty({ record: done })],
-  ])('and why not: %s?', (words, verdict) =>
+  ])('the refusal gives the reason: %s', (words, verdict) =>
     expect(verdict).toMatchObject({ because: expect.stringContaining(words) }),
   );
 });
 
 test.each([
-  ['on its data, settled', 'intact', 'settled', 'allowed'],
-  ['on its data, as in its first start', 'intact', 'first', 'refused W-06'],
+  ['on its data, with the spec for a settled member', 'intact', 'settled', 'allowed'],
+  ['on its data, with the spec for a first start', 'intact', 'first', 'refused W-06'],
   ['on an empty directory', 'empty', 'settled', 'refused W-05'],
   ['without its directory', 'absent', 'settled', 'refused W-05'],
-  ['on what nobody has seen', 'unknown', 'settled', 'unknown W-05'],
+  ['on a directory that was not inspected', 'unknown', 'settled', 'unknown W-05'],
 ] as const)('may a voter be started %s?', (_, directory, spec, expected) => {
   expect(say(mayStartVoter({ directory, spec }))).toBe(expected);
 });

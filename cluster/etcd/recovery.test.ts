@@ -13,9 +13,9 @@ const [emptied, unreachable, restarted, stopped]: Survivor[] = [
 ];
 
 test.each([
-  ['the newest of those that tell their index', 'cp-2', [behind, ahead, emptied, unreachable, restarted]],
-  ['one that was restarted, where no other tells its index', 'cp-5', [emptied, restarted]],
-])('etcd may begin anew with the data of %s', (_, from, survivors) => {
+  ['the member with the highest reported raft index', 'cp-2', [behind, ahead, emptied, unreachable, restarted]],
+  ['a restarted member, if no other member reports its raft index', 'cp-5', [emptied, restarted]],
+])('etcd may be recovered from the data of %s', (_, from, survivors) => {
   expect(mayRecoverFrom(from, survivors as Survivor[])).toEqual({ kind: 'allowed' });
 });
 
@@ -26,7 +26,7 @@ test.each([
   ['cp-4', "cp-4 can't be inspected: no answer in 10 s"],
   ['cp-6', 'etcd on cp-6 is stopped, so some writes may be only in its log; start it first: docker start etcd'],
   ['w-1', 'w-1 has no etcd member'],
-])('W-11: not with the data of %s', (from, because) => {
+])('W-11: recovery from the data of %s is refused', (from, because) => {
   const survivors = [behind, ahead, emptied, unreachable, restarted, stopped] as Survivor[];
   expect(mayRecoverFrom(from, survivors)).toEqual({ kind: 'refused', rule: 'W-11', because });
 });

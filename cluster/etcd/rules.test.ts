@@ -20,16 +20,20 @@ const view = (from: string, change: Partial<MemberListView> = {}): MemberListVie
 describe('do all members see one cluster', () => {
   const learner = [{ id: '1', name: 'a', peerUrls: ['https://a:2380'], role: 'learner' as const }];
   test.each([
-    ['when all tell the same?', [view('cp-1'), view('cp-2')], 'agreed'],
+    ['when all report the same member list?', [view('cp-1'), view('cp-2')], 'agreed'],
     [
-      'when one does not know a name yet?',
+      'when one of them does not know a member’s name yet?',
       [view('cp-1'), view('cp-2', { members: [{ id: '1', name: '', peerUrls: ['https://a:2380'], role: 'voter' }] })],
       'agreed',
     ],
     ['when one belongs to another cluster?', [view('cp-1'), view('cp-2', { clusterId: '5' })], 'disagreed'],
-    ['when one misses a member?', [view('cp-1'), view('cp-2', { members: [] })], 'disagreed'],
-    ['when one sees a learner as such?', [view('cp-1'), view('cp-2', { members: learner })], 'disagreed'],
-    ['when none tells anything?', [], 'disagreed'],
+    ['when the list of one of them lacks a member?', [view('cp-1'), view('cp-2', { members: [] })], 'disagreed'],
+    [
+      'when one of them lists a member as a learner and another lists it as a voter?',
+      [view('cp-1'), view('cp-2', { members: learner })],
+      'disagreed',
+    ],
+    ['when none of them reports a member list?', [], 'disagreed'],
   ])('%s', (_, views, kind) => expect(agree(views).kind).toBe(kind));
 });
 
@@ -42,9 +46,9 @@ test.each([
   [5, 'allowed'],
   [7, 'allowed'],
   [9, 'refused'],
-])('may etcd rest at %i members?', (size, kind) => expect(mayRestAtSize(size).kind).toBe(kind));
+])('may etcd end up with %i members?', (size, kind) => expect(mayRestAtSize(size).kind).toBe(kind));
 
-test('may anything be changed beside a member whose version is not known?', () => {
+test('whether a change is safe is unknown while the members’ versions are unknown', () => {
   const members = etcdWith({ synced: 3 }).members.map(({ version: _unseen, ...member }) => member);
   expect(isUndisturbed({ members })).toMatchObject({
     kind: 'unknown',
@@ -52,7 +56,7 @@ test('may anything be changed beside a member whose version is not known?', () =
   });
 });
 
-describe('is a snapshot one to rely on', () => {
+describe('is a snapshot reliable', () => {
   const good: SnapshotFacts = {
     size: 512 * 40 + 32,
     checksum: 'matches',
@@ -63,15 +67,15 @@ describe('is a snapshot one to rely on', () => {
     copy: 'elsewhere',
   };
   test.each<[string, Partial<SnapshotFacts>, string]>([
-    ['when all is right?', {}, 'allowed'],
+    ['when every check passes?', {}, 'allowed'],
     ['when it is a copied database file?', { size: 512 * 40 }, 'refused'],
     ['when a byte was flipped?', { checksum: 'differs' }, 'refused'],
     ['when its checksum was not verified?', { checksum: 'unknown' }, 'unknown'],
     ['when its status cannot be read?', { revision: undefined }, 'unknown'],
-    ['when its revision went back?', { revision: '89' }, 'refused'],
-    ['when its revision went back by a restore?', { revision: '89', restoredSince: 'yes' }, 'allowed'],
+    ['when its revision is lower than the previous snapshot’s?', { revision: '89' }, 'refused'],
+    ['when its revision is lower because of a restore?', { revision: '89', restoredSince: 'yes' }, 'allowed'],
     ['when its only copy is on the node?', { copy: 'on-the-node' }, 'refused'],
-    ['when the store was full?', { alarms: ['NOSPACE'] }, 'refused'],
+    ['when the database was full?', { alarms: ['NOSPACE'] }, 'refused'],
   ])('%s', (_, change, kind) => expect(isReliableSnapshot({ ...good, ...change }).kind).toBe(kind));
 });
 

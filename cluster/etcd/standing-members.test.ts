@@ -22,11 +22,11 @@ const planned = (facts: Facts) => {
   return brief(decide(seen), seen);
 };
 
-describe('the management etcd was restored from a backup that is older than a member of etcd', () => {
+describe('the management etcd was restored from a backup taken before a member joined the cluster’s etcd', () => {
   test.each<[string, Change]>([
-    ['the member on cp-2 was replaced since', restored('cp-2', before)],
-    ['cp-2 became a control plane since', restored('cp-2')],
-  ])('%s: it is put on record, and nothing is done', (_, change) => {
+    ['the member on cp-2 was replaced after the backup', restored('cp-2', before)],
+    ['cp-2 became a control plane after the backup', restored('cp-2')],
+  ])('%s: the running member is recorded, and no step is planned', (_, change) => {
     const intact = resized({ from: 3, to: 3 });
     const facts = change(resized({ from: 3, to: 3 }));
     expect(recordOf(facts)).toEqual(recordOf(intact));
@@ -37,8 +37,8 @@ describe('the management etcd was restored from a backup that is older than a me
     ['is out of sync', members(['cp-2'], { sync: 'unsynced', because: 'it is behind' })],
     ['is a learner', members(['cp-2'], { role: 'learner' })],
     ['is on a node that can’t be observed', unreachable('cp-2')],
-    ['runs in no container of ours', gone('etcd', 'cp-2')],
-  ])('a member that %s is not put on record, and its process is left alone', (_, change) => {
+    ['does not run in one of our containers', gone('etcd', 'cp-2')],
+  ])('a member that %s is not recorded, and its process is left alone', (_, change) => {
     const facts = all(restored('cp-2', before), change)(resized({ from: 3, to: 3 }));
     expect(recordOf(facts)).toBe(facts.observation.records.etcd);
     expect(planned(facts).filter((line) => line.includes('retire'))).toEqual([]);

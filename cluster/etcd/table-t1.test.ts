@@ -6,19 +6,19 @@ import { mayRestartVoter } from './restart.ts';
 import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';
 
-/** How many of n voters may be down for each action, and still it is allowed; `never` is a dash in table T1. */
+/** The most voters that may be down for an action to be allowed. `never` stands for a dash in table T1 of docs/rules.md. */
 type Down = number | 'never';
 interface Row {
   n: number;
   q: number;
   commit: Down;
   restart: Down;
-  /** Declared three or more; then declared fewer than three. */
+  /** The first limit applies if three or more members are declared, the second if fewer than three are declared. */
   removeHealthy: [Down, Down];
   removeDead: Down;
   add: Down;
   promote: Down;
-  /** What etcd itself would still accept: the newer strict rule for adding, 90 % of the index and a quorum for promoting. */
+  /** etcd's own limits. Adding follows its newer strict rule; promoting needs a quorum and 90 % of the leader's index. */
   etcdAdd: Down;
   etcdPromote: Down;
 }
@@ -113,7 +113,7 @@ const table: Row[] = [
 const within = (down: number, most: Down) => most !== 'never' && down <= most;
 const newcomer = { sync: 'synced' as const };
 
-/** Each action with `down` of `n` voters down, as a verdict. Healthy targets are followers. */
+/** The verdict for each action when `down` of `n` voters are down. */
 function actions(
   n: number,
   down: number,
@@ -136,6 +136,7 @@ function actions(
   };
 }
 
+/** The healthy voter to remove is a follower, if there is one in sync. */
 function removeHealthy(n: number, down: number, wantedSize: number): Verdict {
   const etcd = etcdWith({ synced: n - down, down });
   const follower = etcd.members.find(({ sync, leader }) => sync === 'synced' && leader === 'follower')?.id ?? '1';
@@ -152,23 +153,23 @@ describe.each(table)('$n voters', (row) => {
       test(`${down} down: may I ${action}?`, () =>
         expect(now[action].kind === 'allowed').toBe(within(down, row[action])));
     if (down > 0)
-      test(`${down} down: may I remove a dead one?`, () =>
+      test(`${down} down: may I remove a dead voter?`, () =>
         expect(now.removeDead.kind === 'allowed').toBe(within(down, row.removeDead)));
     if (down < n) {
-      // The declared size is below the number of voters in both: otherwise nothing is removed at all (I-18).
+      // Both limits assume that fewer members are declared than there are voters. Otherwise no voter is removed at all (I-18).
       const [three, fewer] = row.removeHealthy;
       if (n > 3)
-        test(`${down} down: may I remove a healthy one?`, () =>
+        test(`${down} down: may I remove a healthy voter?`, () =>
           expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(within(down, three)));
       if (n <= 3)
-        test(`${down} down, 3 declared: may I remove a healthy one?`, () =>
+        test(`${down} down, 3 declared: may I remove a healthy voter?`, () =>
           expect(removeHealthy(n, down, 3).kind).not.toBe('allowed'));
-      test(`${down} down, 1 declared: may I remove a healthy one?`, () =>
+      test(`${down} down, 1 declared: may I remove a healthy voter?`, () =>
         expect(removeHealthy(n, down, 1).kind === 'allowed').toBe(within(down, n > 3 ? three : fewer)));
     }
   }
 
-  test('is no rule of ours laxer than that of etcd?', () => {
+  test('our rules for adding and promoting are at least as strict as etcd’s', () => {
     for (let down = 0; down <= n; down++) {
       const { add, promote } = actions(n, down);
       if (add.kind === 'allowed') expect(within(down, row.etcdAdd)).toBe(true);
@@ -182,15 +183,15 @@ const restart = (synced: number, down: number, unobserved: number) =>
 
 describe('a voter that cannot be observed counts as down, and is named', () => {
   test.each([
-    ['5 voters, 1 unobserved: may I restart a healthy one?', restart(4, 0, 1), 'allowed'],
-    ['5 voters, 2 unobserved: may I restart a healthy one?', restart(3, 0, 2), 'unknown'],
-    ['3 voters, 1 unobserved: may I restart a healthy one?', restart(2, 0, 1), 'unknown'],
-    ['3 voters, 1 down, 1 unobserved: may I restart a healthy one?', restart(1, 1, 1), 'refused'],
+    ['5 voters, 1 unobserved: may I restart a healthy voter?', restart(4, 0, 1), 'allowed'],
+    ['5 voters, 2 unobserved: may I restart a healthy voter?', restart(3, 0, 2), 'unknown'],
+    ['3 voters, 1 unobserved: may I restart a healthy voter?', restart(2, 0, 1), 'unknown'],
+    ['3 voters, 1 down, 1 unobserved: may I restart a healthy voter?', restart(1, 1, 1), 'refused'],
     ['3 voters, 2 unobserved: is there a quorum?', hasQuorum(etcdWith({ synced: 1, unobserved: 2 })), 'unknown'],
     ['3 voters, 2 down: is there a quorum?', hasQuorum(etcdWith({ synced: 1, down: 2 })), 'refused'],
   ])('%s', (_, verdict, kind) => expect(verdict.kind).toBe(kind));
 
-  test('which one can it not observe, and what are the numbers?', () => {
+  test('the verdict names the unobserved voters, and how many voters are in sync and needed', () => {
     const verdict = restart(3, 0, 2);
     expect(verdict).toMatchObject({
       rule: 'I-03',

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { demandHarmless } from './user.ts';
 
 test.each([
-  ['everything', '', 'app'],
+  ['access to all keys', '', 'app'],
   ['the keys of Kubernetes', '/registry/', 'app'],
   ['some keys of Kubernetes', '/registry/secrets/', 'app'],
-  ['a prefix that has the keys of Kubernetes below it', '/re', 'app'],
+  ['a prefix that includes the keys of Kubernetes', '/re', 'app'],
   ['the role root', '/app/', 'root'],
   ['the role of the API servers', '/app/', 'kube-apiserver'],
-  ['a role with a space', '/app/', 'a b'],
+  ['a role whose name contains a space', '/app/', 'a b'],
 ])('an application is not given %s', (_what, prefix, role) => {
   expect(() => demandHarmless({ user: 'app', role, prefix })).toThrow('no etcd user was created');
 });

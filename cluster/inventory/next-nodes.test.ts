@@ -23,7 +23,7 @@ const exchanged = (...changed: ReturnType<typeof machine>[]) =>
   machines(10).map((one) => changed.find(({ address }) => address === one.address) ?? one);
 
 describe('a new cluster', () => {
-  test('takes every healthy machine; its control planes stand in racks of their own', () => {
+  test('uses every healthy machine, and puts each control plane in a different rack', () => {
     const inPairs = machines(10).map((_, number) => machine(number, { rack: Math.floor(number / 2) }));
     const listed = [...inPairs, machine(10, { state: 'unhealthy' })];
     const next = generated({ machines: listed });
@@ -33,7 +33,7 @@ describe('a new cluster', () => {
     expect(generated({ machines: listed.toReversed() })).toEqual(next);
   });
 
-  test('late retirement decides between machines of one rack', () => {
+  test('within one rack, the machines that retire latest become control planes', () => {
     const retires = (number: number, retiresAt: string) => machine(number, { rack: 1, retiresAt });
     const pool = [
       retires(0, '2026-07-01'),
@@ -46,7 +46,7 @@ describe('a new cluster', () => {
     expect(controlPlanes(three)).toEqual(addresses([1, 3, 0]));
   });
 
-  test('roles: only machines of the role of a template are used', () => {
+  test('uses only machines whose role has a node template', () => {
     const [compute, storage, boot] = ['cs', 'ss', 'boot'].map((role, index) => machine(index, { role }));
     const roles = { controlPlane: template('cs'), workers: [template('cs'), template('ss')] };
     const next = generated({ template: roles, machines: [boot!, storage!, compute!], controlPlaneCount: 1 });
@@ -73,7 +73,7 @@ describe('the same inventory', () => {
 });
 
 describe('control planes', () => {
-  test('one that the inventory no longer lists is replaced by a worker where nothing else is free', () => {
+  test('a control plane that the inventory no longer lists is replaced by a worker if no machine is free', () => {
     const next = generated({ machines: without(1), nodes: standing });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 3]));
     expect(next.reasons).toEqual([
@@ -82,25 +82,25 @@ describe('control planes', () => {
     ]);
   });
 
-  test('a new machine comes before a worker', () => {
+  test('an unused machine is preferred to a worker', () => {
     const next = generated({ machines: [...without(1), machine(20)], nodes: standing });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 20]));
   });
 
-  test('a machine that is not healthy, or of another role, does not become one', () => {
+  test('a machine that is not healthy, or has another role, does not become a control plane', () => {
     const others = [machine(20, { state: 'unreachable' }), machine(21, { role: 'ss' })];
     const next = generated({ machines: [...without(1), ...others], nodes: standing });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 3]));
   });
 
-  test('two of three are not replaced at once', () => {
+  test('two of three control planes are not replaced at once', () => {
     expect(refusal({ machines: without(0, 1), nodes: standing })).toMatchObject({
       got: '1 of 3 control planes would stay',
       want: 'at least 2, the quorum of etcd',
     });
   });
 
-  test('3 → 5 → 3: the unhealthy one is demoted first, and stays as a worker', () => {
+  test('3 → 5 → 3: the unhealthy control plane is demoted first, and stays as a worker', () => {
     const five = generated({ nodes: standing, controlPlaneCount: 5 });
     expect(controlPlanes(five)).toHaveLength(5);
     const back = generated({ machines: exchanged(machine(1, { state: 'unhealthy' })), nodes: five.nodes });
@@ -110,7 +110,7 @@ describe('control planes', () => {
     expect(refusal({ nodes: five.nodes, controlPlaneCount: 1 }).got).toBe('1 of 5 control planes would stay');
   });
 
-  test('foreign taints disqualify, tolerated ones do not, and spares come first', () => {
+  test('a taint set by others disqualifies a machine unless it is tolerated, and spare machines are preferred', () => {
     const nodeTaints = {
       [machine(3).address]: ['team.example/reserved'],
       [machine(4).address]: ['node.kubernetes.io/unschedulable', 'team.example/tolerated'],
@@ -139,13 +139,13 @@ test("CKE's own taints do not disqualify a machine", () => {
 });
 
 describe('workers that leave', () => {
-  test('one that the inventory no longer lists is removed', () => {
+  test('a worker that the inventory no longer lists is removed', () => {
     const next = generated({ machines: without(7), nodes: standing });
     expect(next.reasons).toEqual(['remove worker 10.0.0.8: the inventory no longer lists it']);
     expect(next.nodes).toHaveLength(9);
   });
 
-  test('more than the limit wait for a person; everything else goes on', () => {
+  test('if there are more removals than the limit, they wait for approval while other changes proceed', () => {
     const limits = { maximumRemovals: 1, minimumWorkersRate: 0 };
     const changed = { machines: [...without(6, 7), machine(20)], nodes: standing, limits };
     const next = generated(changed);
@@ -161,7 +161,7 @@ describe('workers that leave', () => {
     expect(approved.withheld).toBeUndefined();
   });
 
-  test('minimum_workers_rate counts workers that are left of all machines of the template’s roles', () => {
+  test('minimum_workers_rate compares the remaining workers with all machines that have one of the template’s roles', () => {
     const changed = { machines: [...without(7), machine(20, { role: 'boot' })], nodes: standing };
     expect(generated({ ...changed, limits: { maximumRemovals: 5, minimumWorkersRate: 60 } }).withheld).toBeUndefined();
     expect(generated({ ...changed, limits: { maximumRemovals: 5, minimumWorkersRate: 61 } }).withheld?.because).toEqual(
@@ -182,7 +182,7 @@ test.each([
   ['no machine', { machines: [] }, "0 machines, among them 0 of the cluster's 10 nodes"],
   ['fewer than half of the nodes', { machines: machines(4) }, "4 machines, among them 4 of the cluster's 10 nodes"],
   ['no machine, for a new cluster', { machines: [], nodes: [] }, "0 machines, among them 0 of the cluster's 0 nodes"],
-])('an answer with %s changes nothing', (_case, fields, got) => {
+])('an inventory response with %s is refused as incomplete', (_case, fields, got) => {
   expect(refusal({ nodes: standing, ...fields })).toMatchObject({
     message: 'the answer of the inventory is incomplete',
     got,

@@ -27,21 +27,21 @@ function wanted(fields: Partial<Machine>, rebooting: string[] = []) {
   return wantedRepairs({ machines, declaration, nodes: new Set([node]), rebooting: new Set(rebooting) });
 }
 
-test('unhealthy and unreachable machines are to be repaired, by the operation of that name', () => {
+test('an unhealthy or unreachable machine gets the repair operation named after its state', () => {
   const wish = { address: node, machineType: 'r640', serial: 'S00001', by: 'inventory', source: 'inventory' };
   expect(wanted({ state: 'unhealthy' })).toEqual([{ ...wish, operation: 'unhealthy' }]);
   expect(wanted({ state: 'unreachable' })).toEqual([{ ...wish, operation: 'unreachable' }]);
   expect(wanted({ state: 'healthy' })).toEqual([]);
 });
 
-test('a machine that may be booting is waited for', () => {
+test('the repair of an unreachable machine is delayed while the machine may still be booting', () => {
   expect(wanted({ state: 'unreachable' }, [node])).toEqual([]);
   expect(wanted({ state: 'unreachable', secondsInState: 600 }, [node])).toHaveLength(1);
   expect(wanted({ state: 'unreachable', address: '10.0.9.9' })).toEqual([]);
   expect(wanted({ state: 'unhealthy' }, [node])).toHaveLength(1);
 });
 
-test('where the declaration does not say how long a boot may take, it is 900 s', () => {
+test('a boot may take 900 s unless the declaration sets another limit', () => {
   const repairsAfter = (secondsInState: number) =>
     wantedRepairs({
       machines: [machine(1, { type: 'r640', state: 'unreachable', secondsInState })],

@@ -30,7 +30,10 @@ interface Row {
 }
 
 const cases: Record<string, Row> = {
-  'nothing is wanted, others’ labels stay': { live: { labels: { theirs: '1' }, taints: [theirs] }, because: undefined },
+  'nothing is declared, so labels set by others stay': {
+    live: { labels: { theirs: '1' }, taints: [theirs] },
+    because: undefined,
+  },
   'a label is added': { node: { labels: { a: '1' } }, because: 'label a=1 added', labels: { a: '1' } },
   'a label changes': {
     node: { labels: { a: '2' } },
@@ -45,31 +48,34 @@ const cases: Record<string, Row> = {
     because: 'label a removed',
     labels: { a: null },
   },
-  'a label of the same name that somebody else set stays': { live: { labels: { a: '1' } }, because: undefined },
-  'a label that is there already becomes ours': {
+  'an undeclared label that somebody else set stays': { live: { labels: { a: '1' } }, because: undefined },
+  'a declared label that already exists is recorded as ours': {
     node: { labels: { a: '1' } },
     live: { labels: { a: '1' } },
     because: 'what we own is to be recorded',
     labels: {},
   },
-  'CKE’s own key is removed without a record': {
+  'an undeclared label with one of CKE’s keys is removed, even if it is not recorded as ours': {
     live: { labels: { 'cke.cybozu.com/rack': '3', 'cke.cybozu.com/master': 'true' } },
     because: 'label cke.cybozu.com/rack removed, label cke.cybozu.com/master removed',
     labels: { 'cke.cybozu.com/rack': null, 'cke.cybozu.com/master': null },
   },
-  'a reboot in progress keeps its mark': { live: { labels: { 'cke.cybozu.com/reboot': 'true' } }, because: undefined },
-  'a control plane is marked as one': {
+  'the label of a reboot in progress stays': {
+    live: { labels: { 'cke.cybozu.com/reboot': 'true' } },
+    because: undefined,
+  },
+  'a control plane gets the control plane labels': {
     node: { control_plane: true },
     because: 'label cke.cybozu.com/master=true added, label node-role.kubernetes.io/control-plane="" added',
     labels: { 'cke.cybozu.com/master': 'true', 'node-role.kubernetes.io/control-plane': '' },
   },
-  'a taint is added, others’ stay': {
+  'a taint is added, and taints set by others stay': {
     node: { taints: [gpu] },
     live: { taints: [theirs] },
     because: 'taint gpu:NoSchedule added',
     taints: [theirs, gpu],
   },
-  'a taint’s effect changes: another taint': {
+  'a taint whose effect changes is replaced': {
     node: { taints: [{ ...gpu, effect: 'NoExecute' }] },
     live: { taints: [gpu] },
     owned: { taints: ['gpu:NoSchedule'] },
@@ -83,8 +89,8 @@ const cases: Record<string, Row> = {
     because: 'taint gpu:NoSchedule is to have the value yes',
     taints: [gpu, theirs],
   },
-  'a taint of somebody else’s stays': { live: { taints: [gpu] }, because: undefined },
-  'control planes are to be tainted no longer': {
+  'a taint that somebody else set stays': { live: { taints: [gpu] }, because: undefined },
+  'the control plane taint is removed when taint_control_plane is off': {
     node: { control_plane: true },
     live: {
       labels: { 'cke.cybozu.com/master': 'true', 'node-role.kubernetes.io/control-plane': '' },
@@ -96,7 +102,7 @@ const cases: Record<string, Row> = {
   'a worker is not tainted as a control plane': { tainted: true, because: undefined },
 };
 
-describe('what is changed of a node when', () => {
+describe('changes to a node’s labels and taints', () => {
   test.each(Object.entries(cases))('%s', (_, { node, live, owned, tainted, because, labels, taints }) => {
     const changes = attributeChanges({
       declaration: { taint_control_plane: tainted === true },
@@ -110,7 +116,7 @@ describe('what is changed of a node when', () => {
   });
 });
 
-test('done and recorded, nothing is left to do', () => {
+test('once the changes are applied and recorded, nothing is left to do', () => {
   const node = { ...worker, labels: { a: '1' }, annotations: { b: '2' }, taints: [gpu] };
   const declaration = { taint_control_plane: false };
   const changes = attributeChanges({

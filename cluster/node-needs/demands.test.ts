@@ -21,7 +21,7 @@ const declaration = accepted(
   }),
 );
 
-test('what a node has to have follows from the settings of its pool', () => {
+test('a node’s requirements follow from the settings of its pool', () => {
   const [, worker, member] = declaration.nodes.map((node) => demandsOf(declaration, node));
   expect(worker).toMatchObject({
     swap: 'refused',
@@ -31,7 +31,7 @@ test('what a node has to have follows from the settings of its pool', () => {
   expect(member).toMatchObject({ swap: 'tolerated', cgroup: 'any version', criSocket: '/run/crio/crio.sock' });
 });
 
-test('the manager asks components for their health through a firewall', () => {
+test('a firewall must let the manager reach the components’ health ports', () => {
   const [controlPlane, worker] = declaration.nodes.map((node) => demandsOf(declaration, node).healthPorts);
   expect(controlPlane?.toSorted()).toEqual([10248, 10249, 10257, 10259]);
   expect(worker?.toSorted()).toEqual([10248, 10249]);
@@ -41,7 +41,7 @@ test.each([
   ['a node whose declared network has a bridge', 2, true, true],
   ['a node whose network is an add-on, such as Flannel', 1, false, true],
 ])(
-  'br_netfilter for %s: is it demanded by apply, and brought by nodes prepare?',
+  'br_netfilter for %s: does "apply" require it, and does "nodes prepare" load it?',
   (_which, index, byApply, byPrepare) => {
     const node = declaration.nodes[index]!;
     const demanded = ({ settings }: Demands) => settings.some(({ module }) => module === 'br_netfilter');

@@ -40,19 +40,19 @@ test.each<Case>([
     ],
   },
   {
-    node: 'is a fresh system that we do not know',
+    node: 'is a fresh install of an unknown distribution',
     facts: { ...bare, system: suse },
     lacks: [
       'Docker is not installed: install Docker 20.10 or newer with containerd, then: systemctl enable --now docker',
     ],
   },
   {
-    node: 'has Docker, which is off',
+    node: 'has Docker installed but not running',
     facts: { docker: { state: 'silent' } },
     lacks: ['Docker is not running: systemctl enable --now docker'],
   },
   {
-    node: 'has Docker and containerd, which are off',
+    node: 'has Docker and containerd installed but not running',
     facts: { docker: { state: 'silent' }, sockets: [] },
     lacks: [
       'there is no CRI socket at /run/containerd/containerd.sock: systemctl enable --now containerd',
@@ -73,7 +73,7 @@ test.each<Case>([
   },
   { node: 'has a new Docker', docker: { version: '29.1.2' }, lacks: [] },
   {
-    node: 'gives containers other user ids, and labels',
+    node: 'runs Docker with user namespaces and SELinux',
     docker: { securityOptions: ['userns', 'selinux'] },
     lacks: [],
   },
@@ -92,7 +92,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'has the snap of Ubuntu’s installer',
+    node: 'has the Docker snap from Ubuntu’s installer',
     docker: { rootDirectory: '/var/snap/docker/common/var-lib-docker' },
     lacks: [
       'Docker is a snap, which can’t see /etc/kubernetes: snap remove docker && apt-get update && apt-get install --yes --option DPkg::Lock::Timeout=600 docker.io',
@@ -101,12 +101,12 @@ test.each<Case>([
 
   // The container runtime
   {
-    node: 'has containerd, which is off',
+    node: 'has containerd installed but not running',
     facts: { sockets: [] },
     lacks: ['there is no CRI socket at /run/containerd/containerd.sock: systemctl enable --now containerd'],
   },
   {
-    node: 'has no CRI-O',
+    node: 'needs CRI-O but does not have it',
     demands: { criSocket: '/run/crio/crio.sock' },
     lacks: [
       'there is no CRI socket at /run/crio/crio.sock: install and start the runtime, or correct cri_endpoint of the kubelet in the YAML',
@@ -120,7 +120,7 @@ test.each<Case>([
       String.raw`containerd runs without its CRI plugin: sed -i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/' /etc/containerd/config.toml && ${restart}`,
     ],
   },
-  { node: 'has another plugin switched off', containerd: { disabledPlugins: '["aufs"]' }, lacks: [] },
+  { node: 'has a containerd plugin other than CRI disabled', containerd: { disabledPlugins: '["aufs"]' }, lacks: [] },
   {
     node: 'has containerd.io, and CRI-O for its pods',
     containerd: { disabledPlugins: '["cri"]' },
@@ -128,7 +128,7 @@ test.each<Case>([
     demands: { criSocket: '/run/crio/crio.sock' },
     lacks: [],
   },
-  { node: 'has containerd 1, which loses support', docker: { containerd: '1.7.24' }, lacks: [] },
+  { node: 'has containerd 1, whose support is ending', docker: { containerd: '1.7.24' }, lacks: [] },
   {
     node: 'has containerd 1 for a kubelet that refuses it',
     facts: { system: rocky },
@@ -139,7 +139,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'has containerd 2 for a kubelet that refuses 1',
+    node: 'has containerd 2 for a kubelet that refuses containerd 1',
     docker: { containerd: '2.1.5' },
     demands: { oldRuntime: 'refused' },
     lacks: [],
@@ -152,7 +152,7 @@ test.each<Case>([
     lacks: [],
   },
   {
-    node: 'has a containerd that has not read its file again',
+    node: 'has not restarted containerd since its configuration changed',
     containerd: { configuration: 'newer than the process' },
     lacks: [`/etc/containerd/config.toml was changed after containerd had started: ${restart}`],
   },
@@ -162,43 +162,48 @@ test.each<Case>([
     lacks: ['containerd looks for CNI programs in /usr/lib/cni, want /opt/cni/bin: ln -s /opt/cni/bin /usr/lib/cni'],
   },
   {
-    node: 'has Debian’s containerd, and there too little for its network',
+    node: 'has Debian’s containerd, and only some of the needed CNI programs in /usr/lib/cni',
     containerd: { cniDirectory: '/usr/lib/cni', cniPrograms: ['loopback'] },
     lacks: [
       'containerd looks for CNI programs in /usr/lib/cni, want /opt/cni/bin: mkdir -p /opt/cni/bin && cp --archive --no-clobber /usr/lib/cni/. /opt/cni/bin && mv /usr/lib/cni /usr/lib/cni.before-cke && ln -s /opt/cni/bin /usr/lib/cni',
     ],
   },
   {
-    node: 'has Debian’s containerd, and there all that its network needs',
+    node: 'has Debian’s containerd, and all needed CNI programs in /usr/lib/cni',
     containerd: { cniDirectory: '/usr/lib/cni', cniPrograms: ['bridge', 'host-local', 'loopback'] },
     lacks: [],
   },
 
   // The kernel
   {
-    node: 'swaps',
+    node: 'has swap on',
     facts: { swaps: ['/swap'] },
     lacks: [
       'swap is on (/swap), and failSwapOn is not false in the kubelet’s config: swapoff --all && systemctl mask swap.target',
     ],
   },
-  { node: 'may swap', facts: { swaps: ['/swap'] }, demands: { swap: 'tolerated' }, lacks: [] },
   {
-    node: 'lacks a module',
+    node: 'has swap on, and a kubelet that tolerates swap',
+    facts: { swaps: ['/swap'] },
+    demands: { swap: 'tolerated' },
+    lacks: [],
+  },
+  {
+    node: 'lacks a kernel module',
     demands: { settings: [bridgeNetfilter] },
     lacks: [
       'the kernel has no net/bridge/bridge-nf-call-iptables: modprobe br_netfilter && echo br_netfilter >/etc/modules-load.d/cke-br_netfilter.conf',
     ],
   },
   {
-    node: 'forwards nothing',
+    node: 'has IP forwarding off',
     facts: { settings: { 'net/ipv4/ip_forward': '0' } },
     lacks: [
       'net/ipv4/ip_forward is 0, want 1: sysctl -w net.ipv4.ip_forward=1 && echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-cke-ip_forward.conf',
     ],
   },
   {
-    node: 'has old cgroups and a new kubelet',
+    node: 'has cgroup version 1, and a kubelet that needs version 2',
     facts: { cgroupVersion: 1, system: rocky },
     demands: { cgroup: 'only version 2' },
     lacks: [
@@ -206,7 +211,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'keeps its mounts to itself',
+    node: 'has private mount propagation on /var/lib',
     facts: {
       mounts: [
         { path: '/', propagation: 'shared' },
@@ -228,7 +233,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'does not know a new node yet',
+    node: 'has a firewall that does not trust a new node yet',
     facts: { firewalld: { trusted: ['10.0.0.11', '10.244.0.0/16'], open: [2379, 6443, 10248] } },
     lacks: [
       'firewalld keeps out what belongs to the cluster: 10.0.0.12: firewall-cmd --permanent --zone=trusted --add-source=10.0.0.12 && firewall-cmd --reload',
@@ -236,22 +241,26 @@ test.each<Case>([
   },
 
   {
-    node: 'trusts the servers’ network, and tells strangers nothing of its health',
+    node: 'trusts the servers’ network, and keeps its health ports closed to other hosts',
     facts: { firewalld: { trusted: ['10.0.0.0/24', '10.244.0.0/15'], open: [2379, 6443] } },
     lacks: [],
   },
 
   // Everything else
   {
-    node: 'has a clock of its own',
+    node: 'has a clock that is off',
     facts: { clockOffset: { milliseconds: -1_700, uncertainty: 100 }, system: debian },
     lacks: [
       'its clock is off by 1600 ms, want at most 500 ms: apt-get update && apt-get install --yes --option DPkg::Lock::Timeout=600 chrony && chronyc waitsync 12 0.1',
     ],
   },
-  { node: 'is far away', facts: { clockOffset: { milliseconds: 900, uncertainty: 800 } }, lacks: [] },
   {
-    node: 'is small',
+    node: 'has a clock offset that network latency may explain',
+    facts: { clockOffset: { milliseconds: 900, uncertainty: 800 } },
+    lacks: [],
+  },
+  {
+    node: 'has too little memory and disk space',
     facts: { memoryKilobytes: 1024 ** 2, freeKilobytes: 1024 ** 2 },
     lacks: [
       'it has 1024 MiB of memory: give it 1536 MiB',
@@ -259,7 +268,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'has a server on the port of another',
+    node: 'has another program listening on kube-apiserver’s port',
     facts: { listening: [6443] },
     lacks: [
       "port 6443 is in use, and kube-apiserver needs it: see whose it is and stop that: ss -ltnp 'sport = :6443'",
@@ -271,14 +280,14 @@ test.each<Case>([
     lacks: [],
   },
   {
-    node: 'has networks of its distribution',
+    node: 'has CNI configuration files from its distribution',
     facts: { cniFiles: ['README', '87-podman-bridge.conflist', '98-net.conflist', '99-loopback.conf'] },
     lacks: [
       '/etc/cni/net.d/87-podman-bridge.conflist comes before 98-net.conflist, so that pods would get that network: mv /etc/cni/net.d/87-podman-bridge.conflist /etc/cni/net.d/87-podman-bridge.conflist.unused',
     ],
   },
   {
-    node: 'has a network and none is declared',
+    node: 'has a CNI configuration file when none is declared',
     facts: { cniFiles: ['10-a.conf'] },
     demands: { cni: undefined },
     lacks: [],
@@ -293,7 +302,7 @@ test.each<Case>([
   expect(lacksOf(seen, { ...ordinaryDemands, ...demands }).map(lackText)).toEqual(lacks);
 });
 
-test('all that is lacking is named at once', () => {
+test('all unmet requirements are reported at once', () => {
   const node: NodeFacts = {
     ...readyNode,
     swaps: ['/swap'],
@@ -310,8 +319,8 @@ test('all that is lacking is named at once', () => {
 
 test.each([
   ['a new node', [], 'commands'],
-  ['a node that serves: its containers would restart', ['kubelet'], 'commands on a drained node'],
-])('who upgrades the containerd of %s', (_question, running, by) => {
+  ['a node in use, whose containers would restart', ['kubelet'], 'commands on a drained node'],
+])('how containerd is upgraded on %s', (_question, running, by) => {
   const docker = { ...readyNode.docker, containerd: '1.7.24' };
   const lacks = lacksOf({ ...readyNode, docker, running }, { ...ordinaryDemands, oldRuntime: 'refused' });
   expect(lacks.map(({ cure }) => cure.by)).toEqual([by]);

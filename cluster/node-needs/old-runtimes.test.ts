@@ -18,7 +18,7 @@ test.each([
 
 const trixie = 'Debian GNU/Linux 13 (trixie)';
 
-test('1,000 nodes in a few lines: alike ones together, with the first names', () => {
+test('1,000 nodes are summarised in a few lines: similar nodes are grouped, and only the first few are named', () => {
   const many = Array.from({ length: 1_000 }, (_, index) => ({
     name: `w-${index + 1}`,
     runtime: `containerd://${index < 500 ? '1.7.24' : index < 900 ? 'v1.7.27' : '2.1.5'}`,
@@ -41,7 +41,7 @@ test.each([
   ['Red Hat Enterprise Linux 9.6 (Plow)', new RegExp(`# ${dnf}$`)],
   ['Amazon Linux 2023.6.20250115', /install containerd 2, or a release of the system that has it$/],
   ['Flatcar Container Linux by Kinvolk 4230.2.1', /install containerd 2, or a release/],
-])('%s: a command only where it helps', (system, says) => {
+])('%s: an upgrade command is suggested only if it would help', (system, says) => {
   const [text] = oldRuntimeTexts(oldRuntimes([{ name: 'w-1', runtime: 'containerd://1.7.24', system }]));
   expect(text).toMatch(says);
 });
@@ -50,7 +50,7 @@ test.each([
   ['1.35.12', []],
   ['1.36.8', ['worker-1']],
   ['1.37.3', ['worker-1']],
-])('Kubernetes %s: %j lose support', (version, names) => {
+])('with Kubernetes %s, the nodes whose runtime is losing support are %j', (version, names) => {
   const { declaration, observation } = converged();
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');

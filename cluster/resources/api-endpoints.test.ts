@@ -17,7 +17,7 @@ test('endpoints that are not ready are listed as such, in order of address', () 
   ]);
 });
 
-test('an address that will soon be removed serves clients that find no other', () => {
+test('an address that will soon be removed is terminating but still serving, for clients that find no other address', () => {
   const slice = apiEndpointSlice({ ready: ['10.0.0.11'], notReady: ['10.0.0.12'], draining: ['10.0.0.12'] });
   expect(slice['endpoints']).toEqual([
     { addresses: ['10.0.0.11'], conditions: { ready: true } },

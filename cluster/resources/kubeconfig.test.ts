@@ -2,7 +2,7 @@ import { KubeConfig } from '@kubernetes/client-node';
 import { expect, test } from 'vitest';
 import { renderKubeconfig } from './kubeconfig.ts';
 
-test('the official client reads it', () => {
+test('the official Kubernetes client can read a rendered kubeconfig', () => {
   const config = new KubeConfig();
   config.loadFromString(
     renderKubeconfig({

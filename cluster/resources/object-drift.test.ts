@@ -35,33 +35,49 @@ const editor = { manager: 'kubectl-edit', operation: 'Update', fieldsV1: { 'f:da
 const two = [{ name: 'y' }, { name: 'x', image: 'x:1' }];
 
 test.each<[string, unknown, string | undefined]>([
-  ['the same', live(), undefined],
-  ['nothing there', undefined, 'it is missing'],
-  ['made by hand', { ...wanted }, 'it was made by somebody else'],
-  ['fields of others', live({ change: { status: {}, data: { key: 'value', other: 'theirs' } } }), undefined],
-  ['another one’s entry before ours', live({ change: { containers: two } }), undefined],
-  ['a default beside ours', live({ change: { atomic: [{ operator: 'Exists', effect: '' }] } }), undefined],
-  ['another value', live({ change: { data: { key: 'theirs' } } }), 'data.key is "theirs" instead of "value"'],
-  ['a value that is gone', live({ change: { data: {} } }), 'data.key is missing instead of "value"'],
+  ['an identical object has not drifted', live(), undefined],
+  ['a missing object is reported', undefined, 'it is missing'],
+  ['an object that somebody else created is reported', { ...wanted }, 'it was made by somebody else'],
   [
-    'another value, and who set it',
+    'fields that others added are ignored',
+    live({ change: { status: {}, data: { key: 'value', other: 'theirs' } } }),
+    undefined,
+  ],
+  ['a list entry that somebody else put before ours is ignored', live({ change: { containers: two } }), undefined],
+  [
+    'a default value filled in next to our field is ignored',
+    live({ change: { atomic: [{ operator: 'Exists', effect: '' }] } }),
+    undefined,
+  ],
+  [
+    'a changed value is reported',
+    live({ change: { data: { key: 'theirs' } } }),
+    'data.key is "theirs" instead of "value"',
+  ],
+  ['a missing value is reported', live({ change: { data: {} } }), 'data.key is missing instead of "value"'],
+  [
+    'a changed value is reported with the field manager that set it',
     live({ change: { data: { key: 'theirs' } }, others: [editor] }),
     'data.key is "theirs" instead of "value" (set by kubectl-edit)',
   ],
-  ['an entry that is gone', live({ change: { containers: [{ name: 'y' }] } }), 'containers[0] is missing'],
+  ['a missing list entry is reported', live({ change: { containers: [{ name: 'y' }] } }), 'containers[0] is missing'],
   [
-    'an entry that differs',
+    'a changed list entry is reported',
     live({ change: { containers: [{ name: 'y' }, { name: 'x', image: 'x:2' }] } }),
     'containers[0].image is "x:2" instead of "x:1"',
   ],
-  ['one more in a list that is one', live({ change: { atomic: [{}, {}] } }), 'atomic has 2 entries instead of 1'],
   [
-    'a field that we set in an older release',
+    'an extra entry in an atomic list is reported',
+    live({ change: { atomic: [{}, {}] } }),
+    'atomic has 2 entries instead of 1',
+  ],
+  [
+    'a field that only an older release set is reported as unwanted',
     live({ owned: { ...ours, 'f:data': { 'f:key': {}, 'f:old': {} } } }),
     'data.old is not wanted any more',
   ],
   [
-    'an entry that we set in an older release',
+    'a list entry that only an older release set is reported as unwanted',
     live({ owned: { ...ours, 'f:containers': { 'k:{"name":"x"}': {}, 'k:{"name":"y"}': {} } } }),
     'containers[{"name":"y"}] is not wanted any more',
   ],

@@ -10,7 +10,7 @@ interface Recorder {
   activities: StepActivities;
 }
 
-/** Activities that write down what they are asked for; the call `failing` throws. */
+/** Fake activities that record their calls. The call that matches `failing` throws. */
 function recorder(failing?: string): Recorder {
   const calls: string[] = [];
   const inputs: Record<string, unknown>[] = [];
@@ -33,12 +33,12 @@ async function callsOf(step: Step): Promise<string[]> {
 
 test.each<[question: string, step: Step, calls: string[]]>([
   [
-    'a new node: what it lacks is told before anything is put there',
+    'a new node is checked for unmet requirements before anything is installed on it',
     { kind: 'prepare-nodes', targets: [{ node: 'cp-1', because: 'new' }], disruption: 'none' },
     ['checkNode cp-1', 'enrolNode cp-1', 'pullImages cp-1', 'createFileContainer cp-1'],
   ],
   [
-    'a component is replaced: its files come before its container',
+    'a component’s files are installed before its container is replaced',
     {
       kind: 'run-component',
       component: 'kubelet',
@@ -48,7 +48,7 @@ test.each<[question: string, step: Step, calls: string[]]>([
     ['installFiles worker-1 kubelet', 'replaceContainer worker-1 kubelet', 'awaitHealthy worker-1 kubelet'],
   ],
   [
-    'a stopped component: only started',
+    'a stopped component is started, not recreated',
     {
       kind: 'start-component',
       component: 'rivers',
@@ -58,7 +58,7 @@ test.each<[question: string, step: Step, calls: string[]]>([
     ['startContainer cp-1 rivers', 'awaitHealthy cp-1 rivers'],
   ],
   [
-    'a member restarts: leadership leaves it before it stops, and it is awaited',
+    'restarting an etcd member moves leadership away first, and then waits for the member to be in sync',
     {
       kind: 'restart-etcd-member',
       target: { node: 'cp-2', because: 'args', containerId: 'c1' },
@@ -67,12 +67,12 @@ test.each<[question: string, step: Step, calls: string[]]>([
     ['installFiles cp-2 etcd', 'moveLeaderAway cp-2', 'restartMember cp-2', 'awaitMemberSynced cp-2'],
   ],
   [
-    'etcd is authenticated',
+    'etcd authentication is enabled',
     { kind: 'enable-etcd-authentication', because: 'it is off', disruption: 'none' },
     ['enableEtcdAuthentication'],
   ],
   [
-    'labels of two nodes',
+    'the labels of two nodes are updated with one call per node',
     {
       kind: 'update-node-attributes',
       targets: [
@@ -94,7 +94,7 @@ describe('the first start of etcd', () => {
     disruption: 'none',
   };
 
-  test('the record comes before the first process, and each directory before its member (W-04)', async () => {
+  test('the bootstrap is recorded before any member starts, and each directory is created before its member starts (W-04)', async () => {
     const calls = await callsOf(step);
     expect(calls[0]).toBe('recordBootstrap');
     expect(calls.at(-1)).toBe('concludeBootstrap');
@@ -106,7 +106,7 @@ describe('the first start of etcd', () => {
       ]);
   });
 
-  test('one node fails: the others finish, and the first start is not recorded as complete', async () => {
+  test('if one node fails, the other nodes finish, and the first start is not recorded as complete', async () => {
     const { calls, activities } = recorder('createDataDirectory cp-1 etcd');
     const [unit] = unitsOf(step, mandate);
     await expect(unit?.run(activities)).rejects.toThrow('createDataDirectory failed');
@@ -116,7 +116,7 @@ describe('the first start of etcd', () => {
   });
 });
 
-test('a restore: all of the old cluster is stopped before a directory is made, and all are made before a member starts', async () => {
+test('a restore stops the whole old cluster, then restores every directory, and only then starts the members', async () => {
   const step: Step = {
     kind: 'bootstrap-etcd',
     restore: 'bastion:/a.db',
@@ -137,7 +137,7 @@ test('a restore: all of the old cluster is stopped before a directory is made, a
   ]);
 });
 
-describe('what every call carries', () => {
+describe('the input of every activity call', () => {
   const replace: Step = {
     kind: 'run-component',
     component: 'kube-proxy',
@@ -148,20 +148,20 @@ describe('what every call carries', () => {
     disruption: 'none',
   };
 
-  test('the declaration’s revision and the fencing epoch (E-02)', async () => {
+  test('includes the declaration’s revision and the fencing epoch (E-02)', async () => {
     const { inputs, activities } = recorder();
     for (const unit of unitsOf(replace, mandate)) await unit.run(activities);
     for (const input of inputs) expect(input).toMatchObject(mandate);
   });
 
-  test('the id of the container that the plan saw, and none where it saw none', async () => {
+  test('includes, when a container is replaced, the container id that the plan observed, if any', async () => {
     const { calls, inputs, activities } = recorder();
     for (const unit of unitsOf(replace, mandate)) await unit.run(activities);
     const replacements = inputs.filter((_input, index) => calls[index]?.startsWith('replaceContainer'));
     expect(replacements.map((input) => input['containerId'])).toEqual(['c1', undefined]);
   });
 
-  test('one unit per node, with a title that says why: a failing node fails alone', async () => {
+  test('covers one node: each node has its own unit of work, titled with the reason, and fails independently', async () => {
     const units = unitsOf(replace, mandate);
     expect(units.map(({ title }) => title)).toEqual([
       'run kube-proxy on cp-1: args',

@@ -27,7 +27,7 @@ test('each built-in object has a key of its own, and workloads come last', () =>
   ]);
 });
 
-test('the group of kubeconfigs is bound to cluster-admin with the second defaults only', () => {
+test('the group used in kubeconfigs is bound to cluster-admin with "defaults: 2", but not with "defaults: 1"', () => {
   const bindingWith = (defaults: number) => {
     const own = accepted(document({ ...fleet(1), defaults: `defaults: ${defaults}` }));
     return builtInObjects({ declaration: own, upstreams: [] }).find(
@@ -42,17 +42,17 @@ test('the group of kubeconfigs is bound to cluster-admin with the second default
   });
 });
 
-test('each built-in object has the label by which they are listed', () => {
+test('each built-in object has the label that is used to list built-in objects', () => {
   for (const { metadata } of objects) expect(metadata.labels).toMatchObject(builtIn);
 });
 
-test('another upstream changes both configurations, and no pod', () => {
+test('changing the upstream DNS server changes both DNS ConfigMaps, but no pod spec', () => {
   const other = builtInObjects({ declaration, upstreams: ['10.9.9.9'] });
   const changed = other.filter((one, index) => JSON.stringify(one) !== JSON.stringify(objects[index]));
   expect(changed.map(objectKey)).toEqual(['ConfigMap/kube-system/cluster-dns', 'ConfigMap/kube-system/node-dns']);
 });
 
-test('a declared exporter is one more container, which does not declare the port that it shares', () => {
+test('dns_exporter adds a container, which does not list its shared port in the pod spec', () => {
   const withExporter = accepted(document({ ...fleet(3, 2), dns: 'dns_exporter: true' }));
   const others = builtInObjects({ declaration: withExporter, upstreams: [] });
   const podsOf = (all: typeof objects) => JSON.stringify(all.find(({ kind }) => kind === 'DaemonSet'));
@@ -61,12 +61,12 @@ test('a declared exporter is one more container, which does not declare the port
   expect(podsOf(others)).not.toContain('ports');
 });
 
-test('CoreDNS may have the one capability that its binary carries, or the kernel would not execute it', () => {
+test('CoreDNS is granted the one capability set on its binary, because the kernel would not execute it otherwise', () => {
   const coredns = objects.find(({ kind }) => kind === 'Deployment');
   expect(JSON.stringify(coredns)).toContain('"capabilities":{"add":["NET_BIND_SERVICE"],"drop":["ALL"]}');
 });
 
-test('the last log lines of CoreDNS become its status', () => {
+test('when CoreDNS fails, its last log lines become its termination message', () => {
   const coredns = objects.find(({ kind }) => kind === 'Deployment');
   expect(JSON.stringify(coredns)).toContain('"terminationMessagePolicy":"FallbackToLogsOnError"');
 });
@@ -77,7 +77,7 @@ test('the exporter runs as the owner of the control socket of Unbound', () => {
   expect(JSON.stringify(pods)).toContain('"runAsGroup":0,"runAsUser":0');
 });
 
-test('a cluster of one node has one CoreDNS: a second one would find no place', () => {
+test('a single-node cluster has one CoreDNS replica, because a second could not be scheduled', () => {
   const single = builtInObjects({ declaration: accepted(document(fleet(1))), upstreams: [] });
   expect(single.find(({ kind }) => kind === 'Deployment')).toMatchObject({ spec: { replicas: 1 } });
   expect(objects.find(({ kind }) => kind === 'Deployment')).toMatchObject({ spec: { replicas: 2 } });
@@ -91,14 +91,14 @@ test.each([
   },
   { upstreams: [], coredns: /^(?![^]*forward)/, unbound: /^include: "\/run\/unbound\/node-upstreams\.conf"$/m },
 ])(
-  'who is asked for names outside of the cluster, with the upstreams $upstreams',
+  'where queries for names outside the cluster are forwarded, with the upstreams $upstreams',
   ({ upstreams, coredns, unbound }) => {
     expect(corefile({ declaration, upstreams })).toMatch(coredns);
     expect(unboundConf({ declaration, upstreams })).toMatch(unbound);
   },
 );
 
-test('the domain of the cluster is the kubelet’s', () => {
+test('the DNS servers use the kubelet’s clusterDomain', () => {
   const other = accepted(
     document({
       ...fleet(1),

@@ -9,6 +9,6 @@ test('the health of DNS is read from the status of its workloads', () => {
   expect(dnsHealth(live)).toEqual({ cluster: { ready: 1, wanted: 2 }, nodes: { ready: 4, wanted: 5 } });
 });
 
-test('without workloads nothing serves', () => {
+test('without DNS workloads, no pods are ready or wanted', () => {
   expect(dnsHealth(new Map())).toEqual({ cluster: { ready: 0, wanted: 0 }, nodes: { ready: 0, wanted: 0 } });
 });

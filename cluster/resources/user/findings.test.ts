@@ -35,10 +35,10 @@ function look({ defined, known, live, unknown }: Situation) {
 }
 
 test.each<[string, Situation, string | undefined]>([
-  ['as it was applied', { defined: '7', known: applied, live: { fields: 'f' } }, undefined],
-  ['never applied', { defined: '7' }, 'it is new'],
-  ['an attempt whose end is not known', { defined: '7', known: { apiVersion: 'v1' } }, 'it is new'],
-  ['a newer definition', { defined: '8', known: applied, live: { fields: 'f' } }, 'its definition changed'],
+  ['it is unchanged since it was applied', { defined: '7', known: applied, live: { fields: 'f' } }, undefined],
+  ['it was never applied', { defined: '7' }, 'it is new'],
+  ['the outcome of the last attempt is unknown', { defined: '7', known: { apiVersion: 'v1' } }, 'it is new'],
+  ['it has a newer definition', { defined: '8', known: applied, live: { fields: 'f' } }, 'its definition changed'],
   ['somebody deleted it', { defined: '7', known: applied }, 'it is missing'],
   [
     'somebody changed a field of ours',
@@ -46,28 +46,36 @@ test.each<[string, Situation, string | undefined]>([
     'kubectl-edit changed fields that are ours',
   ],
   [
-    'somebody changed it again, a moment after it was put back',
+    'somebody changed it again, a moment after we reverted it',
     { defined: '7', known: { ...applied, contested: tried(6, 2) }, live: { fields: 'x', lastWriter: 'kubectl-edit' } },
     undefined,
   ],
   [
-    'somebody changed it a while after it was put back',
+    'somebody changed it a while after we reverted it',
     { defined: '7', known: { ...applied, contested: tried(11, 2) }, live: { fields: 'x', lastWriter: 'kubectl-edit' } },
     'kubectl-edit changed fields that are ours',
   ],
-  ['a Job that has done its work', { defined: '7', known: { ...applied, passing: true } }, undefined],
-  ['its kind can’t be listed', { defined: '7', known: applied, unknown: '503' }, undefined],
-  ['refused just now', { defined: '7', known: { apiVersion: 'v1', refused: refused(2) } }, undefined],
-  ['refused a while ago', { defined: '7', known: { apiVersion: 'v1', refused: refused(6) } }, 'it is new'],
-  ['refused often', { defined: '7', known: { apiVersion: 'v1', refused: refused(6, 5) } }, undefined],
-  ['refused, and corrected', { defined: '8', known: { ...applied, refused: refused(1) } }, 'its definition changed'],
   [
-    'webhooks that trust an older CA',
+    'it is a Job that Kubernetes deleted after it finished',
+    { defined: '7', known: { ...applied, passing: true } },
+    undefined,
+  ],
+  ['its kind can’t be listed', { defined: '7', known: applied, unknown: '503' }, undefined],
+  ['it was refused just now', { defined: '7', known: { apiVersion: 'v1', refused: refused(2) } }, undefined],
+  ['it was refused a while ago', { defined: '7', known: { apiVersion: 'v1', refused: refused(6) } }, 'it is new'],
+  ['it was refused many times', { defined: '7', known: { apiVersion: 'v1', refused: refused(6, 5) } }, undefined],
+  [
+    'it was refused, and its definition was then corrected',
+    { defined: '8', known: { ...applied, refused: refused(1) } },
+    'its definition changed',
+  ],
+  [
+    'its webhooks trust an older CA',
     { defined: '7', known: { ...applied, trusts: 'root-0' }, live: { fields: 'f' } },
     'its webhooks trust other CAs than they should',
   ],
   [
-    'a certificate that ends',
+    'its certificate expires soon',
     {
       defined: '7',
       known: { ...applied, certificate: certificate('2026-01-01T01:00:00Z') },
@@ -76,7 +84,7 @@ test.each<[string, Situation, string | undefined]>([
     'its webhook certificate expires at 2026-01-01T01:00:00Z',
   ],
   [
-    'a certificate of another CA',
+    'its certificate was issued by another CA',
     {
       defined: '7',
       known: { ...applied, certificate: { ...certificate('2026-02-01T00:00:00Z'), issuer: 'root-0' } },
@@ -84,7 +92,7 @@ test.each<[string, Situation, string | undefined]>([
     },
     'its certificate is signed by the wrong CA',
   ],
-])('why is an object applied? %s', (_, situation, because) => {
+])('must an object be applied, and why, if %s?', (_, situation, because) => {
   const holds = because?.match(/certificate|webhooks/) ? { holds: 'kubernetes-webhook' } : {};
   expect(look(situation).outdated).toEqual(because === undefined ? [] : [{ key, because, ...holds }]);
 });
@@ -95,18 +103,22 @@ test('a refused object is reported, whether or not it is tried again', () => {
 });
 
 test.each<[string, AppliedResource, object[]]>([
-  ['it is deleted', applied, [{ key, because: 'its definition was deleted', revision: '7', fate: 'delete' }]],
+  ['the object is deleted', applied, [{ key, because: 'its definition was deleted', revision: '7', fate: 'delete' }]],
   [
-    'it stays, for its annotation',
+    'the object is kept if an annotation requests that',
     { ...applied, kept: true },
     [{ key, because: 'its definition was deleted', revision: '7', fate: 'keep' }],
   ],
-  ['the deletion was refused just now', { ...applied, refused: { because: 'no', at, attempts: 1 } }, []],
-])('the definition is gone: %s', (_, known, unwanted) => {
+  [
+    'a deletion that was just refused is not retried yet',
+    { ...applied, refused: { because: 'no', at, attempts: 1 } },
+    [],
+  ],
+])('after a definition is deleted, %s', (_, known, unwanted) => {
   expect(look({ known }).unwanted).toEqual(unwanted);
 });
 
-test('whoever writes the same fields again and again is named, with what to do', () => {
+test('a field manager that keeps overwriting our fields is reported by name, with advice', () => {
   const live = { fields: 'x', lastWriter: 'hpa' };
   expect(look({ defined: '7', known: { ...applied, contested: tried(6, 3) }, live }).refused).toEqual([
     {

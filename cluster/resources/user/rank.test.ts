@@ -29,17 +29,21 @@ test('in which order are objects applied?', () => {
   expect(ordered.map((one) => nameOf(one).kind)).toEqual(kinds.map(([, kind]) => kind).toReversed());
 });
 
-test('a custom resource that has the name of a built-in kind is none', () => {
+test('a custom kind with the name of a built-in kind is not treated as built-in', () => {
   expect(takesMoreAlong(key('example.com/v1', 'Namespace'))).toBe(false);
   expect(takesMoreAlong(key('v1', 'Namespace'))).toBe(true);
 });
 
 test.each<[string, KubernetesObject, string]>([
-  ['kubectl’s default namespace', object('v1', 'ConfigMap'), 'ConfigMap default/a'],
-  ['no namespace for what has none', object('v1', 'Namespace', { namespace: 'x' }), 'Namespace a'],
-  ['an unknown kind, as it says', object('example.com/v1', 'Widget'), 'Widget.example.com a'],
-  ['an unknown kind in a namespace', object('example.com/v1', 'Widget', { namespace: 'x' }), 'Widget.example.com x/a'],
-])('where does an object go? %s', (_, one, described) => {
+  ['"default" if it names none, as with kubectl', object('v1', 'ConfigMap'), 'ConfigMap default/a'],
+  ['none if its kind is cluster-scoped', object('v1', 'Namespace', { namespace: 'x' }), 'Namespace a'],
+  ['none if its kind is unknown and it names none', object('example.com/v1', 'Widget'), 'Widget.example.com a'],
+  [
+    'the namespace it names if its kind is unknown',
+    object('example.com/v1', 'Widget', { namespace: 'x' }),
+    'Widget.example.com x/a',
+  ],
+])('which namespace does an object get? %s', (_, one, described) => {
   expect(describeResource(resourceKey(definitionOf(one)))).toBe(described);
 });
 
@@ -57,12 +61,12 @@ test('fields that only an API server may set are not stored, nor kubectl’s cop
   );
 });
 
-test('labels of the user stay beside ours', () => {
+test('the user’s labels are kept when our label is added', () => {
   const { labels } = labelled(object('v1', 'ConfigMap', { labels: { app: 'web' } })).metadata;
   expect(labels).toEqual({ app: 'web', 'cke.cybozu.com/resource': 'user' });
 });
 
-test('what do annotations ask for?', () => {
+test('annotations can request a certificate for a Service, or keep an object from being deleted', () => {
   const annotated = (kind: string, annotations: Record<string, string>) => object('v1', kind, { annotations });
   const issue = { 'cke.cybozu.com/issue-cert': 'hook' };
   expect(serviceToCertify(annotated('Secret', issue))).toEqual({ namespace: 'default', name: 'hook' });

@@ -25,8 +25,8 @@ test.each([
   expect(wantsAuthority(named(kind, {}, annotations))).toBe(wanted);
 });
 
-describe('where does our CA go?', () => {
-  test('into each webhook, beside what it says of its server', () => {
+describe('our CA bundle is injected', () => {
+  test('into each webhook, keeping the rest of its clientConfig', () => {
     const hook = { name: 'a', clientConfig: { service } };
     const bare = { name: 'b' };
     const { webhooks } = trusting(named('MutatingWebhookConfiguration', { webhooks: [hook, bare] }), 'Q0E=');
@@ -36,12 +36,12 @@ describe('where does our CA go?', () => {
     ]);
   });
 
-  test('into an APIService, in the place of any other', () => {
+  test('into an APIService, replacing any existing bundle', () => {
     const spec = { group: 'shop.example.com', version: 'v1', service, caBundle: 'b2xk' };
     expect(trusting(named('APIService', { spec }), 'Q0E=')['spec']).toEqual({ ...spec, caBundle: 'Q0E=' });
   });
 
-  test('into the conversion webhook of a definition, where it has one', () => {
+  test('into the conversion webhook of a CustomResourceDefinition, if it has one', () => {
     const conversion = {
       strategy: 'Webhook',
       webhook: { clientConfig: { service }, conversionReviewVersions: ['v1'] },
