@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { deleteOnDeletePodsAt } from './daemon-pods.ts';
 import { evictPodsAt } from './drain.ts';
 import { ApiRefusal, type ApiRequest } from './request.ts';
@@ -75,6 +75,21 @@ test('a Job’s pod that matches protected_job_pods stays', async () => {
   const refused = await evictPodsAt(server, 'node-1', { ...system, ...kept });
   expect(refused).toEqual([{ pod: 'default/a', because: 'a protected Job runs in it' }]);
   expect(deleted).toEqual([]);
+});
+
+test('with a slow API server, no pod is evicted before every protected pod has been tried', async () => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const items = ['a', 'b', 'c', 'last'].map((name) => ({ metadata: { name, namespace: 'default' } }));
+  const evicted: string[] = [];
+  const send = async ({ path, query = {} }: ApiRequest) => {
+    if (!path.endsWith('/eviction')) return { items };
+    vi.setSystemTime(Date.now() + 15_000);
+    if (path.includes('/last/')) throw new ApiRefusal(429, 'the budget web needs 1 pod');
+    return query['dryRun'] === undefined && evicted.push(path);
+  };
+  expect(await evictPodsAt({ send } as never, 'node-1', {})).toMatchObject([{ pod: 'default/last' }]);
+  expect(evicted).toEqual([]);
 });
 
 test('only pods of DaemonSets with the strategy OnDelete are deleted before a reboot', async () => {
