@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,12 +11,6 @@ import { modulePath } from '../activities/module-path.ts';
 /** Path of the failure converter's module. The bundle includes the module, and the worker also loads it as a file. */
 export const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
-export interface WorkflowBundle {
-  code: string;
-  /** A digest that changes with the workflow code. It is the build id of a worker deployment. */
-  digest: string;
-}
-
 /** Path of the prebuilt bundle. A released package contains this file, but a git checkout does not. */
 const packaged = join(import.meta.dirname, 'workflow-bundle.js');
 
@@ -26,10 +19,9 @@ const packaged = join(import.meta.dirname, 'workflow-bundle.js');
  * variable, uses the package's bundle. If the package has no bundle, builds a bundle now. Throws if the named file is missing, because a
  * fallback would hide a broken image.
  */
-export async function loadWorkflowBundle(): Promise<WorkflowBundle> {
+export async function loadWorkflowBundle(): Promise<string> {
   const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packaged) && packaged);
-  const code = prebuilt ? await readFile(prebuilt, 'utf8') : await bundleInChildProcess();
-  return { code, digest: createHash('sha256').update(withoutSourceMap(code)).digest('hex').slice(0, 12) };
+  return prebuilt ? readFile(prebuilt, 'utf8') : bundleInChildProcess();
 }
 
 /** Bundles in a child process, since the bundler's memory (about 80 MB) would otherwise never be released. */
@@ -56,9 +48,4 @@ export async function bundle(): Promise<string> {
     webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
   });
   return code;
-}
-
-/** Removes the inline source map, which contains file paths from the build machine. */
-function withoutSourceMap(code: string): string {
-  return code.replace(/\n\/\/# sourceMappingURL=.*\s*$/, '');
 }

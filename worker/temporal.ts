@@ -8,7 +8,6 @@ import type { Activities } from '../activities/contracts/activities.ts';
 import { temporalTls } from '../activities/pem-files.ts';
 import type { TemporalSettings } from '../activities/settings.ts';
 import { workerIdentity } from '../activities/version.ts';
-import type { WorkflowBundle } from './bundle.ts';
 
 /** Maximum number of concurrent activities. The limit is high because most activities only wait for remote machines. */
 const concurrentActivities = 200;
@@ -53,7 +52,8 @@ export interface WorkerParts {
   connection: NativeConnection;
   namespace: string;
   taskQueue: string;
-  bundle: WorkflowBundle;
+  /** The workflow code as one file. */
+  bundle: string;
   activities: Partial<Activities>;
   /** Absent in tests that read histories unencrypted. */
   dataConverter?: DataConverter;
@@ -69,7 +69,7 @@ const common = {
 } as const;
 
 export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<Worker> {
-  return Worker.create({ ...parts, ...common, workflowBundle: { code: bundle.code }, workflowFailureErrorTypes });
+  return Worker.create({ ...parts, ...common, workflowBundle: { code: bundle }, workflowFailureErrorTypes });
 }
 
 /**

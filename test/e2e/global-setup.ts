@@ -17,7 +17,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-e2e-'));
 export async function setup(): Promise<void> {
   if (!keep) await lab.down();
   const file = join(directory, 'workflow-bundle.js');
-  writeFileSync(file, (await loadWorkflowBundle()).code);
+  writeFileSync(file, await loadWorkflowBundle());
   env['CKE_WORKFLOW_BUNDLE'] = file;
 }
 

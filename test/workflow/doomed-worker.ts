@@ -17,7 +17,7 @@ const worker = await createWorker({
   connection: await NativeConnection.connect({ address }),
   namespace: 'default',
   taskQueue,
-  bundle: { code: await readFile(bundle, 'utf8'), digest: 'under-test' },
+  bundle: await readFile(bundle, 'utf8'),
   activities,
 });
 await worker.run();

@@ -53,7 +53,7 @@ export async function onStage(
     connection,
     namespace: 'default',
     taskQueue: cluster,
-    bundle: { code: await readFile(inject('workflowBundle'), 'utf8'), digest: 'under-test' },
+    bundle: await readFile(inject('workflowBundle'), 'utf8'),
     activities,
     ...(codec && { dataConverter: { payloadCodecs: [markUnencrypted(codec)] } }),
   });
