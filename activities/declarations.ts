@@ -112,7 +112,7 @@ const problemKey = ({ code, path }: Problem): string => `${code} ${path}`;
 
 function manyProblems(cluster: string, problems: Problem[]): CkeError {
   return refused(problems, {
-    message: `${cluster}: the declaration has ${problems.length} problems`,
+    message: `${cluster}: the declaration has ${problems.length === 1 ? '1 problem' : `${problems.length} problems`}`,
     fix: 'cke-client validate FILE lists all problems',
   });
 }

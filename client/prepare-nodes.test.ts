@@ -84,7 +84,7 @@ test('nodes with the same problems are listed together', () => {
       { node: 'c', ...lacking },
     ]),
   ).toBe(
-    `a, c: 2 obstacles
+    `a, c: 2 problems
   Docker is not installed
       # apt-get update
       # apt-get install docker.io

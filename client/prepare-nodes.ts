@@ -92,7 +92,7 @@ function lookText(seen: NodeLook): string {
     case 'unknown':
       return describeComplaint(seen.error);
     case 'lacking':
-      return [count(seen.lacks.length, 'obstacle'), ...seen.lacks.flatMap(linesOf)].join('\n');
+      return [count(seen.lacks.length, 'problem'), ...seen.lacks.flatMap(linesOf)].join('\n');
   }
 }
 

@@ -13,7 +13,7 @@ export function reportText(report: OperationReport, paint: Paint = plain): strin
     headline(report, paint),
     section('Done', limited(report.done)),
     section('Failed', report.failed.map(failedText)),
-    section('In the way', report.blockers.map(blockerText)),
+    section('Blockers', report.blockers.map(blockerText)),
     section(
       'Needs approval',
       (report.pending ?? []).map((one) => pendingText(one)),
@@ -38,7 +38,7 @@ export function headline(
     case 'waiting':
       return `${paint.yellow('waiting')}: ${steps}, ${waitedFor(waits.length, pending.length)} (${at})`;
     case 'blocked':
-      return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'obstacle')} in the way (${at})`;
+      return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'blocker')} (${at})`;
     case 'failed':
       return `${paint.red('failed')}: ${steps}, ${count(failed.length, 'step')} failed (${at})`;
     case 'paused': {

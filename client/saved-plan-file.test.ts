@@ -25,13 +25,13 @@ test('a saved plan is read back unchanged', () => {
 describe('a file that is not a plan is refused', () => {
   test.each([
     ['not JSON', 'name: prod', 'invalid JSON'],
-    ['another format version', '{"version":2}', 'plan.json is not a plan file'],
+    ['another format version', '{"version":2}', 'plan.json cannot be read as a saved plan'],
   ])('%s', (_case, text, because) => {
     writeFileSync(file, text);
-    expect(() => readPlan(file)).toThrow(because === 'invalid JSON' ? 'is not a plan file' : because);
+    expect(() => readPlan(file)).toThrow(because === 'invalid JSON' ? 'cannot be read as a saved plan' : because);
   });
 
   test('no such file', () => {
-    expect(() => readPlan(join(directory, 'absent.json'))).toThrow('is not a plan file');
+    expect(() => readPlan(join(directory, 'absent.json'))).toThrow('cannot be read as a saved plan');
   });
 });

@@ -22,7 +22,11 @@ export function writePlan(file: string, plan: SavedPlan): void {
   try {
     writeFileSync(file, `${JSON.stringify(plan, null, 2)}\n`);
   } catch (error) {
-    throw unusable(file, 'cannot be written', fileTrouble(error, 'written'));
+    throw unusable(
+      `${file} cannot be written`,
+      fileTrouble(error, 'written'),
+      'give --out a path that you can write to',
+    );
   }
 }
 
@@ -31,18 +35,16 @@ export function readPlan(file: string): SavedPlan {
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
-    throw unusable(file, 'is not a plan file from plan --out', reasonOf(error));
+    throw unusable(
+      `${file} cannot be read as a saved plan`,
+      reasonOf(error),
+      'write a plan file with: cke-client plan cluster.yaml --out FILE',
+    );
   }
 }
 
-function unusable(file: string, what: string, got: string): CkeError {
-  return new CkeError({
-    code: 'InvalidRequest',
-    message: `${file} ${what}`,
-    got,
-    fix: 'write a plan file with: cke-client plan cluster.yaml --out FILE',
-    remedy: 'never',
-  });
+function unusable(message: string, got: string, fix: string): CkeError {
+  return new CkeError({ code: 'InvalidRequest', message, got, fix, remedy: 'never' });
 }
 
 function reasonOf(error: unknown): string {

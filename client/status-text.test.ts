@@ -92,7 +92,7 @@ test('the status has a row for every node, and gives the reason why a node is un
   expect(statusText(calm, look)).toBe(
     [
       'cluster    prod, declaration revision 3',
-      'state      at rest; checks the cluster every 1 min',
+      'state      idle; checks the cluster every 1 min',
       'last       converged: nothing had to be done; the cluster is as declared (revision 3), 30 s ago',
       '',
       'NODE  ADDRESS    ROLE           REACHABLE  READY    KUBELET  COMPONENTS',
@@ -161,7 +161,7 @@ test('a blocker is shown with its fix', () => {
   const blocked = { ...report, outcome: 'blocked' as const, blockers: [blocker] };
   const situation = { ...calm, status: { ...calm.status!, lastReport: blocked } };
   expect(statusText(situation, look)).toContain(
-    'In the way:\n  Vault is sealed (VaultSealed)\n    fix  vault operator unseal',
+    'Blockers:\n  Vault is sealed (VaultSealed)\n    fix  vault operator unseal',
   );
   expect(statusExitCode(situation)).toBe(3);
 });

@@ -53,7 +53,7 @@ export function statusText(situation: ClusterSituation, context: RenderContext):
       (progress?.running ?? []).map(({ step, done, of }) => (of > 1 ? `${step} (${done} of ${of})` : step)),
     ),
     section('\nTrying again', retries.map(retryText)),
-    section('\nIn the way', latest?.blockers.map(blockerText) ?? []),
+    section('\nBlockers', latest?.blockers.map(blockerText) ?? []),
     section('\nNeeds approval', latest?.pending?.map((one) => pendingText(one, situation.cluster)) ?? []),
     section('\nWaiting for', latest?.waits.map(waitText) ?? []),
     section(`\n${losingSupportTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
@@ -136,7 +136,7 @@ function destructionLines({ by, at, finishedAt, left = [] }: Destruction, { pain
 
 function stateOf(status: ClusterSituation['status'], now: number): string {
   if (status === undefined) return 'nothing was reconciled yet';
-  if (status.state === 'idle') return `at rest; checks the cluster every ${duration(status.intervalSeconds * 1000)}`;
+  if (status.state === 'idle') return `idle; checks the cluster every ${duration(status.intervalSeconds * 1000)}`;
   const since = status.runningSince === undefined ? '' : ` for ${duration(now - Date.parse(status.runningSince))}`;
   return `reconciling${since}: ${status.because}`;
 }

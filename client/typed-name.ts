@@ -27,7 +27,7 @@ export async function demandTypedName(
   if (given === cluster) return;
   if (given !== undefined) throw unconfirmed(cluster, prompt, `--confirm ${given} does not match`);
   const answer = await askPerson(`${prompt.question} Type the cluster's name to continue: `);
-  if (answer === undefined) throw unconfirmed(cluster, prompt, 'nobody can be asked');
+  if (answer === undefined) throw unconfirmed(cluster, prompt, 'there is no terminal to ask on');
   if (answer !== cluster) throw unconfirmed(cluster, prompt, 'the typed name does not match');
 }
 

@@ -33,7 +33,7 @@ export function visibleLine(text: string): string {
 /** Markdown that we built, with all foreign text in it escaped. */
 export type Markdown = string & { readonly markdown: true };
 
-/** Template tag for Markdown in the Web UI, e.g. `**${cluster}** is at rest`. Escapes the values, and puts each on one line. */
+/** Template tag for Markdown in the Web UI, e.g. `**${cluster}** is idle`. Escapes the values, and puts each on one line. */
 export function inMarkdown(ours: TemplateStringsArray, ...values: (string | number)[]): Markdown {
   return String.raw({ raw: ours }, ...values.map((value) => escapedMarkdown(String(value)))) as Markdown;
 }

@@ -10,7 +10,7 @@ interface ObservedCluster {
 
 /**
  * Registers gauges for node drains, and returns a function that updates the gauges from this worker's latest observation of a cluster. The
- * gauges setSeries three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
+ * gauges show three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
  */
 export function drainGauges(registry: Registry) {
   const gauge = (name: string, help: string, ...more: string[]) =>

@@ -16,7 +16,7 @@ export function describeProgress(
       'Now',
       running.map(({ step, done: finished, of }) => `${step} (${finished} of ${of})`),
     ),
-    section('In the way', blockers.map(describeBlocker)),
+    section('Blockers', blockers.map(describeBlocker)),
     section('Needs approval', pending.map(describePending)),
     section('Waiting for', waits.map(describeWait)),
     section('Done', done.slice(-maxListedItems)),
@@ -35,7 +35,7 @@ export function describeCluster(status: ClusterStatus): Markdown {
   const next = inMarkdown`The cluster is checked every ${intervalSeconds} s, and immediately when a container dies or a record changes.`;
   const parts = [
     joinMarkdown([now, last, next], ' '),
-    section('In the way', (lastReport?.blockers ?? []).map(describeBlocker)),
+    section('Blockers', (lastReport?.blockers ?? []).map(describeBlocker)),
     section('Needs approval', (lastReport?.pending ?? []).map(describePending)),
     section('Waiting for', (lastReport?.waits ?? []).map(describeWait)),
     section(

@@ -87,7 +87,7 @@ const commandProxy = proxyActivities<Pick<StepActivities, (typeof commandActivit
 /** These activities may have to pull an image first. */
 const pullingActivityNames = ['pullImages', 'replaceContainer', 'restartMember', 'restoreDirectory'] as const;
 
-/** The timeout allows for imagePullProxy images over a slow network. */
+/** The timeout allows for pulling images over a slow network. */
 const imagePullProxy = proxyActivities<Pick<StepActivities, (typeof pullingActivityNames)[number]> & ImageActivities>({
   startToCloseTimeout: '30 minutes',
   heartbeatTimeout,

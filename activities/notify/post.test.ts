@@ -114,12 +114,12 @@ describe('delivery to a webhook receiver', () => {
 describe('a webhook is never called if its URL is', () => {
   test.each([
     ['plain http to another machine', 'http://10.0.0.9/hook', 'http://10.0.0.9 is not https'],
-    ['a metadata service', 'http://169.254.169.254/latest', '169.254.169.254 is a linkLocal address'],
-    ['a metadata service by IPv6', 'https://[fd00:ec2::254]/', 'fd00:ec2::254 is a metadata address'],
-    ['a metadata service as IPv4 in IPv6', 'https://[::ffff:169.254.169.254]/', 'is a linkLocal address'],
-    ['a metadata service in decimal', 'https://2852039166/', '169.254.169.254 is a linkLocal address'],
-    ['link-local IPv6', 'https://[fe80::1]/', 'fe80::1 is a linkLocal address'],
-    ['the unspecified address 0.0.0.0', 'http://0.0.0.0/', '0.0.0.0 is a unspecified address'],
+    ['a metadata service', 'http://169.254.169.254/latest', '169.254.169.254 is in the linkLocal address range'],
+    ['a metadata service by IPv6', 'https://[fd00:ec2::254]/', 'fd00:ec2::254 is in the metadata address range'],
+    ['a metadata service as IPv4 in IPv6', 'https://[::ffff:169.254.169.254]/', 'is in the linkLocal address range'],
+    ['a metadata service in decimal', 'https://2852039166/', '169.254.169.254 is in the linkLocal address range'],
+    ['link-local IPv6', 'https://[fe80::1]/', 'fe80::1 is in the linkLocal address range'],
+    ['the unspecified address 0.0.0.0', 'http://0.0.0.0/', '0.0.0.0 is in the unspecified address range'],
     ['a file', 'file:///etc/passwd', 'not a URL with a host'],
     ['a URL with credentials', 'https://me:secret@10.0.0.9/', 'credentials'],
     ['a host name without a scheme', 'chat.example', 'not a URL with a host'],

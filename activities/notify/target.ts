@@ -30,7 +30,7 @@ export async function webhookTarget(name: string, text: string): Promise<Webhook
   const bad = ranges.find((range) =>
     ['linkLocal', 'multicast', 'unspecified', 'broadcast', 'metadata'].includes(range),
   );
-  if (bad !== undefined) throw denied(name, `${host} is a ${bad} address`);
+  if (bad !== undefined) throw denied(name, `${host} is in the ${bad} address range`);
   const isLocal = ranges.every((range) => range === 'loopback');
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isLocal))
     throw denied(name, `${url.protocol}//${host} is not https`);

@@ -66,7 +66,8 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   });
   const ports: PreparePorts = {
     ...servers,
-    agree: async (question) => options.yes === true || (await askPerson(`${question} Type yes to go on: `)) === 'yes',
+    agree: async (question) =>
+      options.yes === true || (await askPerson(`${question} Type yes to go on: `))?.toLowerCase() === 'yes',
     tell: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
   const first = await prepareNodes(chosen, ports);

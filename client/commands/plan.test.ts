@@ -60,10 +60,10 @@ test('each step is shown with its nodes, reason and disruption: exit code 2', ()
       'restart     -     run kube-scheduler  cp-1, cp-2  extra_args changed',
       '                                      cp-3        it is missing',
       '',
-      'In the way:',
+      'Blockers:',
       '  w-1 does not answer (NodeUnreachable)',
       '    fix  power it on',
-      '1 step to do, 1 obstacle.',
+      '1 step to do, 1 blocker.',
       'Phase components. Later phases follow when this one is done.',
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
@@ -93,7 +93,7 @@ test('on the newest version, the plan does not mention versions', () => {
 
 test('a plan with blockers and no steps: exit code 3', () => {
   const stuck = { ...scheduler, steps: [] };
-  expect(planText(stuck, look)).toContain('No step is possible now: 1 obstacle, 0 waits.');
+  expect(planText(stuck, look)).toContain('No step is possible now: 1 blocker, 0 waits.');
   expect(planExitCode(stuck)).toBe(3);
 });
 

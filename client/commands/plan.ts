@@ -141,7 +141,7 @@ export function planText(
     rows.length === 0 ? '' : `${table({ columns, rows })}\n`,
     section('Needs approval, once the declaration is applied', pending.map(approvalText)),
     section('Add-ons, once the declaration is applied', addons.map(addonChangeText)),
-    section('In the way', blockers.map(blockerText)),
+    section('Blockers', blockers.map(blockerText)),
     section('Waiting for', waits.map(waitText)),
     section(losingSupportTitle, oldRuntimeTexts(oldRuntimes)),
     idle && addons.length > 0 ? '' : summary(plan),
@@ -177,8 +177,8 @@ function summary({ steps, blockers, waits, pending = [] }: Plan): string {
   if (steps.length === 0 && blockers.length === 0 && waits.length === 0)
     return 'Nothing to do: the cluster is as declared.';
   if (steps.length === 0)
-    return `No step is possible now: ${count(blockers.length, 'obstacle')}, ${count(waits.length, 'wait')}.`;
-  return `${count(steps.length, 'step')} to do${blockers.length === 0 ? '' : `, ${count(blockers.length, 'obstacle')}`}.`;
+    return `No step is possible now: ${count(blockers.length, 'blocker')}, ${count(waits.length, 'wait')}.`;
+  return `${count(steps.length, 'step')} to do${blockers.length === 0 ? '' : `, ${count(blockers.length, 'blocker')}`}.`;
 }
 
 /** Returns the table rows of a step, one for each reason. Nodes with the same reason share a row. */

@@ -79,7 +79,7 @@ Type yes to go on: `;
   if (answer?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `nothing was changed: revoking logins needs confirmation, and ${answer === undefined ? 'nobody can be asked' : 'the answer was not yes'}`,
+    message: `nothing was changed: revoking logins needs confirmation, and ${answer === undefined ? 'there is no terminal to ask on' : 'the answer was not yes'}`,
     fix: 'answer yes, or add --yes',
     remedy: 'never',
   });

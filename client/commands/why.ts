@@ -106,7 +106,7 @@ export function storyText(story: NodeStory, paint: Paint = plain): string {
       '\nFailed in the last operation',
       failed.map(({ step, message }) => `${step}\n    ${message}`),
     ),
-    section('\nIn the way', blockers.map(blockerText)),
+    section('\nBlockers', blockers.map(blockerText)),
     leaving ? '\nIt is not declared any more, and not cleaned yet.' : '',
     hasNoProblems(story) && !leaving ? '\nEverything on it is as declared.' : '\nNext: cke-client reconcile --wait',
   ]

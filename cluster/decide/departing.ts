@@ -149,7 +149,7 @@ function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: Overdu
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
-    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${pods.length} pods are left (${each.join('; ')})`,
+    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${pods.length === 1 ? '1 pod is' : `${pods.length} pods are`} left (${each.join('; ')})`,
     fix:
       'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
       (isDeparted(facts, name) ? `, or declare ${name} again` : ''),

@@ -25,7 +25,7 @@ export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   const left = groups.slice(maxReasons).flat();
   const [next] = left;
   if (next === undefined) return groups.flat();
-  const more = { gate: next.gate, code: next.code, because: `${left.length} more obstacles are not listed` };
+  const more = { gate: next.gate, code: next.code, because: `${left.length} more blockers are not listed` };
   return [...groups.slice(0, maxReasons).flat(), more];
 }
 

@@ -28,7 +28,7 @@ describe('destroying a cluster', () => {
     const before = await allContainers();
     const unnamed = await cke('destroy', '--cluster', cluster);
     expect(unnamed).toMatchObject({ code: 1 });
-    expect(unnamed.stderr).toContain('nobody can be asked');
+    expect(unnamed.stderr).toContain('there is no terminal to ask on');
     expect(await cke('destroy', '--cluster', cluster, '--confirm', 'other')).toMatchObject({ code: 1 });
     expect((await allContainers()).map(({ id }) => id).sort()).toEqual(before.map(({ id }) => id).sort());
   });

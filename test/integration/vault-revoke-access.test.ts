@@ -73,7 +73,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   where('nothing is changed without a yes, and without a token that may do it', async ({ worker, cke }) => {
     const running = worker();
     const unasked = await cke(['vault', 'revoke-access']);
-    expect(unasked).toMatchObject({ code: 1, stderr: expect.stringContaining('nobody can be asked') as string });
+    expect(unasked).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('there is no terminal to ask on') as string,
+    });
     const untrusted = await cke(['vault', 'revoke-access', '--yes'], { VAULT_TOKEN: 'hvs.not-an-operator' });
     expect(untrusted).toMatchObject({ code: 1, stderr: expect.stringContaining('nothing was changed') as string });
     expect(await issues(running)).toBe('no error');

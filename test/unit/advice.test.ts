@@ -9,7 +9,7 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
 );
 
 /** These speak about the program, and nobody types them. */
-const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'init of that name', 'is version abcdef12', 'prints']);
+const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
 /** Each `cke-client …` that the program tells people to type, up to where the sentence goes on for sure. */
 const advice = sources
