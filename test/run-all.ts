@@ -4,7 +4,7 @@ import { lint } from './run-all/lint.ts';
 import { openPlace } from './run-all/place.ts';
 import type { RunContext } from './run-all/place.ts';
 import { prepare } from './run-all/prepare.ts';
-import { computingSuites, runSuite, serverSuites, storySuites } from './run-all/suites.ts';
+import { backgroundSuites, runSuite, stories, waitingSuites } from './run-all/suites.ts';
 import type { Suite } from './run-all/suites.ts';
 import { broken, totalsOf, verdictText } from './run-all/verdict.ts';
 
@@ -34,13 +34,11 @@ async function runEach(outcomes: Outcome[], context: RunContext): Promise<void> 
   const run = async (suites: readonly Suite[]) => {
     for (const suite of suites) if (!context.signal.aborted) outcomes.push(await runSuite(suite, context));
   };
-  outcomes.push(...(await prepare(context)));
+  outcomes.push(await lint(context));
   if (context.signal.aborted) return;
-  const lintAndCompute = async () => {
-    outcomes.push(await lint(context));
-    await run(computingSuites);
-  };
-  await Promise.all([run(storySuites), run(serverSuites), lintAndCompute()]);
+  outcomes.push(...(await prepare(context)));
+  await Promise.all(waitingSuites.map((suite) => run([suite])));
+  await Promise.all([run([stories]), run(backgroundSuites)]);
 }
 
 const cancelled = new AbortController();

@@ -5,7 +5,7 @@ import type { Ending, Outcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
 
-const limitMilliseconds = 20 * 60_000;
+const limitMilliseconds = 5 * 60_000;
 
 const commands: Readonly<Record<string, readonly string[]>> = {
   oxlint: ['oxlint', '--type-aware'],

@@ -14,41 +14,38 @@ export interface Suite {
   readonly project?: string;
   /** Arguments that select some of the project's files. */
   readonly selection?: readonly string[];
-  readonly env?: NodeJS.ProcessEnv;
   readonly niceness?: number;
 }
 
 /** These stories begin with bare machines, so they need not wait for the cluster of the other stories. */
 const interruptedBuilds = ['test/e2e/worker-killed.test.ts', 'test/e2e/servers-away.test.ts'];
 
-/** The stories take longest, and leave a third of the CPU time unused. All other suites run beside them. */
-export const storySuites: readonly Suite[] = [
-  { name: 'e2e', selection: interruptedBuilds.flatMap((file) => ['--exclude', file]) },
-];
-
-/** These suites wait for servers and deadlines most of the time. */
-export const serverSuites: readonly Suite[] = [
+/** These suites wait for servers and deadlines much of the time, so they run side by side. */
+export const waitingSuites: readonly Suite[] = [
   { name: 'integration' },
-  { name: 'workflow' },
-  { name: 'e2e, second lab', project: 'e2e', selection: interruptedBuilds, env: { CKE_E2E_LAB: 'bare' } },
+  { name: 'e2e, interrupted builds', project: 'e2e', selection: interruptedBuilds },
 ];
 
-/** These suites only compute, so they yield the CPUs to suites with deadlines. */
-export const computingSuites: readonly Suite[] = [
-  { name: 'unit', niceness: 8 },
-  { name: 'simulation', niceness: 8 },
+/** The stories on one cluster. They take longest, and leave a third of the CPU time unused. */
+export const stories: Suite = { name: 'e2e', selection: interruptedBuilds.flatMap((file) => ['--exclude', file]) };
+
+/** These suites run one after the other beside the stories, at a lower priority. */
+export const backgroundSuites: readonly Suite[] = [
+  { name: 'workflow', niceness: 5 },
+  { name: 'unit', niceness: 10 },
+  { name: 'simulation', niceness: 10 },
 ];
 
 /** Runs a suite, at most until the deadline of the whole run, and counts its tests. */
 export async function runSuite(suite: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
-  const { name, project = name, selection = [], env, niceness } = suite;
+  const { name, project = name, selection = [], niceness } = suite;
   const json = join(place.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);
   const ending = await execute({
     title: name,
     argv: [execPath, vitest, 'run', '--project', project, '--root', repository, ...selection],
-    env: { ...place.environment, ...env, CKE_TEST_REPORT: json },
+    env: { ...place.environment, CKE_TEST_REPORT: json },
     limitMilliseconds: Math.max(1000, end - Date.now()),
     niceness,
     signal,
