@@ -29,7 +29,7 @@ update_strategy: {max_concurrent_updates: ${maxConcurrent}}
 const { observation: asItWas } = converged();
 const asItIs: Observation = all(stopped('kubelet', 'worker-1'))(converged()).observation;
 
-/** What a look finds to do for a text, and what it would be accepted as. */
+/** The plan for a declaration text, and the revision that the text would get if it were accepted. */
 async function looked(cluster: string, declaration: string, observation: Observation) {
   const latest = await store.declarations.get(cluster, 'latest');
   const wished = ifAccepted({ cluster, latest, text: declaration });
@@ -38,7 +38,7 @@ async function looked(cluster: string, declaration: string, observation: Observa
   return { plan, ...wished };
 }
 
-/** What `plan --out` saves for a text when the world is as it was. */
+/** What `plan --out` saves for a declaration text, given the original observation (`asItWas`). */
 async function planned(cluster: string, declaration: string): Promise<PlannedChange> {
   const { plan, revision } = await looked(cluster, declaration, asItWas);
   const identity = identityOf({ plan, observation: asItWas, revision, text: declaration });
@@ -46,15 +46,15 @@ async function planned(cluster: string, declaration: string): Promise<PlannedCha
   return { ...rest, cluster, declaration, revision, identity };
 }
 
-/** Returns the revision that is accepted then. */
+/** Tries to accept a saved plan, and returns the latest accepted revision afterwards. */
 async function offer(saved: PlannedChange, observation: Observation): Promise<number | undefined> {
   const look = await looked(saved.cluster, saved.declaration, observation);
   await acceptPlanned({ store, saved, ...look, observation });
   return (await store.declarations.get(saved.cluster, 'latest'))?.revision;
 }
 
-describe('a saved plan and its declaration', () => {
-  test('is accepted while the world is as it was, and once more by an attempt that does not know of the first', async () => {
+describe('a saved plan with its declaration', () => {
+  test('is accepted if the cluster is unchanged, and a repeated attempt succeeds without a new revision', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await planned(cluster, text(cluster, 2));
@@ -63,7 +63,7 @@ describe('a saved plan and its declaration', () => {
     expect(await offer(saved, asItWas)).toBe(2);
   });
 
-  test('is refused when a node has changed since: nothing is accepted', async () => {
+  test('is refused if a node has changed since planning, and no revision is stored', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await planned(cluster, text(cluster, 2));
@@ -71,7 +71,7 @@ describe('a saved plan and its declaration', () => {
     expect((await store.declarations.get(cluster, 'latest'))?.revision).toBe(1);
   });
 
-  test('is refused when somebody applied something else since', async () => {
+  test('is refused if somebody has applied another declaration since planning', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await planned(cluster, text(cluster, 2));
@@ -80,7 +80,7 @@ describe('a saved plan and its declaration', () => {
     expect((await store.declarations.get(cluster, 'latest'))?.by).toBe('bob');
   });
 
-  test('may be the first of a cluster', async () => {
+  test('can be the first revision of a cluster', async () => {
     const cluster = newCluster();
     expect(await offer(await planned(cluster, text(cluster, 1)), asItWas)).toBe(1);
   });

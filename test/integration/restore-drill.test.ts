@@ -55,7 +55,7 @@ async function runDrill() {
   return drillActivities(ports()).restoreForTest({ cluster: 'test' });
 }
 
-test('a snapshot that restores with the keys of the cluster passes, and nothing of the drill stays', async () => {
+test('the drill passes if the restored snapshot has the cluster’s keys, and leaves no files behind', async () => {
   const { store, credentials } = ports();
   const records = { all: async () => ({ etcd: { state: 'never' } }) };
   const { nodes } = reachOf(etcd);
@@ -81,7 +81,7 @@ test('keys that are missing after the restore fail the drill', async () => {
   await expect(runDrill()).rejects.toMatchObject({ complaint: failure });
 });
 
-test('without the programs of etcd it is skipped, and says which are missing', async () => {
+test('without the etcd binaries the drill is skipped, and reports which binaries are missing', async () => {
   vi.stubEnv('PATH', directory);
   const drill = await drillActivities(ports()).restoreForTest({ cluster: 'test' });
   expect(drill).toMatchObject({

@@ -33,7 +33,7 @@ beforeAll(async () => {
   vault = createVault({ ...connection, credentials: async () => credentials });
   etcd = await startTestEtcd(1);
   admin = await issueAdmin(etcd);
-  // The API server believes Vault's CA of clients, beside that of the fixture.
+  // The API server trusts Vault's client CA in addition to the fixture's CA.
   const bundle = etcd.authority.file('ca.crt');
   writeFileSync(
     bundle,
@@ -48,7 +48,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('who was given a certificate is known to the API server by it, and may do what its groups may', async () => {
+test('the API server authenticates a user by a signed certificate, and grants only the rights of the user’s groups', async () => {
   const servers = { cluster, addresses: [api.address], credentials: admin };
   const key = join(directory, 'alice.key');
   const request = Buffer.from(makeCsr('/O=viewers/O=dev/CN=alice', '-keyout', key)).toString('base64');

@@ -33,7 +33,7 @@ const client = 'kubernetes.io/kube-apiserver-client';
 interface Made {
   name: string;
   signer?: string;
-  /** What a person has said; absent: nobody has said anything. */
+  /** A person's decision on the request; absent if nobody has decided yet. */
   said?: 'Approved' | 'Denied';
 }
 
@@ -74,8 +74,8 @@ async function openRequest(name: string) {
 const statusOf = (name: string) =>
   pool.call(servers(), 'a look', ({ send }) => send({ method: 'GET', path: `${requestsPath}/${name}` }));
 
-describe('which requests await a certificate?', () => {
-  test('those that were approved, for signers of Kubernetes itself', async () => {
+describe('signing requests that await a certificate', () => {
+  test('only approved requests for Kubernetes’ built-in signers await a certificate', async () => {
     expect(await seen()).toBeUndefined();
     await make({ name: 'nobody-said-anything' });
     await make({ name: 'denied', said: 'Denied' });
@@ -90,7 +90,7 @@ describe('which requests await a certificate?', () => {
     });
   });
 
-  test('one that has its certificate does not any more, and gets no second one', async () => {
+  test('a request that has its certificate no longer awaits one, and cannot be answered again', async () => {
     const open = await openRequest('approved');
     const { certificate } = credentials;
     await kubernetes.answerRequest({ ...servers(), open, answer: { certificate } });
@@ -101,7 +101,7 @@ describe('which requests await a certificate?', () => {
     expect(await statusOf('approved')).toMatchObject({ status });
   });
 
-  test('nor does one that has failed: it says why', async () => {
+  test('a failed request no longer awaits a certificate, and its status gives the reason', async () => {
     await make({ name: 'bad', said: 'Approved' });
     await kubernetes.answerRequest({ ...servers(), open: await openRequest('bad'), answer: { failed: 'no' } });
     expect(await seen()).toBeUndefined();
@@ -110,7 +110,7 @@ describe('which requests await a certificate?', () => {
   });
 });
 
-test('an approval raises an alarm, also after a gap in the stream, and when an API server has gone', async () => {
+test('an approval raises an alarm, even if it came before the watch started or after an API server stopped', async () => {
   const rung = new Map<string, () => void>();
   const ringsFor = (name: string) =>
     new Promise<void>((resolve) => rung.set(`CertificateSigningRequest ${name} awaits its certificate`, resolve));

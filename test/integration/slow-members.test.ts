@@ -45,7 +45,7 @@ afterEach(async () => {
   for (const member of members) member.stop();
 });
 
-/** What etcd-rivers of three control planes has, with the addresses and the certificates of this test. */
+/** The etcd-rivers configuration for three control planes, with this test's addresses and certificates. */
 function configuration(): string {
   const declaration = accepted(document(fleet(3)));
   const [node] = declaration.nodes;
@@ -61,7 +61,7 @@ function configuration(): string {
 
 const open = (): Promise<Session> => Session.open(entrance, authority.credentials('client'));
 
-/** One connection to each member; the proxy chooses at random. */
+/** Opens one connection to each member. This takes several tries, because the proxy picks a member at random. */
 async function sessionsWithAll(): Promise<Session[]> {
   const found = new Map<string, Session>();
   while (found.size < members.length) {
@@ -83,7 +83,7 @@ const says = (text: string) => expect.poll(() => proxy.log(), patiently).toConta
 
 const areOpen = () => sessions.map(({ isOpen }) => isOpen);
 
-/** The member that a story is about, and the names of the others. */
+/** The member under test, and the names of the other members. */
 function oneAndOthers(): [TlsMember, string[]] {
   const [one, ...others] = members;
   if (one === undefined) throw new Error('there are no members');
@@ -91,7 +91,7 @@ function oneAndOthers(): [TlsMember, string[]] {
 }
 
 describe('etcd-rivers', () => {
-  test('a member too slow for its checks keeps its connections; new ones go to the others', async () => {
+  test('a member that is too slow for health checks keeps its connections; new connections go to the other members', async () => {
     const [slow, others] = oneAndOthers();
     slow.delayMilliseconds = 3_000;
     await says(`Server etcd/${slow.name} is DOWN`);
@@ -99,14 +99,14 @@ describe('etcd-rivers', () => {
     expect(await sessions[0]?.ask()).toBe(slow.name);
   });
 
-  test('where all are too slow, none loses a connection, and new ones are let in', async () => {
+  test('if all members are too slow, no connection is closed and new connections are still accepted', async () => {
     for (const member of members) member.delayMilliseconds = 3_000;
     for (const member of members) await says(`Server etcd/${member.name} is DOWN`);
     expect(await Promise.all(sessions.map((session) => session.ask()))).toEqual(addresses);
     expect(addresses).toContain((await open()).member);
   });
 
-  test('a member that says it is not ready gets no new connections', async () => {
+  test('a member that reports not ready gets no new connections', async () => {
     const [unready, others] = oneAndOthers();
     unready.readyStatus = 503;
     await says(`Server etcd/${unready.name} is DOWN`);
@@ -114,14 +114,14 @@ describe('etcd-rivers', () => {
     expect(areOpen()).toEqual([true, true, true]);
   });
 
-  test('a member that refuses connections is left at once', async () => {
+  test('a member that refuses connections is skipped at once', async () => {
     const [gone, others] = oneAndOthers();
     gone.close();
     expect(await reached()).toEqual(others);
     await expect.poll(areOpen, patiently).toEqual([false, true, true]);
   });
 
-  test('a machine without power loses its connections, idle and in use, and nobody else does', async () => {
+  test('connections to a powered-off machine are closed, whether idle or in use; other connections stay open', async () => {
     const [gone, others] = oneAndOthers();
     const [inUse] = await sessionsWithAll();
     await cut(gone.address);
@@ -137,7 +137,7 @@ describe('etcd-rivers', () => {
   });
 });
 
-/** Nothing reaches this address any more, and nobody is told. */
+/** Silently drops all packets to and from this address. */
 async function cut(address: string): Promise<void> {
   await nft(`add table inet cke_test_proxy
 add chain inet cke_test_proxy out { type filter hook output priority 0; }

@@ -13,17 +13,17 @@ afterAll(() => it?.stop());
 
 const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
 
-/** What sshd is told to read; connections that stand stay. */
+/** Sets sshd's AuthorizedKeysFile and reloads sshd. Existing connections stay open. */
 async function sshdReads(files: string): Promise<void> {
   const starts = async () => (await inNode('cat /var/log/lab/sshd.log')).split('Server listening on').length;
   const before = await starts();
   await inNode(`sed -i 's#^AuthorizedKeysFile .*#AuthorizedKeysFile ${files}#' /etc/ssh/sshd_config
     kill -HUP "$(pgrep -ox sshd)"`);
-  // Until it has begun anew, it listens with what it has read before.
+  // Until sshd has restarted, it still uses the old configuration.
   await expect.poll(starts, patiently).toBeGreaterThan(before);
 }
 
-/** The machine that carries the lab may be busy. */
+/** The machine that runs the lab may be busy. */
 const patiently = { timeout: 60_000 };
 
 const newKey = (): string => newSshKey('test');
@@ -35,7 +35,7 @@ function doorOf(file: string) {
   return it.open().authorizedKeys(declaration, it.target);
 }
 
-/** Only the lab's own key opens it, by either file; sshd reads these. */
+/** Resets both authorized_keys files to hold only the lab's own key, and configures sshd to read the file `reads`. */
 async function openedByTheOldKey(reads: string): Promise<void> {
   await inNode(`set -e
     home=$(getent passwd cke | cut -d : -f 6)
@@ -48,11 +48,11 @@ async function openedByTheOldKey(reads: string): Promise<void> {
 
 describe.each([
   ['the home directory', '.ssh/authorized_keys', '.ssh/authorized_keys'],
-  ['a declared place', '/etc/ssh/authorized_keys/%u', '/etc/ssh/authorized_keys/%u'],
-])('the key of a node is exchanged: %s', (_what, reads, declared) => {
+  ['a declared path', '/etc/ssh/authorized_keys/%u', '/etc/ssh/authorized_keys/%u'],
+])('a node’s SSH key is rotated in %s', (_what, reads, declared) => {
   beforeEach(() => openedByTheOldKey(reads));
 
-  test('both open it, then the new one alone, and somebody else’s stays', async () => {
+  test('both keys work at first, then only the new key; another person’s key is kept', async () => {
     const [coming, somebody] = [newKey(), newKey()];
     const door = doorOf(declared);
     expect(await door.tryKey(coming)).toBe('is refused');
@@ -76,7 +76,7 @@ describe.each([
   });
 });
 
-test('a file that our user may not write: who, what and the cure', async () => {
+test('if our user cannot write authorized_keys, the error names the node, the file and the fix', async () => {
   await openedByTheOldKey('/etc/ssh/authorized_keys/%u');
   await inNode('chown root /etc/ssh/authorized_keys/cke; chmod 644 /etc/ssh/authorized_keys/cke');
   const said = await complaintOf(doorOf('/etc/ssh/authorized_keys/%u').add(lineOf(newKey())));
@@ -85,7 +85,7 @@ test('a file that our user may not write: who, what and the cure', async () => {
   expect(said.fix).toContain('ssh.authorized_keys_file');
 });
 
-test('a machine that was reinstalled is quarantined, until a person accepts the key that it shows', async () => {
+test('a reinstalled machine is quarantined until a person accepts its new host key', async () => {
   await openedByTheOldKey('/etc/ssh/authorized_keys/%u');
   const reach = () => it.open().docker(it.target).list();
   await reach();

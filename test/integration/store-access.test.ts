@@ -22,13 +22,13 @@ const at = '2026-01-01T00:00:00.000Z';
 const issued = { at, by: 'otto', user: 'otto', groups: [], serial: '1', notAfter: at };
 
 let etcd: TestEtcd;
-/** Of the manager: it gives people their roles. */
+/** The manager's store client, which assigns roles to people. */
 let store: Store;
-/** Of the worker, which keeps all clusters. */
+/** The store client of the worker, which manages all clusters. */
 let worker: Store;
 const open: Store[] = [];
 
-/** The management etcd as it is seen with a certificate of the manager's CA; `role`: what a login file says of it. */
+/** A client of the management etcd, with a certificate from the manager's CA. `role` is the role that a login file would state. */
 async function storeOf(user: string, role?: PersonRole): Promise<Store> {
   await etcd.authority.issue({ name: user, commonName: user, addresses: [] });
   const endpoints = etcd.members.map(({ clientUrl }) => clientUrl);
@@ -44,7 +44,7 @@ async function admitted(name: string, role: PersonRole): Promise<Store> {
 
 const refusesManager = "refuses the manager's own certificate";
 
-/** Another text each time: the same one would not be written. */
+/** Each call uses a different text, because an unchanged text would not be written. */
 let revision = 0;
 const declare = (one: Store) =>
   one.declarations.put(cluster, `revision: ${(revision += 1)}`, { kubernetesVersion, defaults: 1, by: 'x' });
@@ -63,7 +63,7 @@ afterAll(async () => {
   await etcd?.down();
 });
 
-test('the worker goes on with all that it does, and setting up again changes nothing', async () => {
+test('with authentication on, the worker can still write and watch, and repeating the setup changes nothing', async () => {
   await store.access.setUp('client');
   expect(await store.access.state()).toBe('on');
   const epoch = await worker.epochs.acquire(cluster);
@@ -83,7 +83,7 @@ test('the worker goes on with all that it does, and setting up again changes not
   ended.abort();
 });
 
-test("the worker's certificate makes no users, gives no roles, and does not switch authentication off", async () => {
+test('the worker’s certificate cannot create users, grant roles or disable authentication', async () => {
   await expect(worker.access.setUp('worker')).rejects.toThrow(refusesManager);
   const { clientUrl: endpoint } = etcd.member('m1');
   const own = openEtcdGateway({ endpoint, credentials: etcd.authority.credentials('worker'), timeoutMs: 3_000 });
@@ -96,16 +96,16 @@ test("the worker's certificate makes no users, gives no roles, and does not swit
   own.close();
 });
 
-test('a certificate of the CA alone opens nothing', async () => {
+test('a certificate from the CA grants no access unless it belongs to an etcd user', async () => {
   const vault = await storeOf('vault');
   await expect(vault.declarations.clusters()).rejects.toThrow(refusesManager);
   await expect(declare(vault)).rejects.toThrow(refusesManager);
 });
 
-describe('certificates that deploy/prepare.sh makes', () => {
+describe('certificates created by deploy/prepare.sh', () => {
   const home = mkdtempSync(join(tmpdir(), 'cke-prepare-'));
   const out = (name: string) => join(home, 'out', name);
-  /** Whether a server lets a client in by the certificate. */
+  /** Whether a server accepts a client with the named certificate. */
   const opens = ({ clientUrl }: TestMember, name: string) =>
     new Promise<boolean>((resolve) => {
       const [cert, key] = ['crt', 'key'].map((end) => readFileSync(out(`${name}.${end}`)));
@@ -123,7 +123,7 @@ describe('certificates that deploy/prepare.sh makes', () => {
     for (const name of ['ca', 'etcd', 'vault', 'temporal', 'manager', 'worker', 'credentials', 'snapshots'])
       mkdirSync(out(name), { recursive: true });
     for (const name of ['ca.crt', 'ca.key']) copyFileSync(etcd.authority.file(name), out(`ca/${name}`));
-    // As release 0.1.0 has left it.
+    // Start with the client certificate that release 0.1.0 left behind.
     for (const end of ['crt', 'key']) copyFileSync(etcd.authority.file(`client.${end}`), out(`manager/client.${end}`));
     await prepare();
     const person = await makeClientCertificate({
@@ -137,11 +137,11 @@ describe('certificates that deploy/prepare.sh makes', () => {
   });
   afterAll(() => rmSync(home, { recursive: true }));
 
-  test('the manager gets another name than in release 0.1.0, whose certificate is valid for two years', () => {
+  test('the manager gets a different name than in release 0.1.0, whose certificate stays valid for two years', () => {
     expect(nameIn('manager/client.crt')).toBe('CN=root');
   });
 
-  test('run again, the script leaves them alone: a new one would end the worker', async () => {
+  test('a second run of the script keeps the certificates, because a new certificate would stop the worker', async () => {
     const files = ['etcd/server', 'manager/client', 'manager/gateway', 'worker/client'].map((name) =>
       out(`${name}.crt`),
     );
@@ -150,7 +150,7 @@ describe('certificates that deploy/prepare.sh makes', () => {
     expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(before);
   });
 
-  test('those of servers open no connection', async () => {
+  test('server certificates are not accepted as client certificates', async () => {
     const server = etcd.member('m1');
     for (const name of ['vault/server', 'etcd/server', 'manager/gateway'])
       expect(await opens(server, name), name).toBe(false);
@@ -159,8 +159,8 @@ describe('certificates that deploy/prepare.sh makes', () => {
     expect(nameIn('worker/client.crt')).toBe('CN=worker');
   });
 
-  /** Temporal checks certificates as etcd does: by Go's library. */
-  test('a login file opens no server that believes the CA of programs, as Temporal does', async () => {
+  /** etcd stands in for Temporal here: both verify certificates with Go's library. */
+  test('a server that trusts only the CA for programs, as Temporal does, rejects a person’s login file', async () => {
     const { authority } = etcd;
     const [ca, certificate, privateKey] = ['ca/ca.crt', 'temporal/temporal.crt', 'temporal/temporal.key'].map((name) =>
       readFileSync(out(name), 'utf8'),
@@ -189,7 +189,7 @@ describe('certificates that deploy/prepare.sh makes', () => {
   });
 });
 
-test.each(['viewer', 'approver'] as const)('a person with the role %s reads, and changes nothing', async (role) => {
+test.each(['viewer', 'approver'] as const)('a person with the role %s can read but not write', async (role) => {
   const own = await admitted(`a-${role}`, role);
   expect(await own.declarations.clusters()).toEqual([cluster]);
   expect(await own.history.list(cluster, 10)).toEqual([]);
@@ -201,7 +201,7 @@ test.each(['viewer', 'approver'] as const)('a person with the role %s reads, and
   await expect(own.epochs.acquire(cluster)).rejects.toMatchObject(refused);
 });
 
-test('an operator pauses and gets certificates, and writes nothing that approvals are judged by', async () => {
+test('an operator can pause and get certificates, but cannot write anything that approvals depend on', async () => {
   const own = await admitted('otto', 'operator');
   const refused = 'does not let otto change this';
   await expect(declare(own)).rejects.toThrow(refused);
@@ -243,7 +243,7 @@ test.each<[string, () => Promise<unknown>]>([
   await own.pauses.clear(cluster);
 });
 
-test('an administrator also writes down who exchanged the SSH key, and nothing that approvals are judged by', async () => {
+test('an administrator can also record who rotated the SSH key, but cannot write anything that approvals depend on', async () => {
   const own = await admitted('ada', 'administrator');
   await own.pauses.set(cluster, { by: 'ada', because: 'a test' });
   await own.pauses.clear(cluster);
@@ -254,7 +254,7 @@ test('an administrator also writes down who exchanged the SSH key, and nothing t
   await expect(own.access.end('otto')).rejects.toMatchObject(refused);
 });
 
-test('another role takes the place of the first, and the end of a user ends the logins', async () => {
+test('a new role replaces the old role, and deleting a user revokes the user’s logins', async () => {
   const own = await admitted('lea', 'operator');
   const pause = () => own.pauses.set(cluster, { by: 'lea', because: 'a test' });
   await pause();
@@ -266,7 +266,7 @@ test('another role takes the place of the first, and the end of a user ends the 
   await expect(own.declarations.clusters()).rejects.toThrow('does not know lea');
 });
 
-test('after an end of the logins, a new login works, and the ended ones stay out', async () => {
+test('after a person’s logins are revoked, a new login works and the revoked logins stay invalid', async () => {
   const stolen = await admitted('bob', 'operator');
   await store.access.end('bob');
   const own = await admitted('bob', 'operator');
@@ -276,7 +276,7 @@ test('after an end of the logins, a new login works, and the ended ones stay out
   await own.pauses.clear(cluster);
 });
 
-test('a login of an earlier release, whose user has the name of the person alone, goes on until its end', async () => {
+test('a login from an earlier release, whose etcd user is just the person’s name, works until it is revoked', async () => {
   const { clientUrl: endpoint } = etcd.member('m1');
   const root = openEtcdGateway({ endpoint, credentials: etcd.authority.credentials('client'), timeoutMs: 3_000 });
   await root.auth((auth) => auth.userAdd({ name: 'olaf', options: { no_password: true } }));
@@ -289,14 +289,14 @@ test('a login of an earlier release, whose user has the name of the person alone
   await expect(earlier.declarations.clusters()).rejects.toThrow('does not know olaf');
 });
 
-test("nobody gets the name of the manager's own certificates", async () => {
+test('the names of the manager’s own certificates cannot be given to a person or revoked', async () => {
   for (const name of ['root', 'client', 'worker']) {
     await expect(store.access.admit(name, 'viewer', [])).rejects.toThrow('of the manager itself');
     await expect(store.access.end(name)).rejects.toThrow('of the manager itself');
   }
 });
 
-test('a copy of the certificate that the manager had in release 0.1.0 opens nothing any more', async () => {
+test('a copy of the manager’s certificate from release 0.1.0 no longer grants access', async () => {
   const former = await storeOf('client');
   const manager = await storeOf('root');
   await manager.access.setUp('client');

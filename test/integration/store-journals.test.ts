@@ -6,7 +6,7 @@ import { newCluster, startTestStore } from '../fixtures/test-store.ts';
 const { store, etcd, down } = await startTestStore();
 afterAll(down);
 
-test('is a host key pinned once and then kept, until a person accepts another?', async () => {
+test('a host key is pinned once, and kept until a person accepts another key', async () => {
   const cluster = newCluster();
   expect(await store.hostKeys.get(cluster, 'fd00::1')).toBeUndefined();
   expect(await store.hostKeys.pin(cluster, 'fd00::1', 'SHA256:aaa')).toBe('SHA256:aaa');
@@ -34,7 +34,7 @@ const entry = (epoch: number) => ({
   report: report(epoch),
 });
 
-test('does history keep the latest 1000 operations, the latest first?', async () => {
+test('history keeps the latest 1000 operations, newest first', async () => {
   const cluster = newCluster();
   for (let epoch = 1; epoch <= 1005; epoch++) await store.history.append(cluster, entry(epoch));
   await store.history.append(cluster, entry(1005));
@@ -44,7 +44,7 @@ test('does history keep the latest 1000 operations, the latest first?', async ()
   expect(await store.history.list(cluster, 3)).toHaveLength(3);
 });
 
-test('an entry tells an older worker of no wait that it does not know', async () => {
+test('a history entry omits `until` values of waits that an older worker would not understand', async () => {
   const cluster = newCluster();
   const starting = { on: 'etcd on cp-1', because: 'it has just started' };
   const approval = { on: 'kubelet on cp-1', because: 'alice is asked', until: 'approval' as const };
@@ -54,8 +54,8 @@ test('an entry tells an older worker of no wait that it does not know', async ()
   expect(listed?.report.waits).toEqual([starting, approval]);
 });
 
-describe('access that people were given', () => {
-  test('is it on record for a year, in the order of time, for its cluster only?', async () => {
+describe('access granted to people', () => {
+  test('is recorded for a year, in time order, and only for its own cluster', async () => {
     const cluster = newCluster();
     const given = (at: string, serial: string) => ({
       at,
@@ -79,7 +79,7 @@ describe('access that people were given', () => {
   });
 });
 
-test('who exchanged the SSH key: is it on record, in the order of time, for its cluster only?', async () => {
+test('SSH key rotations are recorded with their author, in time order, and only for their own cluster', async () => {
   const cluster = newCluster();
   const record = (at: string, change: 'used' | 'alone') => ({
     at,

@@ -21,7 +21,7 @@ describe('resources', () => {
   });
   const many = new Map(Array.from({ length: 250 }, (_, index) => [key(index), wish(index)]));
 
-  test('more than etcd takes at once is stored in parts, and each has a revision', async () => {
+  test('a change too large for one etcd request is stored in parts, and each resource has a revision', async () => {
     const cluster = newCluster();
     await store.resources.change(cluster, { put: many, remove: [] });
     const revisions = await store.resources.revisions(cluster);
@@ -35,7 +35,7 @@ describe('resources', () => {
     expect(after.has(key(9))).toBe(false);
   });
 
-  test('who deleted a definition is known until the object is deleted, and not of one that came later', async () => {
+  test('who deleted a definition is recorded until the object is deleted, and is not carried over to a later definition', async () => {
     const cluster = newCluster();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {
@@ -52,7 +52,7 @@ describe('resources', () => {
     expect(await deletedBy()).toBeUndefined();
   });
 
-  test('what was applied is recorded by the present operation only', async () => {
+  test('only the current operation can record what was applied', async () => {
     const cluster = newCluster();
     const old = await store.epochs.acquire(cluster);
     const record = { apiVersion: 'v1', revision: '7', fields: 'f' };
@@ -65,7 +65,7 @@ describe('resources', () => {
     expect((await store.resources.applied(cluster)).size).toBe(0);
   });
 
-  test('a change wakes who watches', async () => {
+  test('a change notifies watchers', async () => {
     const cluster = newCluster();
     const seen: IntentChange[] = [];
     const end = new AbortController();

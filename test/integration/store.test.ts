@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 describe('declarations', () => {
-  test('do revisions count 1, 2, 3 in each cluster, and can each be read?', async () => {
+  test('revisions are numbered 1, 2, 3 per cluster, and each revision can be read', async () => {
     const [a, b] = [newCluster(), newCluster()];
     expect(await store.declarations.put(a, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' })).toBe(1);
     expect(
@@ -44,7 +44,7 @@ describe('declarations', () => {
     expect(await store.declarations.clusters()).toEqual(expect.arrayContaining([a, b].sort()));
   });
 
-  test('77: is a change of an outdated revision refused, and the same text adopted?', async () => {
+  test('77: a change based on an outdated revision is refused, unless its text is already the latest', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, 'one', { kubernetesVersion, defaults: 1, by: 'alice' });
     await store.declarations.put(cluster, 'two', { kubernetesVersion, defaults: 1, by: 'bob', expectedRevision: 1 });
@@ -58,14 +58,14 @@ describe('declarations', () => {
     ).toBe(2);
   });
 
-  test('is a text kept that is longer than etcd takes?', async () => {
+  test('a text larger than etcd’s size limit is stored intact', async () => {
     const cluster = newCluster();
     const text = '- {address: 10.0.0.1, labels: {räck: "7"}}\n'.repeat(45_000);
     await store.declarations.put(cluster, text, { kubernetesVersion, defaults: 1, by: 'alice' });
     expect((await store.declarations.get(cluster, 'latest'))?.text === text).toBe(true);
   });
 
-  test('78: does exactly one of many writers of the same revision win?', async () => {
+  test('78: exactly one of many concurrent writers of the same revision wins', async () => {
     const cluster = newCluster();
     const writers = Array.from({ length: 8 }, (_, index) =>
       codeOf(
@@ -82,7 +82,7 @@ describe('declarations', () => {
     expect(outcomes.filter((outcome) => outcome === 'StoreConflict')).toHaveLength(7);
   });
 
-  test('a rotation of CAs keeps the text and its versions', async () => {
+  test('a CA rotation keeps the declaration’s text and versions', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, 'one', { kubernetesVersion: '1.36.8', defaults: 1, by: 'alice' });
     const trust = { kubernetes: { stage: 'settled', issuer: 'new' } } as const;
@@ -97,7 +97,7 @@ describe('declarations', () => {
     });
   });
 
-  test('are only the last 50 revisions kept?', async () => {
+  test('only the last 50 revisions are kept', async () => {
     const cluster = newCluster();
     for (let n = 1; n <= 55; n++)
       await store.declarations.put(cluster, `text ${n}`, { kubernetesVersion, defaults: 1, by: 'x' });
@@ -106,7 +106,7 @@ describe('declarations', () => {
     expect(await store.declarations.get(cluster, 'latest')).toMatchObject({ revision: 55 });
   });
 
-  test("can a cluster's name reach into another cluster's keys?", async () => {
+  test('a cluster name that would reach into another cluster’s keys is refused', async () => {
     expect(await codeOf(store.declarations.put('a/epoch', 'x', { kubernetesVersion, defaults: 1, by: 'x' }))).toBe(
       'InvalidRequest',
     );
@@ -124,7 +124,7 @@ describe('fencing', () => {
     expect(await codeOf(store.epochs.assertCurrent(cluster, second))).toBe('Fenced');
   });
 
-  test('a reboot that is wanted: is the first wish kept, and nothing written once it was taken back?', async () => {
+  test('the first reboot request for a node is kept, and a cancelled request is no longer updated', async () => {
     const { reboots, records, epochs } = store;
     const cluster = newCluster();
     const old = await epochs.acquire(cluster);
@@ -152,7 +152,7 @@ describe('fencing', () => {
     expect((await records.all(cluster)).rebootPause).toBeUndefined();
   });
 
-  test('a repair: is a cancelled one written no more, and is a finished one kept until it is deleted?', async () => {
+  test('a cancelled repair is no longer updated, and a finished repair is kept until it is deleted', async () => {
     const { repairs, records, epochs } = store;
     const cluster = newCluster();
     const old = await epochs.acquire(cluster);
@@ -175,7 +175,7 @@ describe('fencing', () => {
     expect(await repairs.ask(cluster, { ...wish, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
   });
 
-  test('an inventory: are machines with an entry skipped, and is none added beyond the limit?', async () => {
+  test('repair requests from an inventory skip machines that already have an entry, and respect the limit', async () => {
     const { repairs } = store;
     const cluster = newCluster();
     const wish = (address: string) =>
@@ -239,7 +239,7 @@ describe('fencing', () => {
   });
 });
 
-test('does a pause keep who set it first, until it is cleared?', async () => {
+test('a pause keeps its first author until it is cleared', async () => {
   const cluster = newCluster();
   expect(await store.pauses.get(cluster)).toBeUndefined();
   await store.pauses.set(cluster, { by: 'alice', because: 'moving racks' });
@@ -248,7 +248,7 @@ test('does a pause keep who set it first, until it is cleared?', async () => {
   expect(await store.pauses.get(cluster)).toBeUndefined();
 });
 
-test('is a value that this program did not write reported with its key, not used?', async () => {
+test('a value that this program did not write is not used, and the error names its key', async () => {
   const cluster = newCluster();
   const raw = openEtcdClient({ endpoint: etcd.member('m1').clientUrl, credentials: etcd.credentials, timeoutMs: 2000 });
   await raw.put(`cke/${cluster}/records/etcd`).value('{"state":"done"}').exec();
@@ -260,7 +260,7 @@ test('is a value that this program did not write reported with its key, not used
 
 type Seen = IntentChange['what'][];
 
-/** Returns when the watch stands: changes resources until it tells of one. */
+/** Waits until the watch is established, by changing resources until the watch reports a change. */
 async function untilWatched(cluster: string, seen: Seen): Promise<void> {
   while (!seen.includes('resources')) {
     await store.resources.change(cluster, { put: new Map(), remove: ['-/ConfigMap/default/a'] });
@@ -271,7 +271,7 @@ async function untilWatched(cluster: string, seen: Seen): Promise<void> {
 const butResources = (seen: Seen) => seen.filter((what) => what !== 'resources');
 
 describe('watch', () => {
-  test('is a new declaration and a pause seen, and what the program writes itself not?', async () => {
+  test('a watch reports new declarations and pauses, but not the program’s own writes', async () => {
     const cluster = newCluster();
     const seen: Seen = [];
     const stop = new AbortController();
@@ -293,7 +293,7 @@ describe('when members of the management etcd fail', () => {
     await Promise.all(etcd.members.filter(({ running }) => !running).map((member) => member.start()));
   });
 
-  test('is a member that is down or frozen passed over, and a watch carried on elsewhere?', async () => {
+  test('a member that is down or frozen is skipped, and a watch continues on another member', async () => {
     const cluster = newCluster();
     const own = open();
     const seen: Seen = [];
@@ -311,7 +311,7 @@ describe('when members of the management etcd fail', () => {
     own.close();
   });
 
-  test('does every call end in time, with the endpoints in the message, when none answers?', async () => {
+  test('if no member answers, a call fails in time and the error names the endpoints', async () => {
     const own = open();
     await own.epochs.current('x');
     for (const member of etcd.members) member.freeze();
@@ -323,7 +323,7 @@ describe('when members of the management etcd fail', () => {
     own.close();
   });
 
-  test('is a client certificate of another CA refused as StoreUnavailable, without naming secrets?', async () => {
+  test('a client certificate from another CA is refused as StoreUnavailable, and the error contains no secrets', async () => {
     const foreign = await startTestEtcd(1);
     const own = createStore({ endpoints: [etcd.member('m2').clientUrl], credentials: foreign.credentials });
     const error = await own.epochs.current('x').catch((caught: unknown) => caught);

@@ -57,31 +57,31 @@ describe('what a stolen token of the worker cannot do', () => {
     ['read a role of another cluster', 'GET', 'cke/beta/ca-kubernetes/roles/kubelet-cp-1'],
     ['widen a PKI role', 'POST', 'cke/alpha/ca-kubernetes/roles/kubelet', { organization: 'system:masters' }],
     ['write a PKI role', 'POST', 'cke/alpha/ca-etcd-client/roles/mine', { allow_any_name: true }],
-    ['make a secret-id of another cluster', 'POST', 'auth/approle/role/cke-beta/secret-id', {}],
-    ['list what secrets there are', 'LIST', 'cke/alpha/secrets/metadata'],
-    ['wipe out the history of a secret', 'POST', 'cke/alpha/secrets/destroy/encryption', { versions: [1] }],
+    ['create a secret-id for another cluster', 'POST', 'auth/approle/role/cke-beta/secret-id', {}],
+    ['list the secrets', 'LIST', 'cke/alpha/secrets/metadata'],
+    ['destroy versions of a secret', 'POST', 'cke/alpha/secrets/destroy/encryption', { versions: [1] }],
     ['delete a secret', 'POST', 'cke/alpha/secrets/delete/encryption', { versions: [1] }],
-    ['lower the guard of a secret', 'POST', 'cke/alpha/secrets/metadata/encryption', { cas_required: false }],
+    ['turn off check-and-set for a secret', 'POST', 'cke/alpha/secrets/metadata/encryption', { cas_required: false }],
     ['delete the keys of service accounts', 'POST', 'cke/alpha/secrets/delete/service-account', { versions: [1] }],
-    ['make another root', 'POST', 'cke/alpha/ca-kubernetes/root/generate/internal', { common_name: 'x' }],
-    ['make a root whose key comes along', 'POST', 'cke/alpha/ca-kubernetes/root/generate/exported', {}],
-    ['sign whatever it likes', 'POST', 'cke/alpha/ca-kubernetes/sign-verbatim', { csr: 'x' }],
+    ['create another root CA', 'POST', 'cke/alpha/ca-kubernetes/root/generate/internal', { common_name: 'x' }],
+    ['create a root CA and export its key', 'POST', 'cke/alpha/ca-kubernetes/root/generate/exported', {}],
+    ['sign an arbitrary request', 'POST', 'cke/alpha/ca-kubernetes/sign-verbatim', { csr: 'x' }],
     ['sign an intermediate CA', 'POST', 'cke/alpha/ca-kubernetes/root/sign-intermediate', { csr: 'x' }],
     ['import a CA', 'POST', 'cke/alpha/ca-kubernetes/config/ca', { pem_bundle: 'x' }],
     ['widen its own policy', 'POST', 'sys/policies/acl/cke-alpha', { policy: 'path "*" {}' }],
     ['read its own policy', 'GET', 'sys/policies/acl/cke-alpha'],
     ['change its own AppRole', 'POST', 'auth/approle/role/cke-alpha', { token_policies: ['root'] }],
     ['list secret-ids', 'LIST', 'auth/approle/role/cke-alpha/secret-id'],
-    ['make tokens', 'POST', 'auth/token/create', {}],
+    ['create tokens', 'POST', 'auth/token/create', {}],
     ['list mounts', 'GET', 'sys/mounts'],
     ['seal Vault', 'POST', 'sys/seal', {}],
     ['take a snapshot of all of Vault', 'GET', 'sys/storage/raft/snapshot'],
     ['wrap with the transit key', 'POST', 'cke/alpha/transit/encrypt/secrets', { plaintext: 'eA==' }],
     ['unwrap with the transit key', 'POST', 'cke/alpha/transit/decrypt/secrets', { ciphertext: 'vault:v1:x' }],
-    ['have a data key made', 'POST', 'cke/alpha/transit/datakey/plaintext/secrets', {}],
-    ['make the transit key leave Vault', 'POST', 'cke/alpha/transit/keys/secrets/config', { exportable: true }],
-    ['let the transit key be deleted', 'POST', 'cke/alpha/transit/keys/secrets/config', { deletion_allowed: true }],
-    ['make another transit key', 'POST', 'cke/alpha/transit/keys/other', {}],
+    ['generate a data key', 'POST', 'cke/alpha/transit/datakey/plaintext/secrets', {}],
+    ['make the transit key exportable', 'POST', 'cke/alpha/transit/keys/secrets/config', { exportable: true }],
+    ['allow deletion of the transit key', 'POST', 'cke/alpha/transit/keys/secrets/config', { deletion_allowed: true }],
+    ['create another transit key', 'POST', 'cke/alpha/transit/keys/other', {}],
     [
       'trim the versions of the transit key',
       'POST',
@@ -92,9 +92,9 @@ describe('what a stolen token of the worker cannot do', () => {
     ...(
       [
         ['give the plugin another policy', { token_policies: ['root'] }],
-        ['let the plugin in from everywhere', { token_bound_cidrs: [] }],
-        ['let another name in as the plugin', { allowed_common_names: ['*'] }],
-        ['hide that behind a CA', { certificate: 'x', allowed_common_names: ['*'] }],
+        ['allow the plugin to log in from any address', { token_bound_cidrs: [] }],
+        ['allow another name to log in as the plugin', { allowed_common_names: ['*'] }],
+        ['allow another name as part of a CA update', { certificate: 'x', allowed_common_names: ['*'] }],
       ] as const
     ).map(([what, body]): [string, 'POST', string, Record<string, unknown>] => [
       what,
@@ -102,23 +102,28 @@ describe('what a stolen token of the worker cannot do', () => {
       'auth/cke/alpha/vault-kms/certs/vault-kms',
       body,
     ]),
-    ['make another login for plugins', 'POST', 'auth/cke/alpha/vault-kms/certs/other', { certificate: 'x' }],
+    ['create another login for plugins', 'POST', 'auth/cke/alpha/vault-kms/certs/other', { certificate: 'x' }],
     [
-      'say who may log in as the plugin of another cluster',
+      'set who may log in as the plugin of another cluster',
       'POST',
       'auth/cke/beta/vault-kms/certs/vault-kms',
       { certificate: 'x' },
     ],
     ['widen the policy of the plugin', 'POST', 'sys/policies/acl/cke-alpha.vault-kms', { policy: 'path "*" {}' }],
-    ['issue another name by the CA of plugins', 'POST', 'cke/alpha/ca-vault-kms/issue/other', { common_name: 'x' }],
-    ['make another role for plugins', 'POST', 'cke/alpha/ca-vault-kms/roles/other', { allow_any_name: true }],
     [
-      'make a root for plugins whose key comes along',
+      'issue a certificate for another name from the plugin CA',
+      'POST',
+      'cke/alpha/ca-vault-kms/issue/other',
+      { common_name: 'x' },
+    ],
+    ['create another role for plugins', 'POST', 'cke/alpha/ca-vault-kms/roles/other', { allow_any_name: true }],
+    [
+      'create a root CA for plugins and export its key',
       'POST',
       'cke/alpha/ca-vault-kms/issuers/generate/root/exported',
       {},
     ],
-    ['sign whatever it likes for plugins', 'POST', 'cke/alpha/ca-vault-kms/sign-verbatim', { csr: 'x' }],
+    ['sign an arbitrary request with the plugin CA', 'POST', 'cke/alpha/ca-vault-kms/sign-verbatim', { csr: 'x' }],
     ['revoke certificates', 'POST', 'cke/alpha/ca-kubernetes/revoke', { serial_number: 'of a kubelet' }],
   ])('%s', async (_what, method, path, body = {}) => {
     const token = await loginToken('alpha');
@@ -132,12 +137,12 @@ describe('what a stolen token of the worker cannot do', () => {
     expect(await codeOf(call())).toBe('VaultDenied');
   });
 
-  test('with the certificate that it may issue it can’t log in as the plugin from where it is', async () => {
+  test('log in as the plugin from the worker’s address, even with a plugin certificate that the worker may issue', async () => {
     const pair = await vault.issue({ cluster: 'alpha', request: requestFor('vault-kms') });
     expect(await loginByCertificate(server, { cluster: 'alpha', pair })).toBe(403);
   });
 
-  test('the same calls mean something to an operator, or the table would prove nothing', async () => {
+  test('control: the same calls succeed with an operator’s token, otherwise the table would prove nothing', async () => {
     const wrapped = { path: 'cke/alpha/transit/encrypt/secrets', body: { plaintext: 'eA==' }, shape: anything };
     expect(await server.operator.write({ ...wrapped, token: server.rootToken })).toBeDefined();
     const exportable = { path: 'cke/alpha/transit/keys/secrets/config', body: { exportable: true }, shape: anything };
@@ -150,7 +155,7 @@ describe('what a stolen token of the worker cannot do', () => {
 });
 
 describe('the secret-id', () => {
-  test('does it end after 30 days, and is a fresh one left alone?', async () => {
+  test('expires after 30 days, and is not renewed while it is fresh', async () => {
     const body = { secret_id: heldBy('alpha').secretId };
     const shape = z.object({ data: z.object({ secret_id_ttl: z.number() }) });
     const path = 'auth/approle/role/cke-alpha/secret-id/lookup';
@@ -159,7 +164,7 @@ describe('the secret-id', () => {
     expect(await vault.renewSecretId({ cluster: 'alpha', when: 'due' })).toBe('kept');
   });
 
-  test('one that was made without an end is exchanged, and goes on until the others have theirs', async () => {
+  test('is replaced if it has no expiry; the old secret-id stays valid until other workers have a new one', async () => {
     const role = 'auth/approle/role/cke-beta';
     const token = server.rootToken;
     await server.operator.write({ path: role, token, body: { secret_id_ttl: 0 }, shape: anything });
@@ -173,7 +178,7 @@ describe('the secret-id', () => {
     expect(await loginToken('beta')).toMatch(/^hvs/);
   });
 
-  test('rotated by hand: does the old one end at once, and does the worker go on?', async () => {
+  test('is invalid at once after a manual rotation, and the worker keeps working', async () => {
     const old = heldBy('alpha');
     expect(await vault.renewSecretId({ cluster: 'alpha', when: 'now' })).toBe('renewed');
     expect(await codeOf(loginToken('alpha', old))).toBe('VaultFailed');
@@ -181,7 +186,7 @@ describe('the secret-id', () => {
     expect((await vault.issue({ cluster: 'alpha', request: requestFor('scheduler') })).issued.kind).toBe('scheduler');
   });
 
-  test('is it found valid again by another init?', async () => {
+  test('is still valid for a later init, which keeps it', async () => {
     const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
     const again = await initialiseCluster({ ...connection, cluster: 'alpha', credentials: heldBy('alpha') });
     expect(again).toMatchObject({ secretId: 'kept', changes: [] });
@@ -189,7 +194,7 @@ describe('the secret-id', () => {
 });
 
 describe('tidy', () => {
-  test.each(['server', 'vault-kms'] as const)('may the worker have the CA %s tidied?', async (authority) => {
+  test.each(['server', 'vault-kms'] as const)('the worker may tidy the CA %s', async (authority) => {
     await vault.tidy({ cluster: 'alpha', authority });
     const shape = z.object({ data: z.object({ tidy_cert_store: z.boolean() }) });
     const path = `cke/alpha/ca-${authority}/tidy-status`;
@@ -197,7 +202,7 @@ describe('tidy', () => {
     expect(seen?.data).toEqual({ tidy_cert_store: true });
   });
 
-  test('is the store of certificates tidied, and does a valid one stay?', async () => {
+  test('the certificate store is tidied, and a valid certificate is kept', async () => {
     const path = 'cke/alpha/ca-kubernetes';
     const token = server.rootToken;
     await vault.tidy({ cluster: 'alpha', authority: 'kubernetes' });
@@ -209,7 +214,7 @@ describe('tidy', () => {
   });
 });
 
-test('the SSH key is exchanged in Vault in three moves, each of which may be repeated', async () => {
+test('the SSH key is rotated in Vault in three idempotent stages', async () => {
   const call = { client: server.operator, token: server.rootToken, cluster: 'alpha' };
   const seen = () => vault.sshKeys({ cluster: 'alpha' });
   const [first, special] = [1, 2].map(() => ssh2.utils.generateKeyPairSync('ed25519').private);

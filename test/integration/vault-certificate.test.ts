@@ -30,16 +30,16 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-test('a manager with a client certificate of the CA logs in for each cluster, without a secret-id', async () => {
+test('a manager with a client certificate from the CA logs in for each cluster, without a secret-id', async () => {
   for (const cluster of ['alpha', 'beta'])
     expect(await vault.authorityBundle({ cluster, authority: 'kubernetes' })).toContain('BEGIN CERTIFICATE');
 });
 
-test('a machine that knows no cluster yet can read the keys of what Temporal stores', async () => {
+test('a machine that knows no cluster yet can read the keys for Temporal’s payloads', async () => {
   expect(await vault.payloadKeys({ cluster: anyCluster, namespace: 'default' })).toHaveProperty('current');
 });
 
-test('initialised again: nothing is left to do', async () => {
+test('a second init changes nothing', async () => {
   const again = await initialiseByCertificate({ ...connection, token: server.rootToken, cluster: 'alpha' });
   expect(again.changes).toEqual([]);
 });
@@ -52,7 +52,7 @@ const readsWith = async (named: typeof connection) =>
     }),
   );
 
-test('certificates that somebody makes by hand have any names', async () => {
+test('a manually created certificate can log in with any name', async () => {
   const { certificate, privateKey } = await makeClientCertificate({
     authority: server.directory,
     commonName: 'worker-2',
@@ -64,7 +64,7 @@ test('certificates that somebody makes by hand have any names', async () => {
   expect(await readsWith({ ...connection, certFile, keyFile })).toBe('no error');
 });
 
-test("of the programs of three managers, only the worker's certificate logs in", async () => {
+test('in a setup with three managers, the worker’s certificate can log in and those of the other programs cannot', async () => {
   const home = join(server.directory, 'three');
   await makeCertificatesOfThree(home);
   const caFile = join(home, 'both.crt');
@@ -74,7 +74,7 @@ test("of the programs of three managers, only the worker's certificate logs in",
     return { addresses: connection.addresses, caFile, certFile, keyFile };
   };
   const before = { caFile, certFile: connection.certFile, boundCidrs: [] };
-  // As releases before this rule did it.
+  // Set up the login as earlier releases did, without this restriction.
   await ensureManagerLogin({ client: server.operator, token: server.rootToken, cluster: 'alpha' }, before);
   expect(await readsWith(of('temporal'))).toBe('no error');
   await initialiseByCertificate({ ...of('manager'), token: server.rootToken, cluster: 'alpha' });
@@ -85,12 +85,12 @@ test("of the programs of three managers, only the worker's certificate logs in",
   expect(again.changes).toEqual([]);
 });
 
-test('the daily upkeep finds no secret-id to exchange; a person who asks for it is told why', async () => {
+test('the daily maintenance finds no secret-id to rotate, and a manual rotation is refused with a reason', async () => {
   expect(await vault.renewSecretId({ cluster: 'alpha', when: 'due' })).toBe('kept');
   expect(await codeOf(vault.renewSecretId({ cluster: 'alpha', when: 'now' }))).toBe('InvalidRequest');
 });
 
-test('without a certificate nobody gets in', async () => {
+test('a client without a certificate cannot log in', async () => {
   const { addresses, caFile } = connection;
   const stranger = createVault({
     addresses,

@@ -48,14 +48,14 @@ afterAll(() => server.stop());
 const write = (path: string, body: Record<string, unknown>) =>
   server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
-/** As `ckecli vault init` does it, with a role for any name and a certificate by it. */
+/** Sets up a CA as `ckecli vault init` does, with a role that allows any name. Returns a certificate issued with that role. */
 async function layOutAuthority(authority: Authority): Promise<X509Certificate> {
   const mount = `cke/ca-${authority}`;
   await write(`sys/mounts/${mount}`, {
     type: 'pki',
     config: { max_lease_ttl: '876000h', default_lease_ttl: '87600h' },
   });
-  // It has stood for a while: nobody backdates a certificate to before its CA.
+  // Backdate the CA, because a certificate cannot be backdated to before the start of its CA.
   const root = { common_name: `${authority} CA`, ttl: '876000h', not_before_duration: '1h' };
   await write(`${mount}/root/generate/internal`, root);
   await write(`${mount}/roles/system`, { ttl: '87600h', max_ttl: '87600h', allow_any_name: 'true' });
@@ -85,8 +85,8 @@ const complaintOf = (call: Promise<unknown>) =>
 
 const bundleOf = (authority: Authority) => vault.authorityBundle({ cluster, authority });
 
-describe('the cluster was CKE’s', () => {
-  test('a file that is no key of its tokens: is it refused, and said where the right one is?', async () => {
+describe('importing a cluster from CKE', () => {
+  test('a file that is not a service account key is refused, and the error says where to find the key', async () => {
     const complaint = await complaintOf(takeOver(cluster, 'no key'));
     expect(complaint).toMatchObject({
       code: 'InvalidRequest',
@@ -94,7 +94,7 @@ describe('the cluster was CKE’s', () => {
     });
   });
 
-  test('is everything taken over, and CKE’s own access at its end?', async () => {
+  test('everything is imported, and CKE’s own access is revoked', async () => {
     const changes = await takeOver();
     expect(changes.filter((change) => change.includes('CA of CKE'))).toHaveLength(authorities.length);
     expect(changes.filter((change) => change.includes("CKE's access"))).toHaveLength(2);
@@ -103,7 +103,7 @@ describe('the cluster was CKE’s', () => {
   });
 
   test.each(authorities)(
-    '%s: do certificates of CKE stay valid, and new ones come from the same CA?',
+    '%s: CKE’s certificates stay valid, and new certificates come from the same CA',
     async (authority) => {
       const root = new X509Certificate(await bundleOf(authority));
       expect(root.subject).toBe(`CN=${authority} CA`);
@@ -115,7 +115,7 @@ describe('the cluster was CKE’s', () => {
     },
   );
 
-  test('are Secrets read with CKE’s keys, and written with its first?', async () => {
+  test('Secrets are read with CKE’s keys, and written with the first of those keys', async () => {
     expect(await vault.firstCiphers({ cluster })).toEqual(cke.aescbc.map(({ name }) => `aescbc ${name}`));
     const { resources }: { resources: { providers: object[] }[] } = parse(
       await vault.encryptionConfiguration({ cluster }),
@@ -123,7 +123,7 @@ describe('the cluster was CKE’s', () => {
     expect(resources[0]?.providers).toEqual([{ aescbc: { keys: cke.aescbc } }, { identity: {} }]);
   });
 
-  test('do tokens of service accounts, and logins, stay valid?', async () => {
+  test('service account tokens and SSH logins stay valid', async () => {
     const [pair] = await vault.serviceAccountKeys({ cluster });
     const publicKey = createPublicKey(cke.serviceAccountKey).export({ type: 'spki', format: 'pem' });
     expect(pair?.publicKey).toBe(publicKey);
@@ -131,11 +131,11 @@ describe('the cluster was CKE’s', () => {
     expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.15' })).toBe(cke.ssh['']);
   });
 
-  test('is a repetition a no-op?', async () => {
+  test('repeating the import changes nothing', async () => {
     expect(await takeOver()).toEqual([]);
   });
 
-  test('can a CA that was CKE’s be rotated, and is it gone with its key then?', async () => {
+  test('an imported CA can be rotated, which deletes the old CA and its key', async () => {
     const of = 'kubernetes-aggregation';
     expect(await vault.currentIssuer({ cluster, of })).toBe('root-1');
     await vault.prepareIssuer({ cluster, of, name: 'root-2' });
@@ -147,12 +147,12 @@ describe('the cluster was CKE’s', () => {
     expect(keys?.data.keys).toHaveLength(1);
   });
 
-  test('a second cluster wants the same: is it told that there is nothing of CKE any more?', async () => {
+  test('an import into a second cluster reports that CKE’s CAs are no longer there', async () => {
     const complaint = await complaintOf(takeOver('other'));
     expect(complaint?.message).toMatch(/no CA at cke\/ca-server/);
   });
 
-  test('a cluster that has CAs of its own: is it refused before anything is changed?', async () => {
+  test('a cluster that has its own CAs is refused before anything is changed', async () => {
     const authority = 'server';
     await layOutAuthority(authority);
     const before = await bundleOf(authority);

@@ -41,7 +41,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   const write = (path: string, body = {}) =>
     server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
-  /** A worker of its own, as on another machine. */
+  /** A separate worker, as if on another machine. */
   const worker = (credentials = pair): Vault =>
     createVault({
       ...connection(),
@@ -57,7 +57,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await only();
     });
 
-  where('a worker issues, signs, reads and rotates with what init has made', async () => {
+  where('a worker can issue, sign, read and rotate with what init has created', async () => {
     const vault = worker();
     expect((await vault.issue({ cluster, request: requestFor('kubelet') })).issued.kind).toBe('kubelet');
     const drill = drillCertificate(converged().declaration);
@@ -70,7 +70,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect((await init()).changes).toEqual([]);
   });
 
-  where('a secret-id ends when its role says so, is left alone while it is fresh, and is exchanged', async () => {
+  where('a secret-id expires as its role specifies, is kept while it is fresh, and can be rotated', async () => {
     const path = `auth/approle/role/cke-${cluster}/secret-id/lookup`;
     const shape = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
     const { data } = await server.operator.write({
@@ -88,13 +88,13 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await works()).toEqual(['secretbox key-1']);
   });
 
-  where('a worker with an old secret-id tries again and again: can the others still log in?', async () => {
+  where('repeated login attempts by a worker with an old secret-id do not lock out other workers', async () => {
     const old = worker(stranger());
     for (let turn = 0; turn < 10; turn++) await expect(works(old)).rejects.toThrow(/refused the AppRole login/);
     expect(await works()).toEqual(['secretbox key-1']);
   });
 
-  where('many machines with old secret-ids have locked the role: is that told, and does init unlock it?', async () => {
+  where('a role locked by many logins with old secret-ids is reported, and init unlocks the role', async () => {
     for (let machine = 0; machine < 5; machine++) await works(worker(stranger())).catch(() => undefined);
     await expect(works()).rejects.toMatchObject({
       complaint: { message: expect.stringContaining('nobody log in'), remedy: 'retry' },
@@ -103,7 +103,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await works()).toEqual(['secretbox key-1']);
   });
 
-  where('kv delete of the SSH keys, then init --ssh-key: is the new key stored?', async () => {
+  where('after kv delete of the SSH keys, init --ssh-key stores the new key', async () => {
     const state = () => sshKeyState({ ...connection(), cluster, token: server.rootToken });
     await server.operator.remove({ path: `cke/${cluster}/secrets/data/ssh`, token: server.rootToken });
     expect(await state()).toBe('missing');
@@ -113,7 +113,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await worker().sshPrivateKey({ cluster, address: '10.0.0.11' })).toBe(key);
   });
 
-  where('kv delete of keys that data depend on: does init refuse to make others, and does its cure help?', async () => {
+  where('init refuses to replace deleted keys that data depends on, and its suggested fix works', async () => {
     const before = await worker().serviceAccountKeys({ cluster });
     await server.operator.remove({ path: `cke/${cluster}/secrets/data/service-account`, token: server.rootToken });
     await expect(init()).rejects.toMatchObject({

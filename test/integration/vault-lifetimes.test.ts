@@ -13,7 +13,7 @@ const cluster = 'production';
 const anything = z.unknown();
 const logged = z.object({ auth: z.object({ client_token: z.string() }) });
 
-/** Of a release whose workers wrote all roles themselves, as far as certificates go. */
+/** The certificate-related part of the policy of an older release, whose workers wrote all PKI roles themselves. */
 const olderPolicy = `
 path "cke/${cluster}/+/roles/*" { capabilities = ["create", "read", "update"] }
 path "cke/${cluster}/+/issue/*" { capabilities = ["create", "update"] }
@@ -35,7 +35,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await only(manager);
     });
 
-  /** Of somebody who has a copy of the worker's login. */
+  /** The token that somebody gets with a copy of the worker's login. */
   async function tokenOfCopy({ server, credentials }: TestManager): Promise<string> {
     const { roleId, secretId } = await credentials();
     const body = { role_id: roleId, secret_id: secretId };
@@ -43,7 +43,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   }
 
   where(
-    'a copied login writes PKI roles only for kubeconfigs of 48 hours, and for requests of no administrators',
+    'a copied login can write PKI roles only for 48-hour kubeconfigs and for signing requests of non-administrators',
     async (own) => {
       const token = await tokenOfCopy(own);
       const write = (role: string, body: Record<string, unknown>) => {
@@ -63,7 +63,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a copied login gets no certificate for years, and an administrator’s for two days at most', async (own) => {
+  where('a copied login gets certificates for at most a year, or two days for an administrator', async (own) => {
     const token = await tokenOfCopy(own);
     const issued = z.object({ data: z.object({ expiration: z.number() }) });
     const issue = (role: string, body: Record<string, unknown>) => {
@@ -76,7 +76,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(issue('kubelet', { not_after: '2036-01-01T00:00:00Z' }))).toBe('VaultDenied');
   });
 
-  where('kubeconfigs go on for groups that nobody has named before', async ({ worker }) => {
+  where('kubeconfigs can still be issued for groups that were never used before', async ({ worker }) => {
     for (const organizations of [['ops', 'dev'], ['system:masters', 'dev'], ['cke:administrators-eu']]) {
       const request = { ...requestFor('admin'), commonName: 'alice', organizations };
       const { certificate } = await worker().issue({ cluster, request });
@@ -85,7 +85,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     }
   });
 
-  where('an init that was interrupted is repeated: it deletes the roles that somebody has widened', async (own) => {
+  where('repeating an interrupted init deletes the PKI roles that somebody has widened', async (own) => {
     const { server, worker, init } = own;
     const request = { ...requestFor('admin'), organizations: ['ops'] };
     await worker().issue({ cluster, request });
@@ -110,7 +110,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await init()).toEqual([]);
   });
 
-  where('a role is missing: the worker names the command that writes it, and goes on after that', async (own) => {
+  where('if a role is missing, the error names the command that writes it, and that command works', async (own) => {
     const { server, worker, init } = own;
     const path = `cke/${cluster}/ca-kubernetes/roles/scheduler`;
     await server.operator.remove({ path, token: server.rootToken });
@@ -129,7 +129,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(worker().issue(asked))).toBe('no error');
   });
 
-  where('a CA still lasts ten years, also one that a rotation makes', async ({ worker }) => {
+  where('a CA is still valid for ten years, including a CA created by a rotation', async ({ worker }) => {
     await worker().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
     const bundle = await worker().authorityBundle({ cluster, authority: 'etcd-peer' });
     const ends = bundle.split(/(?<=-----END CERTIFICATE-----\n)/u).map((pem) => new X509Certificate(pem).validToDate);
@@ -153,7 +153,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(worker().issue(asked))).toBe('no error');
   });
 
-  where('a token ends for good, and the worker logs in again by itself', async ({ server, worker, init }) => {
+  where('a token has a hard expiry, and the worker logs in again automatically', async ({ server, worker, init }) => {
     const path = `auth/approle/role/cke-${cluster}`;
     const role = z.object({ data: z.object({ token_explicit_max_ttl: z.number() }) });
     const token = server.rootToken;
@@ -183,7 +183,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await init()).toEqual([]);
   });
 
-  where('a cluster that an older release initialised goes on, and another init brings it up', async (own) => {
+  where('a cluster initialised by an older release keeps working, and init upgrades its Vault setup', async (own) => {
     const { server, worker, init } = own;
     const write = (path: string, body: Record<string, unknown>) =>
       server.operator.write({ path, token: server.rootToken, body, shape: anything });
@@ -206,7 +206,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     warnings.mockClear();
     expect(await init()).toEqual([
       'limited certificates of cke/production/ca-server to 8784 hours',
-      // The worker has written the others, and this one for a CA that was named.
+      // The worker has already written the other roles. It wrote the kubelet role for a specific issuer, so init rewrites it.
       'wrote the PKI roles kubelet, admin-cke-administrators',
       'wrote the policy cke-production',
       'wrote the AppRole cke-production',

@@ -3,7 +3,7 @@ import { request } from 'node:https';
 import type { IssuedPair } from '../../activities/vault/issue.ts';
 import type { TestVault } from './vault-server.ts';
 
-/** Whether Vault lets somebody in as the plugin of a cluster, who comes from this machine with this pair: the status of its answer. */
+/** Tries to log in to Vault as a cluster's KMS plugin, from this machine and with this key pair. Returns the HTTP status. */
 export function loginByCertificate(
   server: Pick<TestVault, 'address' | 'caFile'>,
   { cluster, pair }: { cluster: string; pair: Pick<IssuedPair, 'certificate' | 'privateKey'> },

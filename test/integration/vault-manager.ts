@@ -13,19 +13,22 @@ import { startTestStore } from '../fixtures/test-store.ts';
 import { findOpenBao } from './openbao.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
-/** Programs that speak Vault's language. Undefined where one can't be had. */
+/** Servers that implement Vault's API. Each function returns the program's path, or undefined if the program is unavailable. */
 export const vaultPrograms: Record<'Vault' | 'OpenBao', () => Promise<string | undefined>> = {
   Vault: async () => (await resolveTools(['vault'], silentProgress()))('vault'),
   OpenBao: findOpenBao,
 };
 
-/** A manager without Temporal: a Vault, a management etcd, the worker's files and settings, for one cluster that was declared and initialised. */
+/**
+ * A manager without Temporal, for one declared and initialised cluster: Vault, a management etcd, and the worker's
+ * files and settings.
+ */
 export interface TestManager {
   server: TestVault;
   cluster: string;
-  /** What the worker's files hold now. */
+  /** The credentials currently in the worker's files. */
   credentials: () => Promise<AppRoleCredentials>;
-  /** Vault as a worker sees it: with the files of this manager, or with a copy of older ones. */
+  /** A worker's Vault client. It uses this manager's credential files, or `copy` (older credentials) if given. */
   worker: (copy?: AppRoleCredentials) => Vault;
   init: (options?: Partial<InitialiseOptions>) => Promise<string[]>;
   /** Runs `cke-client` with the settings and an operator's token. `variables` are added to the environment. */

@@ -34,7 +34,7 @@ afterAll(() => vault.stop());
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** A server with a certificate that the client trusts; returns its address and what it was asked. */
+/** Starts a fake server with a certificate that the client trusts. Returns its address and the requests it has received. */
 async function plant(answer: Answer) {
   const asked: IncomingMessage[] = [];
   const server = createHttpsServer(vault.tls, (request, response) => {
@@ -73,7 +73,7 @@ async function complaintOf(call: Promise<unknown>) {
 const mounts = { path: 'sys/mounts', shape };
 
 describe('redirects', () => {
-  test.each([301, 302, 307, 308])('a server that answers %i to elsewhere: is the token sent there?', async (status) => {
+  test.each([301, 302, 307, 308])('the token is not sent to the target of a %i redirect', async (status) => {
     const elsewhere = await plant((_, response) => response.end('{}'));
     const redirecting = await plant((_, response) =>
       response.writeHead(status, { location: `${elsewhere.address}/v1/x` }).end(),
@@ -91,7 +91,7 @@ describe('redirects', () => {
     expect(elsewhere.asked).toHaveLength(0);
   });
 
-  test('a standby that redirects: is the next server of the list asked?', async () => {
+  test('if a standby redirects, the next server in the list is tried', async () => {
     const standby = await plant((_, response) => response.writeHead(307, { location: vault.address }).end());
     const client = clientOf([standby.address, vault.address]);
     await client.read({ ...mounts, token: vault.rootToken });
@@ -101,7 +101,7 @@ describe('redirects', () => {
 });
 
 describe('deadlines', () => {
-  test('a server that accepts and says nothing: does the call end?', async () => {
+  test('a call times out if the server accepts the connection and stays silent', async () => {
     const port = await listen(createTcpServer(() => undefined));
     const started = performance.now();
     const complaint = await complaintOf(clientOf([`https://127.0.0.1:${port}`], 400).read({ ...mounts, token }));
@@ -113,7 +113,7 @@ describe('deadlines', () => {
     expect(performance.now() - started).toBeLessThan(2_000);
   });
 
-  test('a server that takes the request and never answers: does it end, and is a write not sent to the next?', async () => {
+  test('a call times out if the server never answers the request, and a write is not resent to the next server', async () => {
     const silent = await plant(() => undefined);
     const next = await plant((_, response) => response.end('{}'));
     const client = clientOf([silent.address, next.address], 400);
@@ -125,7 +125,7 @@ describe('deadlines', () => {
     expect([silent.asked.length, next.asked.length]).toEqual([2, 1]);
   });
 
-  test('a server that sends its answer for ever: does it end?', async () => {
+  test('a call times out if the server’s response never ends', async () => {
     const endless = await plant((_, response) => {
       const timer = setInterval(() => response.write(' '), 20);
       response.on('close', () => clearInterval(timer));
@@ -134,14 +134,14 @@ describe('deadlines', () => {
     expect(complaint.got).toBe('no answer within the deadline');
   });
 
-  test('a server that sends far too much: does it end?', async () => {
+  test('a call fails if the server’s response is far too large', async () => {
     const flooding = await plant((_, response) => response.end('x'.repeat(5 * 1024 * 1024)));
     expect((await complaintOf(clientOf([flooding.address]).read({ ...mounts, token }))).got).toBe('answer too long');
   });
 });
 
 describe('several servers', () => {
-  test('the first is down: is the second asked, for writes too, and remembered?', async () => {
+  test('if the first server is down, the second is used, also for writes, and is remembered', async () => {
     const down = `https://127.0.0.1:${await freePort()}`;
     const client = clientOf([down, vault.address]);
     const capabilities = { path: 'sys/capabilities-self', token: vault.rootToken, body: { paths: ['x'] }, shape };
@@ -149,7 +149,7 @@ describe('several servers', () => {
     await client.write(capabilities);
   });
 
-  test('the active server is gone: does a write wait until the standby has become the active one?', async () => {
+  test('if the active server is gone, a write waits until the standby has become active', async () => {
     const down = `https://127.0.0.1:${await freePort()}`;
     const withoutActive = '{"errors":["local node not active but active cluster node not found"]}';
     const standby = await plant((_, response) => {
@@ -160,7 +160,7 @@ describe('several servers', () => {
     expect(standby.asked).toHaveLength(4);
   });
 
-  test('one is down and one is sealed: is it told that Vault is sealed?', async () => {
+  test('if one server is down and the other is sealed, the error reports that Vault is sealed', async () => {
     const down = `https://127.0.0.1:${await freePort()}`;
     const sealed = await plant((_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}'));
     for (const addresses of [
@@ -171,7 +171,7 @@ describe('several servers', () => {
     }
   });
 
-  test('a connection that the server closed while it was idle: is that no failure?', async () => {
+  test('an idle connection closed by the server causes no failure', async () => {
     const closing = await plant((_, response) => response.end('{}'));
     const client = clientOf([closing.address]);
     await client.read({ ...mounts, token });
@@ -182,7 +182,7 @@ describe('several servers', () => {
 });
 
 describe('trust', () => {
-  test('a server whose certificate another CA signed: refused, whatever the environment says?', async () => {
+  test('a server certificate from another CA is refused, regardless of environment variables', async () => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
     vi.stubEnv('VAULT_SKIP_VERIFY', '1');
     const other = await startVault();
@@ -192,7 +192,7 @@ describe('trust', () => {
     expect(complaint.fix).toMatch(/vault.ca_file/);
   });
 
-  test('a certificate for other names: is that told?', async () => {
+  test('the error reports that the server certificate is for other names', async () => {
     const elsewhere = vault.address.replace('127.0.0.1', '127.0.0.2');
     const server = createHttpsServer(vault.tls, (_, response) => response.end('{}'));
     planted.push(server);
@@ -202,7 +202,7 @@ describe('trust', () => {
     expect(complaint.got).toBe('its certificate is for other names');
   });
 
-  test('proxies and VAULT_… in the environment: have they no influence?', async () => {
+  test('proxy and VAULT_… environment variables are ignored', async () => {
     const proxied: string[] = [];
     const proxy = createHttpServer();
     proxy.on('connect', (request, socket) => {
@@ -231,14 +231,14 @@ describe('trust', () => {
     ['http://127.0.0.1:8200', 'SettingsInvalid'],
     ['https://user:password@127.0.0.1:8200', 'SettingsInvalid'],
     ['127.0.0.1:8200', 'SettingsInvalid'],
-  ])('the address %s: refused?', async (address, code) => {
+  ])('the address %s is refused', async (address, code) => {
     const complaint = await complaintOf(new Promise(() => clientOf([address])));
     expect(complaint.code).toBe(code);
     expect(JSON.stringify(complaint)).not.toContain('password');
   });
 
   test.each(['', 'sys/../auth', 'a//b', 'a?b=c', 'A/b', 'a/b#c', '/a', 'a/%2e%2e/b', 'a/b/', 'a{{b}}'])(
-    'the path %j: refused before anything is sent?',
+    'the path %j is refused before anything is sent',
     async (path) => {
       const seen = await plant((_, response) => response.end('{}'));
       expect((await complaintOf(clientOf([seen.address]).read({ path, token, shape }))).code).toBe('InvalidRequest');
@@ -246,7 +246,7 @@ describe('trust', () => {
     },
   );
 
-  test('a CA file without a certificate: is the settings’ key named?', async () => {
+  test('if the CA file has no certificate, the error names the setting to correct', async () => {
     const caFile = join(vault.directory, 'empty.crt');
     writeFileSync(caFile, '');
     const complaint = await complaintOf(new Promise(() => createVaultClient({ addresses: [vault.address], caFile })));
@@ -260,7 +260,7 @@ test.each([
   [429, 'VaultFailed', 'retry'],
   [500, 'VaultFailed', 'retry'],
   [503, 'VaultFailed', 'retry'],
-])('Vault answers %i with a secret in its words: what is told?', async (status, code, remedy) => {
+])('a %i response is classified, and a secret in it is not leaked', async (status, code, remedy) => {
   const server = await plant((_, response) =>
     response.writeHead(status).end(JSON.stringify({ errors: [`no: ${token}`] })),
   );

@@ -22,7 +22,7 @@ const sshPrivateKey = generateKeyPairSync('rsa', { modulusLength: 2048 })
   .toString();
 
 const logged = z.object({ auth: z.object({ client_token: z.string() }) });
-/** Writing a role answers with less. */
+/** The fields are optional because the response to writing a role lacks them. */
 const issued = z.object({ data: z.object({ expiration: z.number().optional() }).nullish() }).optional();
 
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
@@ -42,7 +42,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await only(manager);
     });
 
-  /** A machine whose user has logged in with a file of the manager: its cke-client, and Vault with the logins in that file. */
+  /**
+   * Simulates a laptop whose user has logged in with a login file from the manager. Provides the laptop's cke-client,
+   * and Vault clients that use the logins in that file.
+   */
   let laptops = 0;
   async function laptopOf(
     { server, cke, worker }: TestManager,
@@ -67,7 +70,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     return { type: (words: string[]) => cke(words, laptop), vaultOf, vault: vaultOf(cluster) };
   }
 
-  /** An operator who knows the `vault` command. */
+  /** An operator who calls Vault directly, as with the `vault` command. */
   async function operatorWithVault({ server, worker }: TestManager) {
     const call = { client: server.operator, token: server.rootToken, cluster };
     const login = await makePersonLogin(call, { person: 'olga', role: 'operator', days: 1, namespace: 'default' });
@@ -78,7 +81,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     return { vault: worker(login), write };
   }
 
-  where('a viewer reads no SSH key and gets no kubeconfig, and is told what is missing', async (own) => {
+  where('a viewer gets neither an SSH key nor a kubeconfig, and the error names the missing role', async (own) => {
     const { type, vault } = await laptopOf(own, 'vera', ['--role', 'viewer']);
     const refused = await type(['kubeconfig']);
     expect(refused.code).toBe(1);
@@ -90,7 +93,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await vault.authorityBundle({ cluster, authority: 'kubernetes' })).toContain('BEGIN CERTIFICATE');
   });
 
-  where('a viewer changes nothing in the management etcd, and is told which role may', async (own) => {
+  where('a viewer cannot write to the management etcd, and the error names the role that can', async (own) => {
     const { type } = await laptopOf(own, 'vito', ['--role', 'viewer']);
     const refused = await type(['pause', '--reason', 'a test']);
     expect(refused.code).toBe(1);
@@ -98,14 +101,14 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(refused.stderr).toContain('want   a login for the role operator');
   });
 
-  where('an operator gets a kubeconfig, and no SSH key', async (own) => {
+  where('an operator gets a kubeconfig, but no SSH key', async (own) => {
     const { type, vault } = await laptopOf(own, 'otto', ['--role', 'operator']);
     expect((await type(['kubeconfig'])).stdout).toContain('kind: Config');
     await expect(vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
   });
 
   where(
-    'an operator has certificates issued for users of applications, and for no user of etcd that is ours',
+    'an operator can issue certificates for applications’ etcd users, but not for our own etcd users',
     async (own) => {
       const { vault, write } = await operatorWithVault(own);
       for (const path of ['ca-etcd-client/issue/etcd-user-any', 'ca-etcd-client/issuer/default/issue/etcd-user-any']) {
@@ -117,7 +120,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('an operator’s own PKI role ends each certificate after 48 hours', async (own) => {
+  where('a PKI role written by an operator limits each certificate to 48 hours', async (own) => {
     const { write } = await operatorWithVault(own);
     const role = 'ca-kubernetes/roles/admin-groups-mine';
     const any = { allow_any_name: true, enforce_hostnames: false };
@@ -135,7 +138,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
 
   where(
-    'without --role, an administrator reads what the worker reads, with a login that one command ends',
+    'without --role, the login is an administrator’s: it reads what the worker reads, and one command revokes it',
     async (own) => {
       const { type, vault } = await laptopOf(own, 'alice', []);
       expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).toBe(sshPrivateKey);
@@ -146,7 +149,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a manager without secret-ids gives everybody a role, for the ports that people have', async (own) => {
+  where('a manager without secret-ids gives every person a role, using the ports meant for people', async (own) => {
     const { server, cke } = own;
     const home = server.directory;
     const { certificate, privateKey } = await makeClientCertificate({
@@ -180,7 +183,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     await expect(noras.payloadKeys({ cluster, namespace: 'default' })).rejects.toThrow();
   });
 
-  where('revoke-access --login ends the logins of one person for good', async (own) => {
+  where('revoke-access --login permanently revokes one person’s logins', async (own) => {
     const { type } = await laptopOf(own, 'lea', ['--role', 'operator']);
     expect((await type(['kubeconfig'])).code).toBe(0);
     const ended = await own.cke(['vault', 'revoke-access', '--login', 'lea']);
@@ -196,7 +199,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(unknown.stderr).toContain('nobody has no login to Vault of their own');
   });
 
-  where('revoke-access --login ends also the login for a cluster to which nothing was applied', async (own) => {
+  where('revoke-access --login also revokes the login for a cluster that has no declaration yet', async (own) => {
     const { address, caFile, directory, rootToken: token } = own.server;
     const { credentials } = await initialiseCluster({ addresses: [address], caFile, token, cluster: 'staging' });
     const place = { directory: join(directory, 'credentials'), cluster: 'staging' };
@@ -204,7 +207,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const { vaultOf } = await laptopOf(own, 'nils', []);
     const staging = vaultOf('staging');
     expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('no error');
-    // The login ends, too, when the worker's files for the cluster are gone.
+    // The login must be revoked even if the worker's files for the cluster are gone.
     rmSync(join(place.directory, 'staging'), { recursive: true });
     const ended = await own.cke(['vault', 'revoke-access', '--login', 'nils']);
     expect(ended.stdout).toContain('production: ended 1 secret-ids');
@@ -212,7 +215,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('VaultDenied');
   });
 
-  where('login-file says when a role limits nothing yet, and what to type', async (own) => {
+  where('login-file warns if a role is not enforced yet, and prints the command that enforces it', async (own) => {
     const { etcd } = loadSettings(join(own.server.directory, 'cke.yaml'));
     const etcdctl = (await resolveTools(['etcdctl'], silentProgress()))('etcdctl');
     const type = (command: string) =>

@@ -25,7 +25,7 @@ const node = {
   ssh: { port: 22 },
 };
 
-/** What the catalogue wants of a kind, on the control plane cp-1. */
+/** The catalogue's request for this kind of certificate on the control plane cp-1. */
 export function requestFor(kind: CertificateKind, { sans }: { sans?: string[] } = {}): CertificateRequest {
   const declaration = {
     ...plainDeclaration,
@@ -37,7 +37,7 @@ export function requestFor(kind: CertificateKind, { sans }: { sans?: string[] } 
   return certificateRequest({ kind, declaration, node });
 }
 
-/** The first kind that this authority signs. */
+/** The request for the first kind of certificate that this authority signs. */
 export function requestOf(authority: Authority): CertificateRequest {
   const request = certificateKinds.map((kind) => requestFor(kind)).find((one) => one.authority === authority);
   if (request === undefined) throw new Error(`${authority} signs no certificate`);

@@ -11,7 +11,7 @@ import type { TestVault } from './vault-server.ts';
 const loggedIn = z.object({ auth: z.object({ client_token: z.string() }) });
 const made = z.object({ data: z.object({ secret_id: z.string() }) });
 
-/** What somebody with a copy of the worker's login has Vault make. */
+/** Uses a copy of the worker's login to create an additional secret-id, as a thief could. */
 async function furtherLogin({ operator }: TestVault, copy: AppRoleCredentials): Promise<AppRoleCredentials> {
   const body = { role_id: copy.roleId, secret_id: copy.secretId };
   const { auth } = await operator.write({ path: 'auth/approle/login', body, shape: loggedIn });
@@ -37,7 +37,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   const issues = (vault: Vault) => codeOf(vault.issue({ cluster: 'production', request: requestFor('scheduler') }));
 
-  where('a copied login goes on after rotate-secret-id, and ends with revoke-access', async ({ worker, ...own }) => {
+  where('a copied login survives rotate-secret-id, but not revoke-access', async ({ worker, ...own }) => {
     const running = worker();
     const thief = worker(await furtherLogin(own.server, await own.credentials()));
     expect(await issues(running)).toBe('no error');
@@ -57,7 +57,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await own.init()).toEqual([]);
   });
 
-  where('the logins of another cluster go on', async ({ server, worker, cke }) => {
+  where('the logins of another cluster keep working', async ({ server, worker, cke }) => {
     const { credentials } = await initialiseCluster({
       addresses: [server.address],
       caFile: server.caFile,
@@ -70,7 +70,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
   });
 
-  where('nothing is changed without a yes, and without a token that may do it', async ({ worker, cke }) => {
+  where('nothing is changed without confirmation, or without an authorised token', async ({ worker, cke }) => {
     const running = worker();
     const unasked = await cke(['vault', 'revoke-access']);
     expect(unasked).toMatchObject({

@@ -18,7 +18,7 @@ const anything = z.unknown();
 
 let server: TestVault;
 let credentials: AppRoleCredentials;
-/** With the worker's own AppRole: what it may not do fails here. */
+/** Uses the worker's own AppRole, so any call that the worker is not allowed to make fails here. */
 let vault: Vault;
 
 beforeAll(async () => {
@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-/** Which of the bundle's CAs has signed the certificate that is issued for the request: its common name. */
+/** Issues a certificate for the request, and returns the common name of the CA in the bundle that signed it. */
 async function signerOf(request: CertificateRequest, bundle: string): Promise<string | undefined> {
   const { certificate } = await vault.issue({ cluster, request });
   const leaf = new X509Certificate(certificate);
@@ -45,7 +45,7 @@ const certificatesOf = (bundle: string): X509Certificate[] =>
     .map((pem) => new X509Certificate(pem));
 
 describe('a CA is rotated with the worker’s own AppRole', () => {
-  test.each(authorities)('%s: a second issuer, leaves by either, then the first one is gone', async (of) => {
+  test.each(authorities)('%s: a new issuer is added, both sign, then the old one is removed', async (of) => {
     const from = await vault.currentIssuer({ cluster, of });
     const to = 'root-2-abc123';
     expect(from).toBe('root-1');
@@ -76,14 +76,14 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
     expect(keys?.data.keys, 'keys that are left').toHaveLength(1);
   });
 
-  test('a root that never existed: said to be missing', async () => {
+  test('requesting a root CA that never existed fails', async () => {
     expect(await codeOf(vault.authorityBundle({ cluster, authority: 'server', issuers: ['root-9'] }))).not.toBe(
       'no error',
     );
   });
 });
 
-test('the pair that signs tokens is rotated: both verify, then the first one is gone', async () => {
+test('the token signing key is rotated: both pairs are available for verification, then the first is removed', async () => {
   const of = tokenSigner;
   const from = await vault.currentIssuer({ cluster, of });
   const [first] = await vault.serviceAccountKeys({ cluster });
@@ -99,7 +99,7 @@ test('the pair that signs tokens is rotated: both verify, then the first one is 
   expect(await vault.serviceAccountKeys({ cluster }), 'what is used without a pin').toEqual([two]);
 });
 
-describe('what rotations need is all that the worker may', () => {
+describe('the worker has no more rights than rotations need', () => {
   test.each([
     ['write', 'ca-kubernetes/root/generate/internal'],
     ['write', 'ca-kubernetes/root/generate/exported'],

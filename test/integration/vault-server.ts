@@ -13,12 +13,12 @@ import { run } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 
-/** A real Vault of a test's own: not the dev mode, TLS, initialised and unsealed, on a free port, in a temporary directory. */
+/** A real Vault for one test: not in dev mode, with TLS, initialised and unsealed, on a free port and in a temporary directory. */
 export interface TestVault {
   address: string;
   directory: string;
   caFile: string;
-  /** PEM of a pair that the CA signed for localhost, for other servers that a test plants. */
+  /** A certificate and key (PEM) that the CA signed for localhost, for fake servers that a test starts. */
   tls: { cert: string; key: string };
   rootToken: string;
   /** A client for the operator's calls. */
@@ -30,7 +30,7 @@ export interface TestVault {
 
 const initialised = z.object({ keys_base64: z.array(z.string()).min(1), root_token: z.string() });
 
-/** `program`: another server that speaks Vault's language; the lab's Vault unless given. */
+/** `program` is the path of another server that implements Vault's API. The default is the lab's Vault. */
 export async function startVault(program?: string): Promise<TestVault> {
   const server = program ?? (await resolveTools(['vault'], silentProgress()))('vault');
   const directory = mkdtempSync(join(tmpdir(), 'cke-vault-'));

@@ -41,8 +41,8 @@ const client = { signer: 'kubernetes.io/kube-apiserver-client', usages: ['client
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 const serverAuth = '1.3.6.1.5.5.7.3.1';
 
-describe('what is signed is what was asked for and approved', () => {
-  test('a person: subject, names, key, and an hour from now', async () => {
+describe('a signed certificate contains what was requested and approved', () => {
+  test('a person’s certificate has the requested subject, names and key, and expires in an hour', async () => {
     const names = 'subjectAltName=DNS:*.a.b,IP:2001:db8::1,email:a@b.c,URI:spiffe://x/y';
     const leaf = await sign(makeCsr('/C=JP/O=viewers/O=dev/OU=x/CN=alice smith', '-addext', names), client);
     expect(leaf.subject.split(/\n| \+ /u).sort()).toEqual(['C=JP', 'CN=alice smith', 'O=dev', 'O=viewers', 'OU=x']);
@@ -53,13 +53,13 @@ describe('what is signed is what was asked for and approved', () => {
     expect(minutes).toBeLessThanOrEqual(60);
   });
 
-  test('a request for a CA that signs code makes a client of the API, and nothing more', async () => {
+  test('a request for a code-signing CA yields only an API client certificate', async () => {
     const extensions = ['basicConstraints=critical,CA:TRUE', 'keyUsage=keyCertSign', 'extendedKeyUsage=codeSigning'];
     const leaf = await sign(makeCsr('/CN=eve', ...extensions.flatMap((one) => ['-addext', one])), client);
     expect([leaf.ca, leaf.keyUsage]).toEqual([false, [clientAuth]]);
   });
 
-  test('the server of a kubelet, with an RSA key', async () => {
+  test('a kubelet’s serving certificate is signed for an RSA key', async () => {
     const csr = makeCsr('/O=system:nodes/CN=system:node:w', '-newkey', 'rsa:2048', '-addext', 'subjectAltName=DNS:w');
     const usages = ['server auth', 'digital signature', 'key encipherment'];
     const leaf = await sign(csr, { signer: 'kubernetes.io/kubelet-serving', usages });
@@ -70,14 +70,14 @@ describe('what is signed is what was asked for and approved', () => {
     ['cke:administrators', 'cannot be granted through a CertificateSigningRequest'],
     ['cke:administrators-eu', 'cannot be granted through a CertificateSigningRequest'],
     ['a, b', 'whose name has a comma'],
-  ])('the group %s is refused for good', async (group, because) => {
+  ])('the group %s is refused permanently', async (group, because) => {
     const refused = sign(makeCsr(`/O=${group}/CN=eve`), client);
     await expect(refused).rejects.toMatchObject({
       complaint: { code: 'VaultFailed', remedy: 'never', message: expect.stringContaining(because) as string },
     });
   });
 
-  test('an RSA key that is too short is refused for good, in Vault’s words', async () => {
+  test('an RSA key that is too short is refused permanently, with Vault’s error message', async () => {
     const refused = sign(makeCsr('/CN=alice', '-newkey', 'rsa:1024'), client);
     const error: unknown = await refused.catch((thrown: unknown) => thrown);
     expect(error instanceof CkeError && error.complaint).toMatchObject({
@@ -88,7 +88,7 @@ describe('what is signed is what was asked for and approved', () => {
   });
 });
 
-test('the role of an ordinary certificate signs nothing that others ask for', async () => {
+test('the role of an ordinary certificate cannot be used to sign a CSR', async () => {
   const body = { role_id: kept.roleId, secret_id: kept.secretId };
   const shape = z.object({ auth: z.object({ client_token: z.string() }) });
   const { auth } = await server.operator.write({ path: 'auth/approle/login', body, shape });
@@ -97,7 +97,7 @@ test('the role of an ordinary certificate signs nothing that others ask for', as
   expect(await codeOf(call)).toBe('VaultDenied');
 });
 
-test('a policy of an older release: the cure is the command that widens it', async () => {
+test('with the policy of an older release, the error names the command that widens the policy', async () => {
   const path = 'sys/policies/acl/cke-alpha';
   const shape = z.object({ data: z.object({ policy: z.string() }) });
   const stored = await server.operator.read({ path, token: server.rootToken, shape });

@@ -49,7 +49,7 @@ function initialise(
   return initialiseCluster({ addresses: [server.address], caFile: server.caFile, token: server.rootToken, ...options });
 }
 
-/** The complaint that a call ends with, after a look whether any secret is in the error. */
+/** Returns the complaint (structured error) of a failing call, after checking that the error contains no secret. */
 async function complaintOf(call: Promise<unknown>) {
   const error = await call.then(
     () => new Error('it did not fail'),
@@ -63,34 +63,34 @@ async function complaintOf(call: Promise<unknown>) {
 }
 
 describe('init', () => {
-  test('is a second init a no-op that keeps the secret-id?', async () => {
+  test('a second init changes nothing and keeps the secret-id', async () => {
     const before = known.get('alpha');
     const second = await initialise({ cluster: 'alpha', sshPrivateKey, credentials: before });
     expect(second).toMatchObject({ credentials: before, secretId: 'kept', changes: [] });
   });
 
-  test('are credentials that Vault does not accept replaced?', async () => {
+  test('credentials that Vault does not accept are replaced', async () => {
     const lost = { roleId: known.get('beta')?.roleId ?? '', secretId: 'never-made-by-vault' };
     const second = await initialise({ cluster: 'beta', credentials: lost });
     expect(second.secretId).toBe('new');
     expect(second.changes).toEqual(['created a secret-id for the AppRole cke-beta']);
   });
 
-  test('does it say whether the SSH key is still missing?', async () => {
+  test('reports whether the SSH key is still missing', async () => {
     const asked = { addresses: [server.address], caFile: server.caFile, token: server.rootToken, cluster: 'gamma' };
     expect(await sshKeyState(asked)).toBe('missing');
     await initialise({ cluster: 'gamma', sshPrivateKey });
     expect(await sshKeyState(asked)).toBe('stored');
   });
 
-  test('is a policy that somebody changed put right?', async () => {
+  test('a policy that somebody changed is restored', async () => {
     const body = { policy: 'path "*" { capabilities = ["sudo"] }' };
     await server.operator.write({ path: 'sys/policies/acl/cke-beta', token: server.rootToken, body, shape: anything });
     const repaired = await initialise({ cluster: 'beta', credentials: known.get('beta') });
     expect(repaired.changes).toEqual(['wrote the policy cke-beta']);
   });
 
-  test('does each authority have one root that lives ten years?', async () => {
+  test('each authority has one root CA that is valid for ten years', async () => {
     for (const authority of authorities) {
       const bundle = await vault.authorityBundle({ cluster: 'alpha', authority });
       const root = new X509Certificate(bundle);
@@ -104,9 +104,9 @@ describe('init', () => {
 
   test.each([
     ['a token that Vault does not know', { token: 'hvs.wrong' }, 'VaultDenied', /VAULT_TOKEN/],
-    ['a key that is none', { sshPrivateKey: 'no key' }, 'InvalidRequest', /ssh-keygen/],
+    ['an invalid SSH key', { sshPrivateKey: 'no key' }, 'InvalidRequest', /ssh-keygen/],
     ['a name with a slash', { cluster: 'a/b' }, 'InvalidRequest', undefined],
-  ])('init with %s: is the cure named?', async (_, options, code, fix) => {
+  ])('init with %s fails with a helpful error', async (_, options, code, fix) => {
     const complaint = await complaintOf(initialise({ cluster: 'alpha', ...options }));
     expect(complaint.code).toBe(code);
     if (fix !== undefined) expect(complaint.fix).toMatch(fix);
@@ -114,7 +114,7 @@ describe('init', () => {
 });
 
 describe('certificates', () => {
-  test.each(certificateKinds)('does %s come as it was asked for, signed by its authority?', async (kind) => {
+  test.each(certificateKinds)('the %s certificate is issued as requested, by the right CA', async (kind) => {
     const request = requestFor(kind);
     const { certificate, privateKey, issued } = await vault.issue({ cluster: 'alpha', request });
     const leaf = new X509Certificate(certificate);
@@ -144,7 +144,7 @@ describe('certificates', () => {
     });
   });
 
-  test('is the serial the one under which Vault keeps it?', async () => {
+  test('the reported serial is the serial under which Vault stores the certificate', async () => {
     const { issued, certificate } = await vault.issue({ cluster: 'alpha', request: requestFor('kubelet') });
     const path = `cke/alpha/ca-kubernetes/cert/${issued.serial.replaceAll(':', '-')}`;
     const shape = z.object({ data: z.object({ certificate: z.string() }) });
@@ -152,7 +152,7 @@ describe('certificates', () => {
     expect(stored?.data.certificate.trim()).toBe(certificate.trim());
   });
 
-  test('are short-lived ones not kept in Vault?', async () => {
+  test('short-lived certificates are not stored in Vault', async () => {
     const { issued } = await vault.issue({ cluster: 'alpha', request: requestFor('admin') });
     const path = 'cke/alpha/ca-kubernetes/certs';
     const kept = await server.operator.list({ path, token: server.rootToken, shape: listing });
@@ -161,21 +161,18 @@ describe('certificates', () => {
 
   test.each([
     ['the name of a load balancer', 'k8s.example.com'],
-    ['its address', '10.0.0.10'],
-  ])(
-    'a handshake with an API server by %s: does it verify once the declaration names it, and not before?',
-    async (_, host) => {
-      const ca = await vault.authorityBundle({ cluster: 'alpha', authority: 'kubernetes' });
-      const shake = async (request: CertificateRequest) => {
-        const { certificate, privateKey } = await vault.issue({ cluster: 'alpha', request });
-        return handshake({ cert: certificate, key: privateKey, ca, host });
-      };
-      expect(await shake(requestFor('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
-      expect(await shake(requestFor('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe('verified');
-    },
-  );
+    ['the address of a load balancer', '10.0.0.10'],
+  ])('a handshake with an API server via %s verifies only after the declaration lists that host', async (_, host) => {
+    const ca = await vault.authorityBundle({ cluster: 'alpha', authority: 'kubernetes' });
+    const shake = async (request: CertificateRequest) => {
+      const { certificate, privateKey } = await vault.issue({ cluster: 'alpha', request });
+      return handshake({ cert: certificate, key: privateKey, ca, host });
+    };
+    expect(await shake(requestFor('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
+    expect(await shake(requestFor('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe('verified');
+  });
 
-  test('a node gets another address: does its certificate follow?', async () => {
+  test('if a node’s address changes, its next certificate has the new address', async () => {
     const old = requestFor('kubelet');
     await vault.issue({ cluster: 'alpha', request: old });
     const moved = { ...old, ipAddresses: ['127.0.0.1', 'fd00::11'], dnsNames: [...old.dnsNames, 'new.example.com'] };
@@ -189,7 +186,7 @@ describe('certificates', () => {
     ['with short lifetimes', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
     ['for another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
     ['for another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
-  ])('a role %s: nothing that it issues is used, and init puts it right', async (_, change, got) => {
+  ])('certificates from a role %s are rejected, and init restores the role', async (_, change, got) => {
     const asked = { cluster: 'alpha', request: requestFor('kube-proxy') };
     const { parameters } = preparedRoles.find(({ name }) => name === 'kube-proxy') ?? {};
     const path = 'cke/alpha/ca-kubernetes/roles/kube-proxy';
@@ -203,7 +200,7 @@ describe('certificates', () => {
     await vault.issue(asked);
   });
 
-  test('an address in a user’s name, and two groups: does it work?', async () => {
+  test('a certificate can be issued with an email address as the user name, and with two groups', async () => {
     const request: CertificateRequest = {
       ...requestFor('admin'),
       commonName: 'alice@example.com',
@@ -213,7 +210,7 @@ describe('certificates', () => {
     expect(leaf.subject).toContain('CN=alice@example.com');
   });
 
-  test('a lifetime beyond the limit: is the cure told?', async () => {
+  test('a lifetime beyond the limit fails, and the error names the fix', async () => {
     const request = { ...requestFor('scheduler'), lifetimeHours: 100_000 };
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
     expect(complaint.code).toBe('VaultFailed');
@@ -221,7 +218,7 @@ describe('certificates', () => {
     expect(complaint.fix).toBe('cke-client init alpha');
   });
 
-  test('many at once: is each another one, by one login?', async () => {
+  test('concurrent requests with one login each get a different certificate', async () => {
     const request = requestFor('front-proxy');
     const pairs = await Promise.all(Array.from({ length: 20 }, () => vault.issue({ cluster: 'alpha', request })));
     expect(new Set(pairs.map(({ issued }) => issued.serial)).size).toBe(20);
@@ -229,18 +226,18 @@ describe('certificates', () => {
 });
 
 describe('secrets', () => {
-  test('is the SSH key that of init, for any address?', async () => {
+  test('the SSH key given to init is returned for any address', async () => {
     expect(await vault.sshPrivateKey({ cluster: 'alpha', address: '10.0.0.11' })).toBe(sshPrivateKey);
   });
 
-  test('is the pair of service accounts one pair, the same each time?', async () => {
+  test('the service account keys form a matching pair, which is the same on each read', async () => {
     const [pair] = await vault.serviceAccountKeys({ cluster: 'alpha' });
     expect(createPublicKey(pair?.privateKey ?? '').export({ type: 'spki', format: 'pem' })).toBe(pair?.publicKey);
     expect(await vault.serviceAccountKeys({ cluster: 'alpha' })).toEqual([pair]);
     expect(await vault.serviceAccountKeys({ cluster: 'beta' })).not.toEqual([pair]);
   });
 
-  test('does the encryption configuration end with identity, after a key of 32 bytes?', async () => {
+  test('the encryption configuration has a 32-byte key, followed by the identity provider', async () => {
     const shape = z.object({
       resources: z.tuple([
         z.object({ resources: z.tuple([z.literal('secrets')]), providers: z.array(z.record(z.string(), z.unknown())) }),
@@ -257,7 +254,7 @@ describe('secrets', () => {
 });
 
 describe('access', () => {
-  test('its token is revoked: does the worker log in again by itself?', async () => {
+  test('the worker logs in again automatically after its token is revoked', async () => {
     const path = 'auth/token/revoke-accessor';
     const accessors = await server.operator.list({
       path: 'auth/token/accessors',
@@ -280,12 +277,12 @@ describe('access', () => {
     expect(keys).toEqual([sshPrivateKey, sshPrivateKey, sshPrivateKey]);
   });
 
-  test('wrong credentials: is init named as the cure?', async () => {
+  test('with wrong credentials, the error names init as the fix', async () => {
     const complaint = await complaintOf(vault.sshPrivateKey({ cluster: 'unknown', address: '10.0.0.11' }));
     expect(complaint).toMatchObject({ code: 'VaultDenied', fix: 'cke-client init unknown' });
   });
 
-  test('are credential files that others may read refused?', async () => {
+  test('credential files that other users can read are refused', async () => {
     const place = { directory: server.directory, cluster: 'alpha' };
     const pair = { roleId: 'a-role-id', secretId: 'a-secret-id' };
     expect((await complaintOf(readAppRoleCredentials(place))).code).toBe('NotInitialised');
@@ -298,7 +295,7 @@ describe('access', () => {
     });
   });
 
-  test('Vault is sealed, then opened: is it told, and does it go on?', async () => {
+  test('a sealed Vault is reported, and calls succeed again after it is unsealed', async () => {
     const request = requestFor('scheduler');
     await server.seal();
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
@@ -313,11 +310,11 @@ interface Handshake {
   cert: string;
   key: string;
   ca: string;
-  /** What the client believes to talk to. */
+  /** The host that the client expects the certificate to name. */
   host: string;
 }
 
-/** A real TLS handshake with a server that has this certificate: `verified`, or the code of the client's complaint. */
+/** Performs a real TLS handshake with a server that has this certificate. Returns `verified`, or the client's error code. */
 async function handshake({ cert, key, ca, host }: Handshake): Promise<string> {
   const listener = createServer({ cert, key }, (socket) => socket.on('error', () => undefined).end());
   listener.on('tlsClientError', () => undefined);

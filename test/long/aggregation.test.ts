@@ -20,18 +20,18 @@ const apiService = `v1.${group}`;
 const service = { name: 'weather', namespace: 'default' };
 const patient = { seconds: 120, everyMilliseconds: 1000 };
 
-/** What API servers publish for those that they hand requests on to: whom to believe, and by which name. */
+/** What kube-apiserver publishes for aggregated API servers: the front proxy's CA and its allowed names. */
 interface Published {
   readonly authority: string;
   readonly names: readonly string[];
 }
 
-/** Who has asked by way of an API server, as it says. */
+/** The users whose requests kube-apiserver has forwarded, according to the request headers. */
 const askers: { user: string; groups: string; by: string }[] = [];
 
 const header = (request: IncomingMessage, name: string): string => String(request.headers[name] ?? '');
 
-/** An API of one kind. It believes what is said about the user only from a client that shows the front proxy's certificate. */
+/** Serves an API with a single kind. It trusts the user headers only if the client presents the front proxy's certificate. */
 function answering({ names }: Published) {
   return (request: IncomingMessage) => {
     const { socket, url = '' } = request;
@@ -78,7 +78,7 @@ async function published(): Promise<Published> {
   };
 }
 
-/** The Secret gets a certificate for the Service, and the APIService the CA of it; behind the Service is no pod. */
+/** cke issues a certificate for the Service into the Secret, and injects its CA into the APIService. No pod backs the Service. */
 const objects = (port: number): KubernetesObject[] => [
   {
     apiVersion: 'v1',
@@ -125,7 +125,7 @@ async function issued(): Promise<{ cert: string; key: string }> {
   return { cert: pem('tls.crt'), key: pem('tls.key') };
 }
 
-/** The status that the server itself gives to somebody who names a user, with this client certificate or none. */
+/** Calls the aggregated server directly with a user header, with or without a client certificate. Returns the HTTP status. */
 function directly(port: number, identity: { cert?: string; key?: string }): Promise<number> {
   return new Promise((resolve, reject) => {
     const options = { ...identity, rejectUnauthorized: false, agent: false, headers: { 'X-Remote-User': 'root' } };
@@ -157,7 +157,7 @@ describe('an aggregated API server', () => {
     await standingCluster();
   });
 
-  test('answers through every API server, with kubectl as with any other kind', async () => {
+  test('is reachable through every API server, and kubectl treats its kind like any other', async () => {
     for (const name of declaredNames.filter((node) => node.startsWith('cp-'))) {
       const url = `https://${lab.node(name).address}:6443`;
       const listed = async () => {
@@ -177,7 +177,7 @@ describe('an aggregated API server', () => {
     expect(await kubectl('api-resources', `--api-group=${group}`)).toContain('Report');
   });
 
-  test('learns who asks from the front proxy, whose certificate it has verified', async () => {
+  test('gets the user’s identity from the front proxy, after verifying the proxy’s certificate', async () => {
     const { names } = await published();
     askers.length = 0;
     await kubectl('get', `reports.${group}`, '--as', 'alice', '--as-group', 'system:masters');
@@ -191,14 +191,14 @@ describe('an aggregated API server', () => {
     ).not.toContain('bob');
   });
 
-  test('refuses who comes by another way: without a certificate, and with an administrator’s', async () => {
+  test('refuses direct requests, both without a certificate and with an administrator’s certificate', async () => {
     const { port = 0 } = server ?? {};
     const { cert, key } = await newIdentity();
     expect(await directly(port, {})).toBe(401);
     expect(await directly(port, { cert, key })).toBe(401);
   });
 
-  test('that is silent makes its own API unavailable, and nothing else', async () => {
+  test('that is down makes only its own API unavailable', async () => {
     await server?.stop();
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available=False', '--timeout=120s');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });

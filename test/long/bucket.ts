@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateBucketCommand, S3Client } from '@aws-sdk/client-s3';
 
-/** An empty bucket of SeaweedFS at an address of this machine; keeps its data in `directory`. Its program `weed` has to be in PATH. */
+/** Starts SeaweedFS with an empty bucket at an address of this machine, storing its data in `directory`. `weed` must be in PATH. */
 export async function startBucket(address: string, directory: string) {
   const bucket = 'snapshots';
   const credentials = { accessKeyId: 'snapshots', secretAccessKey: 'of-a-test' };

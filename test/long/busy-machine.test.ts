@@ -10,7 +10,7 @@ import { controlPlanes } from './upgrading.ts';
 const loops = 60;
 const minutes = 10;
 
-/** Connections that a node's kernel has given up, since the other machine acknowledged nothing. */
+/** The number of connections that a node's kernel has aborted because the peer stopped acknowledging. */
 function givenUp(name: string): number {
   const lines = readFileSync(`/proc/${lab.node(name).pid()}/net/netstat`, 'utf8').split('\n');
   const [names = [], values = []] = lines.filter((line) => line.startsWith('TcpExt:')).map((line) => line.split(' '));
@@ -21,7 +21,7 @@ function givenUp(name: string): number {
 
 const ofAll = () => Object.fromEntries(controlPlanes.map((name) => [name, givenUp(name)]));
 
-/** How much kube-apiserver logs: what changes it is replaced for, one control plane after the other. */
+/** Declares kube-apiserver's log verbosity. Changing it recreates kube-apiserver on one control plane after another. */
 const logging = (verbosity: number) =>
   writeDeclaration((document) =>
     document.setIn(['options', 'kube-api', 'extra_args'], document.createNode([`--v=${verbosity}`])),
@@ -31,7 +31,7 @@ beforeAll(standingCluster);
 afterAll(() => apply(writeDeclaration()));
 
 test(
-  `with ${loops} busy processes changes are carried out, and no connection to a living machine is cut`,
+  `with ${loops} busy processes, changes are still applied and no connection to a running machine is dropped`,
   { timeout: 1_800_000, retry: 0 },
   async () => {
     const before = ofAll();

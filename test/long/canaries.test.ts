@@ -25,10 +25,10 @@ import {
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, cke, cluster, figure, lab, run, until } from '../e2e/story.ts';
 
-/** The worker says all it can, and so do the libraries below it. */
+/** The most verbose logging, for both the worker and its libraries. */
 const talkative = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };
 
-describe('no secret is where people and programs look', () => {
+describe('no secret leaks to places that people and programs can read', () => {
   const secrets: Secret[] = [];
   const seen = { own: '', told: [] as string[], refusals: '' };
   let receiver: Server | undefined;
@@ -67,7 +67,7 @@ describe('no secret is where people and programs look', () => {
     await run('vault', 'kv', 'delete', `-mount=cke/${cluster}/secrets`, 'notifications');
   });
 
-  test('the search finds each secret where it belongs', () => {
+  test('control: the search finds each secret in the place where it belongs', () => {
     figure('secrets that are looked for', secrets.length);
     for (const { what, needles } of secrets) expect(hits(seen.own, needles), what).toBeGreaterThan(0);
   });

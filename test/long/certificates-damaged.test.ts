@@ -12,11 +12,11 @@ const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 const etcd = '/etc/etcd/pki';
 const kubernetes = '/etc/kubernetes';
 
-/** A file set that is damaged, each another one: how, and what history says then. */
+/** One way to damage a set of files, and the reason that history should then give. Each case damages a different set. */
 interface Case {
   readonly what: string;
   readonly node: string;
-  /** Without its extension. */
+  /** The path of the files, without the extension. */
   readonly path: string;
   readonly damage: (place: {
     address: string;
@@ -81,7 +81,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-/** Into the very file that a component reads, as somebody with root on the node would. */
+/** Overwrites the very files that a component reads, as somebody with root on the node could. */
 async function spoil({ node: name, path, damage }: Case): Promise<void> {
   const node = lab.node(name);
   const read = (extension: string) => node.exec(['cat', `${path}.${extension}`]);
@@ -102,7 +102,7 @@ describe('certificates on nodes', () => {
     await apply(writeDeclaration());
   });
 
-  test('that somebody has damaged are found and recreated by themselves, and history says why', async () => {
+  test('are detected and recreated automatically when damaged, and history gives the reason', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = Date.now();
     for (const one of cases) await spoil(one);
@@ -125,7 +125,7 @@ describe('certificates on nodes', () => {
     expect(client.failed, 'requests that no retry saved').toEqual([]);
   });
 
-  test('are all recreated at a person’s wish, and no request is lost', async () => {
+  test('are all recreated when a person requests it, and no API request is lost', async () => {
     const before = await serials();
     const members = await etcdContainers();
     const client = retryingApiClient(controlPlanes);

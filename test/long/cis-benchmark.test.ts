@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 
 describe('a new cluster', () => {
-  test('a kubeconfig has its rights from a binding, and none when the binding is gone', async () => {
+  test('a kubeconfig gets its rights from a ClusterRoleBinding, and loses them when the binding is deleted', async () => {
     const kubeconfig = (...flags: string[]) => run('cke-client', 'kubeconfig', '--cluster', cluster, ...flags);
     writeFileSync(lab.paths.kubeconfig, await kubeconfig(), { mode: 0o600 });
     expect(await kubectl('auth', 'whoami')).toMatch(/Groups\s+\[cke:administrators system:authenticated\]/u);

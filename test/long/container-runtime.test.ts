@@ -18,7 +18,7 @@ async function prepare(...options: string[]): Promise<PreparedNode[]> {
 
 const field = (path: string) => run('kubectl', 'get', 'node', node, `--output=jsonpath={${path}}`);
 
-describe('a node that serves has containerd 1', () => {
+describe('a node in service runs containerd 1', () => {
   beforeAll(async () => {
     await standingCluster();
     await lab.addNode(node, { system: 'trixie', setup: 'as-installed' });
@@ -35,7 +35,7 @@ describe('a node that serves has containerd 1', () => {
     await lab.removeNode(node);
   });
 
-  test('status names it, with the command that helps', async () => {
+  test('status names the node and the command that fixes it', async () => {
     const { view } = await status();
     expect(view?.oldRuntimes?.find(({ nodes }) => nodes.includes(node))).toMatchObject({
       runtime: expect.stringMatching(/^containerd 1\.7/),
@@ -43,7 +43,7 @@ describe('a node that serves has containerd 1', () => {
     });
   });
 
-  test('one command drains it, upgrades containerd, and has it take pods again', async () => {
+  test('one command drains the node, upgrades containerd, and makes the node schedulable again', async () => {
     const container = await run(
       'kubectl',
       'get',
@@ -61,7 +61,7 @@ describe('a node that serves has containerd 1', () => {
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
   });
 
-  test('a second run finds nothing, and nothing is left for reconcile', async () => {
+  test('a second run has nothing to do, and neither has reconcile', async () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
     expect(await apply(withOld())).toMatchObject({ outcome: 'converged', done: [] });
   });
@@ -69,7 +69,7 @@ describe('a node that serves has containerd 1', () => {
 
 const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
 
-/** Stands in for Docker's repository, which a lab does not reach: its `apt-get` installs the containerd of a newer Debian. */
+/** Stands in for Docker's package repository, which the lab cannot reach: a fake `apt-get` installs containerd from a newer Debian. */
 function sellContainerd2(): void {
   const rootOf = (name: string) => `/proc/${lab.node(name).pid()}/root`;
   for (const program of ['containerd', 'containerd-shim-runc-v2'])

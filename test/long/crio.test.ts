@@ -16,9 +16,9 @@ const onCrio = () =>
 
 let registry: Registry | undefined;
 
-describe('pods of a cluster are CRI-O’s', () => {
+describe('a cluster runs its pods on CRI-O', () => {
   beforeAll(async () => {
-    // conmon's library is unpacked over the node's own, and is that of bookworm.
+    // The nodes must run bookworm, because conmon's library comes from bookworm and overwrites the node's own copy.
     await freshLab({ systems: ['bookworm'] });
     registry = await startRegistry();
     const images = imageRecipes.flatMap(({ name, forPods }) => (forPods === 'yes' ? [name] : []));
@@ -32,7 +32,7 @@ describe('pods of a cluster are CRI-O’s', () => {
     registry?.stop();
   });
 
-  test('all nodes say so, DNS serves, and nothing is left to do', async () => {
+  test('all nodes report CRI-O as their runtime, DNS is ready, and nothing is left to do', async () => {
     const begun = performance.now();
     expect(await apply(onCrio())).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     await prepareKubectl();
@@ -46,7 +46,7 @@ describe('pods of a cluster are CRI-O’s', () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('a pod’s logs are read, commands run in it, and it learns names', async () => {
+  test('kubectl logs and kubectl exec work for a pod, and the pod resolves DNS names', async () => {
     const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
     const says = 'echo it runs; exec sleep 3600';
     await run(
@@ -67,7 +67,7 @@ describe('pods of a cluster are CRI-O’s', () => {
     );
   });
 
-  test('the pod survives a restart of Docker, and kubelet comes back by itself', async () => {
+  test('the pod survives a restart of Docker, and kubelet comes back automatically', async () => {
     const before = await containerOfPod();
     await lab.endWorkers();
     await lab.node(node).stopService('dockerd');

@@ -12,10 +12,10 @@ import { moduleSources, unpackPackages } from './sources.ts';
 
 export const crioSocket = '/var/run/crio/crio.sock';
 
-/** Where the programs lie on a node: below /var/lib, which is a directory of the host. */
+/** The programs' directory on a node. It is under /var/lib, which is backed by a directory of the host. */
 const onNode = '/var/lib/crio-programs';
 
-/** Gathers CRI-O and what it runs in one directory: itself and `pinns` from its Go module, `conmon` and its library from Debian. */
+/** Collects CRI-O and its helpers in one directory: `crio` and `pinns` from CRI-O's Go module, `conmon` and its library from Debian. */
 export async function crioPrograms(): Promise<string> {
   const directory = join(cacheDirectory(), 'crio');
   const crio = (await resolveTools(['crio'], new Progress()))('crio');
@@ -31,7 +31,7 @@ async function compilePinns(program: string): Promise<void> {
   await run('sh', ['-ec', `gcc -O2 -static -o ${program} ${sources}/pinns/src/*.c`]);
 }
 
-/** Makes CRI-O a node's second runtime, as its operator would, with the registry for all images that the lab makes. */
+/** Installs CRI-O as a node's second runtime, as an operator would. CRI-O pulls all images that the lab builds from `registry`. */
 export async function startCrio(name: string, programs: string, registry: Registry): Promise<void> {
   const node = lab.node(name);
   cpSync(programs, join(node.disk, 'crio-programs'), { recursive: true, verbatimSymlinks: true });
@@ -63,7 +63,7 @@ mkdir -p /var/lib/containers
 
 const runtime = '/usr/local/sbin/runc-crio';
 
-/** CRI-O limits huge pages wherever the kernel knows them; a lab's node has them in no hierarchy of its cgroups. */
+/** Removes the huge page limits that CRI-O sets whenever the kernel supports huge pages. A lab node has no cgroup hierarchy for them. */
 const runtimeWrapper = `#!/bin/sh
 previous=
 for argument in "$@"; do

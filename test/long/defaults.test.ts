@@ -13,7 +13,7 @@ import { apply, cke, cluster, figure, kubectl, lab, planOf, run, seconds, until 
 const first = (document: Document): void => document.set('defaults', 1);
 const second = (document: Document): void => document.set('defaults', 2);
 
-/** The second defaults, and Secrets whose keys are wrapped by Vault. */
+/** Declares `defaults: 2`, with the keys for Secrets wrapped by Vault. */
 const byVault = (document: Document): void => {
   second(document);
   const { gateway, ports } = lab.record();
@@ -24,7 +24,7 @@ const byVault = (document: Document): void => {
 const ours = async (): Promise<Container[]> =>
   (await allContainers()).filter(({ name, running }) => running && components.some((component) => component === name));
 
-/** The file sets of which a container sees a file. */
+/** The file sets of which at least one file is visible inside the container. */
 async function visibleSets({ node, pid }: Container): Promise<string[]> {
   const roots = ['kubernetes', 'etcd', 'rivers'].map((name) => `/proc/${pid}/root/etc/${name}`).join(' ');
   const found = await lab.node(node).exec(['sh', '-c', `find ${roots} -type f 2>/dev/null || true`]);
@@ -45,7 +45,7 @@ async function expectWalls(): Promise<void> {
   }
 }
 
-describe('a cluster of the first defaults', () => {
+describe('a cluster with defaults 1', () => {
   beforeAll(async () => {
     await freshLab({ images: 'kms too' });
     await run('cke-client', 'init', cluster, '--kms-from', lab.record().subnet);
@@ -56,13 +56,13 @@ describe('a cluster of the first defaults', () => {
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
   });
 
-  test('keeps them when its file names none', async () => {
+  test('keeps defaults 1 if its declaration does not set `defaults`', async () => {
     const before = await containerIds();
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged', done: [] });
     expect(replaced(before, await containerIds())).toEqual([]);
   });
 
-  test('gets the second when its file says so: the plan tells why, and each container sees its own files only', async () => {
+  test('moves to defaults 2 when declared: the plan gives the reason, and each container sees only its own files', async () => {
     expect(JSON.stringify((await planOf(writeDeclaration(second))).steps)).toContain(
       'capabilities: as Docker has them',
     );
@@ -95,14 +95,14 @@ describe('a cluster of the first defaults', () => {
     expect(JSON.parse(log)).toMatchObject({ kind: 'Event', level: 'Metadata' });
   });
 
-  test('etcd and API servers still take up new certificates without a restart', async () => {
+  test('etcd and API servers still load new certificates without a restart', async () => {
     const before = await containerIds();
     const said = await cke('certificates', 'rotate', '--cluster', cluster);
     expect(said.code, said.stderr).toBe(0);
     expect(replaced(before, await containerIds()).filter((place) => /etcd$|apiserver$/u.test(place))).toEqual([]);
   });
 
-  test('the plug-in for Vault wraps keys behind the same walls', async () => {
+  test('the Vault KMS plugin wraps keys, and its container is isolated like the others', async () => {
     await apply(writeDeclaration(byVault));
     await beginKeyChange();
     await keyChanged();

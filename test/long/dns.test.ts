@@ -7,7 +7,7 @@ import { apply, cluster, doneSince, figure, kubectl, lab, reconcile, run, second
 import { startUpstream } from '../e2e/upstream-dns.ts';
 
 const externalAddress = '192.0.2.7';
-/** The kubelet looks at the ConfigMaps of a pod once in a minute or so. */
+/** The kubelet refreshes a pod's mounted ConfigMaps about once a minute. */
 const untilMounted = { seconds: 300, everyMilliseconds: 2000 };
 
 beforeAll(startPods);
@@ -23,7 +23,7 @@ describe('names outside of the cluster', () => {
   });
   afterAll(() => stop());
 
-  test('other dns_servers are asked on every node, and no pod of DNS was restarted for it', async () => {
+  test('changed dns_servers take effect on every node without a restart of any DNS pod', async () => {
     const restarts = async () =>
       (await pods('cke.cybozu.com/appname=node-dns', 'kube-system'))
         .map(({ metadata: { uid }, status: { containerStatuses } }) =>
@@ -31,7 +31,7 @@ describe('names outside of the cluster', () => {
         )
         .sort();
     await apply(writeDeclaration());
-    // A name of its own for each run: the caches remember that of another one.
+    // Use a new name for each run, because the caches remember the names of earlier runs.
     const external = `www-${Date.now()}.example.org`;
     const before = await restarts();
     expect(await lookUp(await somePod(), external), 'nobody has told of an upstream').toBeUndefined();
@@ -51,10 +51,10 @@ describe('names outside of the cluster', () => {
   });
 });
 
-describe('the caches tell Prometheus of themselves', () => {
+describe('the DNS caches export Prometheus metrics', () => {
   const rolledOut = () => kubectl('rollout', 'status', '-n', 'kube-system', 'daemonset/node-dns', '--timeout=240s');
 
-  test('each on its node, from when it is declared; while they are replaced two exporters of a node share the port', async () => {
+  test('each node serves metrics once dns_exporter is declared; during a rollout, two exporters on a node share the port', async () => {
     const file = writeDeclaration((document) => document.set('dns_exporter', true));
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     await rolledOut();
@@ -72,7 +72,7 @@ describe('the caches tell Prometheus of themselves', () => {
 describe('CoreDNS is gone, and comes back', () => {
   const edited = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
 
-  test('names that were asked before are still known; reconcile puts back what was edited, and nothing else', async () => {
+  test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
     const pod = await somePod();
     await learn(pod, inCluster('kubernetes'));
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a story without CoreDNS');
@@ -88,7 +88,7 @@ describe('CoreDNS is gone, and comes back', () => {
       '--for=delete',
       '--timeout=120s',
     );
-    // Whatever was known for a while only, five seconds with CoreDNS, is out of date by now.
+    // Wait until short-lived cache entries have expired; CoreDNS's TTL is 5 seconds.
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     expect((await learn(pod, inCluster('kubernetes'))).addresses).toEqual(['10.96.0.1']);
     const neverAsked = 'cluster-dns.kube-system.svc.cluster.local';

@@ -25,7 +25,7 @@ describe('Docker is restarted on a node', () => {
     await removePod();
   });
 
-  test('a pod runs on, and all our containers are back by themselves, while no worker runs', async () => {
+  test('a pod keeps running and all our containers restart automatically, even with no worker running', async () => {
     const before = await container();
     const pid = await processOf(before.id);
     await lab.endWorkers();
@@ -60,7 +60,7 @@ async function container(): Promise<{ id: string; restarts: number }> {
   return { id: first.containerID.replace('containerd://', ''), restarts: first.restartCount };
 }
 
-/** PID and start of the pod's process, as the node's kernel has it. */
+/** The PID and start time of the pod's process, according to the node's kernel. */
 async function processOf(id: string): Promise<string> {
   const tasks = await lab.node(node).exec(['ctr', '--namespace', 'k8s.io', 'tasks', 'list']);
   const pid = tasks

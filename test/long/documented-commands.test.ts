@@ -12,7 +12,10 @@ import { blocksOf, deviating, type Deviation, saidInSentences } from './guide.ts
 import { at, declaredNodes, directory, edit, editNode, linesOf, typed, untilShown } from './reader.ts';
 import { typeAtTerminal } from './terminal.ts';
 
-/** Commands of the pages, word by word, on the cluster of `npm run demo`; later ones on what earlier ones have left. */
+/**
+ * These tests run the documentation's commands verbatim on the cluster of `npm run demo`. Each test continues from
+ * the state that the earlier tests left.
+ */
 const story = { retry: 0, timeout: 900_000 };
 
 const inDemo: Deviation = { guide: 'prod', here: 'demo' };
@@ -21,7 +24,7 @@ const system = 'forky';
 
 const [demo = '', , removal = ''] = (blocksOf('README.md', 'CKE on Temporal', 3)[0] ?? '').split('\n');
 
-/** A command of README.md in a checkout, whose lab has the name of this test's. */
+/** Runs a command from README.md in the checkout, with this test's lab name. */
 async function typedInCheckout(commands: string): Promise<void> {
   const environment = { ...process.env, CKE_LAB_NAME: lab.name };
   const { code, shown } = await typeAtTerminal({ directory: repository, environment, commands });
@@ -31,7 +34,7 @@ async function typedInCheckout(commands: string): Promise<void> {
 const firmware = new AbortController();
 let powered: Promise<void> | undefined;
 
-/** A machine that has shut down to reboot starts again. One that the lab adds or removes just then can't. */
+/** Powers on every machine that has shut down to reboot. Errors are ignored, because the lab may be adding or removing the machine. */
 async function keepPowered(): Promise<void> {
   for (; !firmware.signal.aborted; await sleep(500))
     for (const node of lab.nodes())
@@ -124,7 +127,7 @@ spec:
     spec: { containers: [{ name: api, image: 'cke.lab/echo:1' }] }
 `;
 
-test('objects are kept in the cluster (resources.md)', story, async () => {
+test('Kubernetes objects are managed in the cluster (resources.md)', story, async () => {
   const lines = linesOf('resources.md', 'Kubernetes objects');
   const [diff = '', set = '', chart = '', list = '', get = '', remove = ''] = lines;
   mkdirSync(at('manifests'));
@@ -138,7 +141,7 @@ test('objects are kept in the cluster (resources.md)', story, async () => {
   expect(await typed(remove)).toContain('- Deployment web/api');
 });
 
-test('secrets for the manager go into Vault (backups.md, images.md, notifications.md)', story, async () => {
+test('the manager’s secrets are stored in Vault (backups.md, images.md, notifications.md)', story, async () => {
   const [bucket = ''] = blocksOf('backups.md', 'Where the snapshots are', 1);
   const [login = ''] = blocksOf('images.md', 'Private registries', 1);
   const [webhooks = ''] = blocksOf('notifications.md', 'Notifications', 1);
@@ -148,7 +151,7 @@ test('secrets for the manager go into Vault (backups.md, images.md, notification
   expect(await typed('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
 });
 
-test('names are looked up where something does not resolve (dns.md)', story, async () => {
+test('the commands for troubleshooting name resolution work (dns.md)', story, async () => {
   const [logs = '', pods = '', lookup = ''] = blocksOf('dns.md', 'Something does not resolve', 3);
   const [ofCaches = '', listening = ''] = logs.split('\n');
   expect(await typed(ofCaches)).toContain('[pod/node-dns-');
@@ -172,7 +175,7 @@ test('people get access by a CertificateSigningRequest (certificates.md)', story
   expect(await typed(request)).toMatch(/Username +alice/u);
 });
 
-test('kubeconfigs and logins to Vault are taken back (keys.md)', story, async () => {
+test('kubeconfigs and Vault logins are revoked (keys.md)', story, async () => {
   const [kubeconfigs = ''] = blocksOf('keys.md', 'Take kubeconfigs back', 1);
   const [exchange = ''] = blocksOf('keys.md', 'Rotate the worker', 1);
   const [logins = ''] = blocksOf('keys.md', 'End copied logins', 1);
@@ -185,7 +188,7 @@ test('kubeconfigs and logins to Vault are taken back (keys.md)', story, async ()
   expect(await typed(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain('this machine has a new secret-id');
 });
 
-test('the cluster follows a list of its machines (inventory.md)', story, async () => {
+test('the cluster follows an inventory of its machines (inventory.md)', story, async () => {
   const [plan = '', set = '', run = ''] = linesOf('inventory.md', 'Machines from an inventory');
   const machines = declaredNodes().map(({ address, hostname, control_plane: isControlPlane }) => {
     const role = isControlPlane ? 'cs' : 'compute';
@@ -227,7 +230,7 @@ test('a control plane is replaced (nodes.md)', story, async () => {
   expect(await typed('cke-client plan cluster.yaml')).toContain('Nothing to do');
 });
 
-test('a field changes that needs a stopped kubelet (nodes.md)', story, async () => {
+test('a field that requires a stopped kubelet is changed (nodes.md)', story, async () => {
   const [pause = '', stop = '', apply = '', resume = ''] = linesOf('nodes.md', 'Fields that need a stopped kubelet');
   const instead = [{ guide: 'gpu-1', here: 'worker-2' }];
   await typed(pause, { instead });
@@ -241,7 +244,7 @@ test('a field changes that needs a stopped kubelet (nodes.md)', story, async () 
   expect(await typed('cke-client reconcile --wait')).toContain('converged');
 });
 
-test('a machine was reinstalled, and shows another host key (errors.md)', story, async () => {
+test('the new host key of a reinstalled machine is accepted (errors.md)', story, async () => {
   const [scan = '', accept = ''] = linesOf('errors.md', 'NodeHostKeyChanged');
   const node = lab.node('worker-2');
   await node.exec(['sh', '-c', 'cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N "" -f ssh_host_ed25519_key']);
@@ -266,13 +269,13 @@ test('certificates and keys are renewed (certificates.md, keys.md, secrets-encry
   const [secrets = ''] = blocksOf('secrets-encryption.md', 'Rotate the key, or', 1);
   expect(await typed(certificates)).toMatch(/sound +worker-1/u);
   expect(await typed(access, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain('BEGIN CERTIFICATE');
-  // That of `kubernetes` waits until a person has restarted the pods.
+  // Use another CA, because a rotation of the `kubernetes` CA waits until a person has restarted the pods.
   const instead = [{ guide: 'kubernetes', here: 'kubernetes-webhook' }];
   expect(await typed(authority, { instead })).toContain('kubernetes-webhook is rotated');
   expect(await typed(secrets)).toContain('Secrets are encrypted with secretbox key-2');
 });
 
-test('the key of Secrets moves into Vault (secrets-encryption.md)', story, async () => {
+test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', story, async () => {
   const [prepare = '', change = ''] = blocksOf('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
@@ -284,10 +287,10 @@ test('the key of Secrets moves into Vault (secrets-encryption.md)', story, async
   expect(await typed(rotate)).toContain('kms');
 });
 
-/** Commands that somebody types for the cluster prod, in a directory of its own. */
+/** Makes commands run for the cluster prod, in that cluster's own directory. */
 const forProd = (commands: string) => `cd prod\nexport CKE_CLUSTER=prod\n${commands}`;
 
-/** Writes its file as the page has it, and what the lab's machines need besides. */
+/** Creates prod's cluster.yaml as documented, then adds the options that the lab's machines need. */
 async function declareProd(create: string): Promise<void> {
   rmSync(at('prod/cluster.yaml'), { force: true });
   const answers = {
@@ -301,7 +304,7 @@ async function declareProd(create: string): Promise<void> {
   const { options } = parseDocument(readFileSync(at('cluster.yaml'), 'utf8')).toJS() as { options: unknown };
   edit((document) => {
     document.set('options', options);
-    // Its directory is one of this machine.
+    // The backup directory would be a directory on this machine.
     document.delete('etcd_backup');
   }, 'prod/cluster.yaml');
 }
@@ -334,11 +337,11 @@ test(
   },
 );
 
-test('Kubernetes is upgraded, and etcd told to go back (upgrades.md)', story, async () => {
+test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', story, async () => {
   const [versions = '', , plan = '', pull = '', apply = ''] = linesOf('upgrades.md', 'Upgrade Kubernetes');
   const [back = ''] = blocksOf('upgrades.md', 'Go back to an older etcd', 1);
   expect(await typed(forProd(versions))).toContain(present.kubernetes);
-  // The lab has no later patch: its images get that name, too.
+  // The lab has no later patch release, so tag the current images with that version too.
   const later = present.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
   const rename = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${present.kubernetes}$//p' |
   while read -r name; do docker tag "$name:v${present.kubernetes}" "$name:v${later}"; done`;
@@ -348,7 +351,7 @@ test('Kubernetes is upgraded, and etcd told to go back (upgrades.md)', story, as
   await typed(forProd(pull));
   expect(await typed(forProd(apply))).toContain('converged');
 
-  // The lab's own variables name the management etcd.
+  // Unset the lab's ETCDCTL_ variables, which point to the management etcd.
   const tell = forProd(`unset "\${!ETCDCTL_@}"\n${back}`);
   expect(await typed(tell)).toContain('Downgrade enable success');
   const stay = { guide: 'downgrade enable 3.6', here: 'downgrade cancel' };
@@ -360,7 +363,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
   await typed(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
-  // The page has the server rebooted: a machine of the lab would forget its user, and has no bridge that is in the way.
+  // Skip the documented reboot: a lab machine would lose its user, and it has no leftover bridge that would interfere.
   expect(await typed(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
   await declareProd(create);
   await typed(forProd(validate));
@@ -370,7 +373,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
 });
 
 test(
-  'root makes a user with a password, and gives Docker a proxy (getting-started.md, servers.md)',
+  'root creates a user with a password, and configures a proxy for Docker (getting-started.md, servers.md)',
   story,
   async () => {
     const [user = ''] = blocksOf('getting-started.md', 'Getting started', 1);
@@ -383,12 +386,12 @@ test(
   },
 );
 
-/** What a container had to wait for may be in the way still, with exit code 3: the next operation finds it gone. */
+/** Tolerates exit code 3: something that a container had to wait for may still be blocking. It is gone by the next operation. */
 const orAgain = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
 const snapshot = { place: '' };
 
-test('etcd recovers from the member that is left (backups.md)', story, async () => {
+test('etcd recovers from the remaining member (backups.md)', story, async () => {
   const [backups = ''] = blocksOf('backups.md', 'Backups', 1);
   const [recover = ''] = blocksOf('backups.md', 'Recover from the member', 1);
   const said = await typed(backups);
@@ -400,10 +403,10 @@ test('etcd recovers from the member that is left (backups.md)', story, async () 
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
-test('the cluster goes on without lost control planes (backups.md)', story, async () => {
+test('the cluster continues without its lost control planes (backups.md)', story, async () => {
   const [apply = '', recover = ''] = linesOf('backups.md', 'Go on without');
   const lost = ['cp-3', 'cp-7'];
-  // A new machine gets no address that another one had: it comes before those go.
+  // Add the new machine before removing the old machines, so that it does not reuse one of their addresses.
   await lab.addNode('cp-4', { system, setup: 'as-installed' });
   for (const name of ['cp-2', ...lost]) await lab.removeNode(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
@@ -448,7 +451,7 @@ test('a snapshot is restored onto a new machine (backups.md)', story, async () =
   await typed('cke-client kubeconfig > admin.kubeconfig');
 });
 
-/** The lab's machines have a user cke: this one gets another name. */
+/** Runs commands as root on server-1, with the user name cke replaced by `name`, because lab machines already have a user cke. */
 function asRoot(commands: string, name: string, input?: string): Promise<string> {
   const here = deviating(commands, [{ guide: /\bcke\b/gu, here: name }]);
   return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${here}`], input);
