@@ -8,11 +8,11 @@ import { serverTools } from '../../lab/servers/server.ts';
 import { systems } from '../../lab/systems.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 
-/** Brings everything that a lab needs into the cache, without a lab. */
+/** Puts everything that a lab needs into the cache, without starting a lab. */
 async function build(progress: Progress): Promise<void> {
   ensureRoot();
   await ensureProgramsInstalled(progress);
-  // The plugin is for integration tests, which have no time to compile it.
+  // The KMS plugin is built here because the integration tests have no time to compile it.
   await resolveTools([...serverTools, 'vault-kubernetes-kms'], progress);
   await ensureImageStore(await ensureRoots(progress), progress);
   for (const system of systems) await ensureNodeRoot({ system, setup: 'prepared' }, progress);

@@ -7,7 +7,7 @@ export interface Outcome {
   readonly failed: number;
   readonly skipped: number;
   readonly milliseconds: number;
-  /** What failed, in words: names of tests, or why there are none. */
+  /** The names of the failed tests, or the reason why the suite failed as a whole. */
   readonly failures: readonly string[];
 }
 
@@ -40,8 +40,8 @@ export interface CountInput {
 }
 
 /**
- * Counts a project's tests. What hides failures counts as one: a file that could not be loaded, a hook that broke, no tests at all, and a
- * runner that ended badly without naming a failed test.
+ * Counts a project's tests. Anything that could hide failures counts as a failure itself: a file that could not be loaded, a failed
+ * hook, a run with no tests, and a runner that ended with an error but named no failed test.
  */
 export function count({ suite, ending, json }: CountInput): Outcome {
   const files = json === undefined ? [] : filesIn(json);

@@ -5,7 +5,7 @@ import process, { stdout } from 'node:process';
 import type { Ending } from './count.ts';
 
 export interface Execution {
-  /** What the progress lines call it. */
+  /** The program's name in progress lines. */
   readonly title: string;
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
@@ -16,10 +16,10 @@ export interface Execution {
 }
 
 const tickMilliseconds = 60_000;
-/** Between asking and killing: long enough for a runner to end its own children. */
+/** The time between SIGTERM and SIGKILL: long enough for a runner to stop its own children. */
 const graceMilliseconds = 10_000;
 
-/** Runs a program in a process group of its own, its output on ours; nothing of the group outlives it. */
+/** Runs a program in its own process group, sharing our stdout and stderr. When the program exits, the rest of the group is killed. */
 export function execute({ title, argv, env, limitMilliseconds, signal, niceness }: Execution): Promise<Ending> {
   const begun = performance.now();
   const elapsed = () => performance.now() - begun;
@@ -53,7 +53,10 @@ export function execute({ title, argv, env, limitMilliseconds, signal, niceness 
   });
 }
 
-/** A kernel with autogroups shares the CPU between sessions, and ignores the niceness of a process outside its own session. */
+/**
+ * A kernel with autogroups divides CPU time between sessions, and a process's niceness only counts within its session. So the niceness
+ * of the autogroup is set too.
+ */
 function renice(pid: number, niceness: number): void {
   try {
     setPriority(pid, niceness);
@@ -68,7 +71,7 @@ function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // Nothing of the group is left, which is what was wanted.
+    // The process group has already exited.
   }
 }
 

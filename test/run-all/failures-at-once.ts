@@ -3,7 +3,7 @@ import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
 
 type Failed = readonly { readonly message?: string; readonly stack?: string }[];
 
-/** Tells what failed as soon as it has: a run that is ended before its time has told, too. */
+/** Prints each failure immediately, so that failures are visible even if the run is cut short. */
 export class FailuresAtOnce implements Reporter {
   onTestCaseResult(test: TestCase): void {
     const { state, errors } = test.result();
@@ -23,7 +23,7 @@ function tell(what: string, errors: Failed): void {
   for (const { message, stack } of errors) stdout.write(`    failed  ${what}: ${message ?? ''}\n${placesIn(stack)}`);
 }
 
-/** The lines of a stack that are ours. */
+/** The stack frames outside node_modules. */
 function placesIn(stack = ''): string {
   const ours = stack.split('\n').filter((line) => /^\s*at /.test(line) && !line.includes('node_modules'));
   return ours.map((line) => `        ${line.trim()}\n`).join('');

@@ -13,7 +13,7 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   tsc: ['tsc', '--noEmit'],
 };
 
-/** The linter, the formatter's check and the type check; together they count as one. */
+/** Runs the linter, the format check and the type check. Together they count as one test. */
 export async function lint({ place, signal }: RunContext): Promise<Outcome> {
   const endings: [name: string, ending: Ending][] = [];
   for (const [name, [program = '', ...args]] of Object.entries(commands)) {

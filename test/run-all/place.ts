@@ -16,30 +16,33 @@ import { startTimeOf } from '../../lab/processes.ts';
 import { repository } from '../../lab/state.ts';
 import { keepInMemory, releaseMemory } from './memory.ts';
 
-/** Where one run of `npm test` keeps its labs, reports and temporary files, so that nothing of it can stay behind. */
+/** The directory where one run of `npm test` keeps its labs, reports and temporary files, so that all of them can be cleaned up. */
 export interface Place {
   readonly directory: string;
-  /** What its programs see: no cluster of a developer's shell, labs and temporary files in here. */
+  /**
+   * The environment for the run's programs. It omits the cluster settings of the developer's shell, and points labs and temporary files
+   * at the run's own directories.
+   */
   readonly environment: NodeJS.ProcessEnv;
-  /** Takes down every lab, ends every process that was started in here, removes the files. Returns what could not be removed. */
+  /** Takes down every lab, kills every process of the run and removes the files. Returns the labs that could not be taken down. */
   close(): Promise<string[]>;
 }
 
-/** What each part of a run is told. */
+/** The context passed to each part of a run. */
 export interface RunContext {
   readonly place: Place;
   readonly signal: AbortSignal;
-  /** When the whole has to be done, in milliseconds since 1970. */
+  /** The deadline of the whole run, in milliseconds since 1970. */
   readonly end: number;
 }
 
 const prefix = 'test-run-';
-/** Leads to the run's temporary files, which have short paths for the sake of Unix sockets. */
+/** A symlink to the run's temporary directory. That directory is kept elsewhere because Unix sockets need short paths. */
 const temporaryLink = 'temporary';
-/** Stands in the environment of everything that a run starts. */
+/** An environment variable that marks every process started by a run. */
 const mark = 'CKE_TEST_RUN';
 
-/** Makes the place of this run; what a killed run left behind is removed first. */
+/** Creates the directory of this run, after removing the leftovers of killed runs. */
 export async function openPlace(): Promise<Place> {
   const parent = join(repository, '.lab');
   mkdirSync(parent, { recursive: true });
@@ -75,7 +78,7 @@ function isAlive(name: string): boolean {
   return startTimeOf(Number(pid)) === startTime;
 }
 
-/** Labs end by their own command; whatever else still carries the run's mark is killed by its PID. */
+/** Stops each lab with its `down` command, then kills any remaining process that has the run's mark in its environment. */
 async function clear(directory: string): Promise<string[]> {
   const left: string[] = [];
   for (const lab of readdirSync(directory, { withFileTypes: true })) {

@@ -6,10 +6,10 @@ import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
 import { broken } from './verdict.ts';
 
-/** All of it, built from nothing on two cores, takes about a quarter of an hour. */
+/** Building everything from scratch takes about 15 minutes on two cores. */
 const limitMilliseconds = 40 * 60_000;
 
-/** Installs and builds what the tests with servers need; counted only when it fails. */
+/** Installs and builds everything needed by the tests that use servers. Appears in the results only if it fails. */
 export async function prepare({ place, signal }: RunContext): Promise<Outcome[]> {
   stdout.write('\n=== servers, roots and images of nodes: from the cache, or built\n');
   const argv = [execPath, join(repository, 'test', 'run-all', 'build.ts')];

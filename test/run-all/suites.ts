@@ -17,7 +17,7 @@ export interface Suite {
   readonly niceness?: number;
 }
 
-/** These stories begin with bare machines, so they need not wait for the cluster of the other stories. */
+/** These end-to-end tests start from bare machines, so they need not wait for the cluster that the other end-to-end tests share. */
 const interruptedBuilds = ['test/e2e/worker-killed.test.ts', 'test/e2e/servers-away.test.ts'];
 
 /** These suites wait for servers and deadlines much of the time, so they run side by side. */
@@ -26,7 +26,7 @@ export const waitingSuites: readonly Suite[] = [
   { name: 'e2e, interrupted builds', project: 'e2e', selection: interruptedBuilds },
 ];
 
-/** The stories on one cluster. They take longest, and leave a third of the CPU time unused. */
+/** The end-to-end tests ("stories") that share one cluster. They take longest, and leave a third of the CPU time unused. */
 export const stories: Suite = { name: 'e2e', selection: interruptedBuilds.flatMap((file) => ['--exclude', file]) };
 
 /** These suites run one after the other beside the stories, at a lower priority. */

@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 import type { Outcome } from './count.ts';
 import { minutesAndSeconds } from './execute.ts';
 
-/** A part that broke as a whole: one failure, with the reason. */
+/** The outcome of a suite that failed as a whole: one failure, with the reason. */
 export function broken(suite: string, why: string): Outcome {
   return { suite, passed: 0, failed: 1, skipped: 0, milliseconds: 0, failures: [why] };
 }
@@ -13,7 +13,7 @@ export function totalsOf(outcomes: readonly Outcome[]): { passed: number; failed
   return { passed: sum('passed'), failed: sum('failed') };
 }
 
-/** The table, what failed by name, and as the very last line `N passed, N failed`. */
+/** The summary: a table of suites, the name of each failure, and `N passed, N failed` as the very last line. */
 export function verdictText(outcomes: readonly Outcome[]): string {
   const table = new Table({
     head: ['', 'passed', 'failed', 'skipped', 'time'],

@@ -9,10 +9,10 @@ import { voters } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
 import { latest, type World } from './model/world.ts';
 
-/** Whether a declaration may follow the accepted one. */
+/** Whether a new declaration may replace the currently accepted declaration. */
 export type Acceptance = (world: World, after: Declaration) => boolean;
 
-/** D-01, D-04, D-08, by what etcd is: stricter than `apply` while members are exchanged. */
+/** Checks D-01, D-04 and D-08 against etcd's actual voters. This is stricter than `apply` while members are being replaced. */
 export const keepingVoters: Acceptance = (world, after) => {
   const masters = controlPlaneNames(after);
   const votes = voters(world).map(({ node }) => node);
@@ -21,7 +21,7 @@ export const keepingVoters: Acceptance = (world, after) => {
   return masters.length % 2 === 1 && staying >= quorum(votes.length);
 };
 
-/** What client/change-rules.ts asks: the documents, and what is seen at this moment where a change wants that. */
+/** The checks of client/change-rules.ts: compares the two declarations and, if the change requires it, also checks a fresh observation. */
 export const asApply: Acceptance = (world, wished) => {
   const accepted = latest(world);
   if (controlPlanes(wished).length % 2 === 0 || !keepsFirstMembers(world, wished)) return false;
@@ -37,7 +37,7 @@ export const asApply: Acceptance = (world, wished) => {
   return problems.length === 0;
 };
 
-/** The members of a first start can't change in its middle: that is said, and a person has to put them back. */
+/** The set of control planes can't change during etcd's bootstrap. The program reports such a change, and a person has to revert it. */
 function keepsFirstMembers(world: World, after: Declaration): boolean {
   return (
     world.records.etcd.state === 'done' || controlPlaneNames(after).join() === controlPlaneNames(latest(world)).join()

@@ -14,8 +14,8 @@ import { waitingActivities } from './waiting.ts';
 import { hostOf } from './model/world.ts';
 
 /**
- * The activities of one run. Containers and etcd members are handled by the real code over the model's Docker, records and
- * member list, and so are nodes that leave; what only waits, and what the model has no depth for, is the model's own.
+ * The activities of one run. Containers, etcd members and departing nodes are handled by the real code, running against the model's
+ * Docker, records and member list. Activities that only wait, or that need more detail than the model has, are fakes.
  */
 export function modelActivities(simulation: Simulation, run: Run): StepActivities {
   const { world, calls } = simulation;
@@ -47,7 +47,7 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
     ...containerActivities({ places, fence }),
     ...etcdActivities({ ...ports, recordEncryption: () => Promise.resolve() }),
     ...membershipActivities({ ...ports, snapshotBeforeChange: () => takeModelSnapshot(simulation) }),
-    // Nodes are drained for reboots by `simulation.more` only.
+    // Only the activities in `simulation.more` drain nodes for reboots, so the reboot store can be empty here.
     ...departureActivities({ ...ports, kubernetes, store: { ...ports.store, reboots: {} as Store['reboots'] } }),
     ...waitingActivities(simulation, { fence, places }),
     ...kubernetesActivities(simulation, { fence, run }),

@@ -5,7 +5,7 @@ import { pick } from './schedules.ts';
 
 const person = 'somebody';
 
-/** A person answers a question: one that waits or, as may happen, one that has ended. Or its time is over. */
+/** A person answers a pending approval request, or replays an answer to any request, even a closed one. Or a request expires. */
 export function answerOne(world: World, choice: number): void {
   const open = world.approvals.filter((record) => stands(world, record));
   const waiting = open.filter((record) => record.answer === undefined);
@@ -20,13 +20,13 @@ export function answerOne(world: World, choice: number): void {
   else answer(world, record, { answer: what === 'rejected' ? 'rejected' : 'approved', by: person });
 }
 
-/** Whatever waits gets its yes. */
+/** Approves every pending request. */
 export function approveAll(world: World): void {
   for (const record of world.approvals)
     if (record.answer === undefined && stands(world, record)) answer(world, record, { answer: 'approved', by: person });
 }
 
-/** What a person has said no to, and is wanted still. */
+/** The rejections that still apply to the current revision. */
 export function rejections(world: World): ApprovalRecord[] {
   const revision = world.declarations.length;
   return world.approvals.filter(
@@ -34,7 +34,7 @@ export function rejections(world: World): ApprovalRecord[] {
   );
 }
 
-/** Another revision of the same declaration, as if by a comment: everything is asked anew. */
+/** Adds a revision with the same content, as if only a comment had changed. Every approval is then requested again. */
 export function declareAnew(world: World): void {
   world.declarations.push({ ...latest(world) });
   say(world, 'the declaration gets a comment');

@@ -10,7 +10,10 @@ import { serves } from './model/serving.ts';
 import { imageOf } from './model/versions.ts';
 import { hostOf, violate, type Host, type ModelContainer, type World } from './model/world.ts';
 
-/** P11: nothing that the policy wants a yes for happens without one that held when it was decided, for exactly this. */
+/**
+ * P11: an action that needs approval under the policy happens only if an approval for exactly that action was valid when the action was
+ * decided.
+ */
 interface Doing {
   world: World;
   decision: Decision | undefined;
@@ -31,13 +34,13 @@ function demand({ world, decision }: Doing, { risk, subject, what }: Demand): vo
   if (!allowed) violate(world, 'P11', `${what}, and nobody has said yes to ${JSON.stringify(subject)}`);
 }
 
-/** D-05: for the way to one control plane a person is asked whatever the policy says. */
+/** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
 function asksFor({ declaration }: Decision, risk: ApprovalReason): boolean {
   const last = risk === 'control-plane-removal' && controlPlanes(declaration).length === 1;
   return last || declaration.approvals.required_for.includes(risk);
 }
 
-/** Right before a member is taken out of etcd. A learner holds nothing. */
+/** Called right before a member is removed from etcd. Removing a learner puts no data at risk, so it needs no approval. */
 export function mayLeaveEtcd(doing: Doing, memberId: string): void {
   const { world, decision } = doing;
   const member = world.etcd.members.find((one) => one.memberId === memberId);
@@ -54,7 +57,7 @@ export function mayLeaveEtcd(doing: Doing, memberId: string): void {
   demand(doing, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
 }
 
-/** Right before something of a node that has left is taken away. */
+/** Called right before anything is removed from a node that is no longer declared. */
 export function mayTakeApart(doing: Doing, node: string, what: string): void {
   const { decision, world } = doing;
   if (decision === undefined || nodeNamed(decision.declaration, node) !== undefined) return;
@@ -68,11 +71,11 @@ interface Stopping extends Doing {
   container: ModelContainer;
 }
 
-/** Right before we stop a container. `wanted` is the text of the spec that comes in its place; undefined when none does. */
+/** Called right before we stop a container. `wanted` is the text of the replacement's spec, or undefined if there is no replacement. */
 export function mayStop(stopping: Stopping, wanted: string | undefined): void {
   const { host, container, world } = stopping;
   const { component } = container;
-  // Members come and go by their own rules, and nobody misses those of a first start.
+  // The removal of an etcd member is checked separately, and stopping a member during bootstrap disrupts nothing.
   if (component === 'etcd' && (wanted === undefined || world.records.etcd.state !== 'done')) return;
   if (wanted === undefined) return mayTakeApart(stopping, host.name, `${component} was stopped`);
   mayUpgrade(stopping, wanted);
@@ -97,7 +100,10 @@ function mayUpgrade(stopping: Stopping, wanted: string): void {
 
 const productOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
 
-/** The only API server, or one of two members, that has served for a while: what has just come up was not known to serve. */
+/**
+ * Whether the container is the only API server, or one of at most two etcd members, and is healthy. A container that started less than
+ * 10 s ago does not count, because the operation may not have seen it healthy yet.
+ */
 function isOutage({ world, decision, host, container }: Stopping): boolean {
   const { component, startedAt } = container;
   if (world.now - startedAt < 10 || !serves(world, host, component)) return false;

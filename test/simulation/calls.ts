@@ -3,28 +3,31 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { isReachable, violate, type Host, type World } from './model/world.ts';
 
-/** One run of the operation: the manager's process may die under it, and what it had under way lives on for a while. */
+/** One run of the operation. The manager's process may die during a run, and calls that are in flight can still take effect later. */
 export interface Run {
   epoch: number;
   state: 'alive' | 'dead';
-  /** What it acts upon now. */
+  /** The decision that the run is currently carrying out. */
   decision?: Decision;
 }
 
-/** What was so when a run decided: it can't be blamed for what became of it since. */
+/** The state of the world when a run made its decision. The run is not held responsible for later changes. */
 export interface Decision {
   declaration: Declaration;
   revision: number;
-  /** What people had said yes to, and it held. */
+  /** The approvals that were granted and still valid. */
   approved: ApprovalRecord[];
-  /** Hosts that were there to be seen, or could have been: those that come back later come as they are. */
+  /**
+   * The hosts that were powered on, and so could have been observed. The run is not responsible for the state of hosts that return
+   * later.
+   */
   powered: Set<string>;
 }
 
-/** How a call on the outside world ends. */
+/** How a call to the outside world ends. */
 export type Ending = 'done' | 'answer lost' | 'not sent';
 
-/** An effect that was asked for and has not happened yet. */
+/** An effect that was requested and has not happened yet. */
 export interface Call {
   kind: 'effect' | 'moment';
   what: string;
@@ -37,14 +40,17 @@ interface Sleep {
   wake: () => void;
 }
 
-/** Calls of all runs that are under way: the schedule decides which of them happens next, and how. */
+/** The calls in flight, of all runs. The schedule decides which call completes next, and how it ends. */
 export interface Calls {
   pending: Call[];
-  /** Something irreversible on a host, or on a server when there is no host. Without delay it follows what was just read at once (E-04). */
+  /**
+   * An irreversible action on a host, or on a server if `host` is absent. With `delay: 'none'` the action happens immediately, so
+   * nothing can change between the preceding read and the action (E-04).
+   */
   effect<T>(call: { what: string; run: Run; host?: Host; act: () => T; delay?: 'none' }): Promise<T>;
-  /** A question: answered at once. */
+  /** A read-only call, which is answered immediately. */
   read<T>(host: Host | undefined, answer: () => T): Promise<T>;
-  /** A moment between two things of the manager's own: whatever happens meanwhile, it comes. */
+  /** A pause between two of the manager's own actions, during which other events can happen. It never fails. */
   moment(what: string, run: Run): Promise<void>;
   sleep(seconds: number): Promise<void>;
   wakeUp(): void;

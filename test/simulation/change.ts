@@ -1,6 +1,6 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 
-/** Something that a person changes in the declaration. */
+/** A change that a person makes to the declaration. */
 export interface DeclarationEdit {
   name: string;
   make: (before: Declaration) => Declaration;

@@ -10,10 +10,13 @@ import { finish, settle, startOperation, tick, type Simulation } from './simulat
 import { asAdvised } from './upgrade-edits.ts';
 import type { People } from './weathers.ts';
 
-/** Seconds of the model, once faults have ended, within which everything has to be in order again. */
+/** The cluster must converge within this many simulated seconds after the faults end. */
 const convergesWithin = 600;
 
-/** The faults end, and everything comes in order; where a person has said no, everything else does, until the declaration asks anew. */
+/**
+ * Ends the faults and checks that the cluster converges. If a person rejected a request, everything unrelated must converge first. A
+ * new revision then requests the approval again.
+ */
 export async function converge(simulation: Simulation, people: People): Promise<void> {
   const { world } = simulation;
   endFaults(simulation);
@@ -29,7 +32,10 @@ export async function converge(simulation: Simulation, people: People): Promise<
   if (world.violations.length === 0) checkEnd(simulation);
 }
 
-/** Two minors can be declared while the first steps of the one before are on their way: then the one between has to be declared again. */
+/**
+ * A second minor upgrade can be declared while the first steps of the previous upgrade are in flight. The intermediate version then has
+ * to be declared again, as the blocker advises.
+ */
 function followsAdvice({ world, lastReport }: Simulation): boolean {
   const advised = lastReport?.blockers.map(({ because }) => asAdvised(world, because)).find((one) => one !== undefined);
   if (advised === undefined) return false;
@@ -41,9 +47,9 @@ function followsAdvice({ world, lastReport }: Simulation): boolean {
 async function comeToRest(simulation: Simulation, people: People): Promise<void> {
   const { world } = simulation;
   const deadline = world.now + convergesWithin;
-  // What began under faults may report of them: only what began after them counts.
+  // An operation that started during the faults may still report them, so only operations that started afterwards count.
   for (let fresh = simulation.run === undefined; ; fresh = true) {
-    // An election that was under way takes a moment.
+    // Give an etcd election in progress time to finish.
     if (fresh) tick(simulation, 5);
     const finished = await operateFairly(simulation, deadline);
     if (world.violations.length > 0) return;
@@ -54,7 +60,7 @@ async function comeToRest(simulation: Simulation, people: People): Promise<void>
   }
 }
 
-/** What somebody has refused is told, and holds up nothing that has to do with it in no way. */
+/** Checks that a rejection is reported, and that it blocks no unrelated work. */
 function checkRest(simulation: Simulation): void {
   const { world, memory, lastReport } = simulation;
   const told = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
@@ -65,7 +71,7 @@ function checkRest(simulation: Simulation): void {
     violate(world, 'P16', `something is rejected, and nobody is told: ${whyNot(simulation)}`);
 }
 
-/** One operation from beginning to end, every call answered in its turn; false when time has run out. */
+/** Runs one operation to its end, completing every call in order. Returns false on a timeout or a violation. */
 async function operateFairly(simulation: Simulation, deadline: number): Promise<boolean> {
   const { world, calls } = simulation;
   startOperation(simulation);
@@ -80,12 +86,15 @@ async function operateFairly(simulation: Simulation, deadline: number): Promise<
   return world.now <= deadline;
 }
 
-/** P14: nothing was done, and nothing is expected to change by itself. A member whose data are gone may be tried in vain. */
+/**
+ * P14: the last operation did nothing, and nothing is expected to change automatically. Failed attempts to start a member that lost its
+ * data are allowed.
+ */
 function isAtRest(simulation: Simulation, people: People): boolean {
   const { lastReport, world } = simulation;
   if (lastReport === undefined || lastReport.done.length > 0) return false;
   if (people === 'say yes in the end' && lastReport.pending !== undefined) return false;
-  // It is given ten seconds to come back (I-09).
+  // A member that lost its data gets 10 s to come back before it is replaced (I-09).
   const lost = lostMembers(world);
   if (lost.some((name) => mayBeMadeAnew(simulation, name))) return false;
   if (lastReport.outcome === 'failed') return lost.length > 0;
@@ -100,7 +109,7 @@ function whyNot({ world, memory, lastReport }: Simulation): string {
   return `${whyNotConverged(world, memory) ?? 'in truth it is'}; the last operation ended ${lastReport?.outcome}: ${told?.join('; ')}`;
 }
 
-/** After the faults: converged, or blocked by nothing but etcd members whose data are gone. */
+/** After the faults, the cluster must have converged, or be blocked only by etcd members that lost their data. */
 function checkEnd(simulation: Simulation): void {
   const { world, lastReport, memory } = simulation;
   const lost = lostMembers(world);
@@ -119,7 +128,7 @@ function checkEnd(simulation: Simulation): void {
   say(world, `at rest without the data of ${lost.join(', ')}`);
 }
 
-/** Whether nothing but a person stands in the way of another member in the place of one without data. */
+/** Whether a member that lost its data can be replaced now: the removal rules allow it, and no approval is pending or rejected. */
 function mayBeMadeAnew({ world, lastReport }: Simulation, name: string): boolean {
   const { etcd } = observe(world);
   const member = memberOn(world, name);

@@ -26,9 +26,9 @@ export type EditKind =
 export interface Editing {
   simulation: Simulation;
   shape: Shape;
-  /** Options that are edited. */
+  /** The components whose options may be edited. */
   edited: readonly Editable[];
-  /** What people do, as often as it is listed. */
+  /** The kinds of edit to choose from. A kind that is listed more often is chosen more often. */
   edits: readonly EditKind[];
   isAccepted: Acceptance;
 }

@@ -13,7 +13,7 @@ interface Guard {
   epoch: number;
 }
 
-/** What is kept about nodes, fenced as in the management etcd. */
+/** The records of nodes. Writes are fenced by epoch, as in the management etcd. */
 function nodeRecords(world: World) {
   const fenced = ({ epoch }: Guard) => {
     if (epoch !== world.epoch)
@@ -53,7 +53,7 @@ function nodeRecords(world: World) {
 const without = <T>(entries: Record<string, T> = {}, name: string): Record<string, T> =>
   Object.fromEntries(Object.entries(entries).filter(([key]) => key !== name));
 
-/** What the real etcd activities ask for, beside places and fence. Only what they use is there. */
+/** The ports that the real etcd activities need, except `places` and `fence`. Only the methods they call are implemented. */
 export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts, 'places' | 'fence'> {
   const { world, calls } = simulation;
   const ports = {

@@ -15,7 +15,10 @@ export interface Scene {
   weather: Weather;
 }
 
-/** One entry of a schedule: a small number, read against the state of the moment, so that any part of a schedule is one, too. */
+/**
+ * Plays one entry of a schedule. An entry is a small number that is interpreted against the current state, so any subsequence of a
+ * schedule is a valid schedule too.
+ */
 export async function playEvent({ simulation, shape, weather }: Scene, entry: number): Promise<void> {
   const kind = pick(weather.kinds, entry);
   const choice = Math.floor(entry / 24);
@@ -41,7 +44,7 @@ export async function playEvent({ simulation, shape, weather }: Scene, entry: nu
   }
 }
 
-/** Nothing to do and nothing in the way: only time, a fault or a person brings news. */
+/** Whether the manager has nothing to do, so that only time, a fault or a person can change anything. */
 function isIdle({ run, lastReport, blurs, world }: Simulation): boolean {
   if (run !== undefined || lastReport === undefined || blurs.length > 0) return false;
   const { outcome, done, waits, at } = lastReport;
@@ -50,7 +53,7 @@ function isIdle({ run, lastReport, blurs, world }: Simulation): boolean {
   return rests && done.length === 0 && world.now - 5 < at;
 }
 
-/** The next things that are under way happen; time goes by when none are. */
+/** Completes the next few pending calls, or advances the clock if no call is pending. */
 async function goOn(simulation: Simulation, choice: number): Promise<void> {
   const { world, calls } = simulation;
   if (simulation.run === undefined) startOperation(simulation);
@@ -84,7 +87,7 @@ function blur(simulation: Simulation, choice: number): void {
   simulation.blurs.push(pick([...kinds], choice % 8));
 }
 
-/** Faults end: everything that a person repairs without a manager is repaired. Emptied directories stay emptied. */
+/** Ends the faults: repairs everything that a person could repair without the manager. Emptied etcd directories stay empty. */
 export function endFaults(simulation: Simulation): void {
   const { world } = simulation;
   for (const host of world.hosts.values()) {

@@ -5,7 +5,7 @@ import { directoryState } from './model/observe.ts';
 import { hostOf, latest, say, type Host, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
-/** Something breaks. */
+/** Injects one fault, selected by `choice`. */
 export function harm(world: World, choice: number): void {
   const host = pick([...world.hosts.values()], choice >> 3);
   const running = [...host.containers.values()].filter(({ state }) => state === 'running');
@@ -40,7 +40,10 @@ export function harm(world: World, choice: number): void {
   }
 }
 
-/** An etcd directory is emptied behind everyone's back: at most one, since nothing saves a cluster that has lost a majority of its disks. */
+/**
+ * Empties an etcd directory without the manager's knowledge. Only a minority of the voters may be affected, because nothing can save a
+ * cluster that has lost a majority of its disks.
+ */
 function wipe(world: World, host: Host): void {
   const disk = diskOf(world, host);
   if (disk === undefined || disk.content === 'empty' || world.records.etcd.state !== 'done') return;
@@ -61,7 +64,7 @@ export function heal(world: World, choice: number): void {
   host.link = 'up';
 }
 
-/** Declared control planes that have an etcd member on record, and no data of it. */
+/** The declared control planes that have a recorded etcd member but have lost its data. */
 export function lostMembers(world: World): string[] {
   const { etcd } = world.records;
   if (etcd.state !== 'done') return [];
@@ -72,7 +75,7 @@ export function lostMembers(world: World): string[] {
     );
 }
 
-/** The quorum waits for a voter that is to leave and whose data are gone. */
+/** Whether etcd has no quorum while a voter that is due to be removed has lost its data. */
 export function lacksLeavingVoter(world: World): boolean {
   const gone = voters(world).filter(
     ({ node }) => !isControlPlane(latest(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',

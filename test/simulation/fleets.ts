@@ -2,7 +2,7 @@ import type { ApprovalReason } from '../../cluster/declaration/maintenance.ts';
 import type { Shape } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
-/** A fleet that a schedule plays on: `fresh` ones are bootstrapped under faults. */
+/** The fleet that a schedule runs on. A `fresh` fleet is bootstrapped while faults are being injected. */
 export interface Fleet {
   shape: Shape;
   from: 'fresh' | 'converged';
@@ -19,8 +19,8 @@ const fleets: Fleet[] = [
 ];
 
 /**
- * Seeds from here on play on fleets whose versions and roles change. Smaller ones play as they did before there was such a thing, so
- * that what they once found is found again.
+ * Seeds from this value up run on "upkeep" fleets, whose versions and roles change. Smaller seeds behave as they did before those
+ * fleets were added, so that they still reproduce the bugs they once found.
  */
 export const firstUpkeepSeed = 1_000_000_000;
 

@@ -8,7 +8,7 @@ import { convergedWorld } from './model/birth.ts';
 import { hostOf, violate } from './model/world.ts';
 import { createSimulation, finish, settle, startOperation, tick } from './simulation.ts';
 
-/** Commands of the declaration run in the model. */
+/** The commands configured in the declaration run against the model instead of as real processes. */
 const commands = vi.hoisted(() => ({ run: async (_argv: string[]) => '' }));
 vi.mock('../../activities/command.ts', () => ({
   runCommand: (argv: string[]) => commands.run(argv),
@@ -52,7 +52,7 @@ const shape = { controlPlanes: 3, workers: 2, spares: 0, spareMasters: 0 };
 const memory = createMemory();
 
 interface Story {
-  /** Whose reboot or repair is wanted. */
+  /** The node to reboot or repair. */
   node: string;
   wanted: 'reboot' | 'repair';
   /** Whether a person had cordoned the node before. */
@@ -60,13 +60,13 @@ interface Story {
   reboot?: Reboot;
   /** How often the power-cycle command fails before it succeeds. */
   failures?: number;
-  /** Until when volumes stay attached to the node, in seconds of the model: it begins at 1000. */
+  /** The simulated time, in seconds, until which volumes stay attached to the node. The clock starts at 1000 s. */
   volumesUntil?: number;
-  /** Seconds from the order to reboot until the machine goes down. */
+  /** Seconds from the reboot command until the machine goes down. */
   goesDownAfter?: number;
 }
 
-/** Plays until nothing is wanted any more. `fatal` is the number of the call after which the worker is killed. */
+/** Runs until no reboot, repair or drain is pending. `fatal` is the number of the call after which the Temporal worker is killed. */
 async function played(story: Story, fatal = Infinity) {
   const { node, wanted, cordoned, reboot, failures = 0, volumesUntil = 0, goesDownAfter = 15 } = story;
   const world = convergedWorld({ shape, seed: 1, memory });
@@ -136,20 +136,20 @@ async function played(story: Story, fatal = Infinity) {
 }
 
 test.each<[what: string, story: Story]>([
-  ['the reboot of a worker', { node: 'worker-1', wanted: 'reboot' }],
+  ['the reboot of a worker node', { node: 'worker-1', wanted: 'reboot' }],
   ['the reboot of a node that a person had cordoned', { node: 'worker-1', wanted: 'reboot', cordoned: true }],
   ['the reboot of a control plane', { node: 'cp-1', wanted: 'reboot' }],
   ['a reboot by a slow power controller', { node: 'worker-1', wanted: 'reboot', reboot: byCommand, goesDownAfter: 60 }],
   ['a reboot whose command fails at first', { node: 'worker-1', wanted: 'reboot', reboot: byCommand, failures: 1 }],
   [
-    'a reboot whose drain is given up at first',
+    'a reboot whose first drain is abandoned',
     { node: 'worker-1', wanted: 'reboot', reboot: byCommand, volumesUntil: 1300 },
   ],
-  ['the repair of a worker', { node: 'worker-1', wanted: 'repair' }],
+  ['the repair of a worker node', { node: 'worker-1', wanted: 'repair' }],
   ['the repair of a control plane', { node: 'cp-1', wanted: 'repair' }],
-  ['a repair whose drain is given up at first', { node: 'worker-1', wanted: 'repair', volumesUntil: 1300 }],
+  ['a repair whose first drain is abandoned', { node: 'worker-1', wanted: 'repair', volumesUntil: 1300 }],
 ])(
-  '%s: wherever its worker is killed, the machine reboots once, and takes pods as before in the end',
+  '%s: no matter when the Temporal worker is killed, the machine reboots once and ends up cordoned only if it was before',
   async (_what, story) => {
     const { calls, end } = await played(story);
     const repairs = story.wanted === 'repair' ? ['succeeded'] : [];

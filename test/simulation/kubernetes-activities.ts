@@ -27,7 +27,7 @@ type Kubernetes = Pick<
   | 'installCniConfiguration'
 >;
 
-/** Writes to the Kubernetes API and to its records, in one piece each. */
+/** Fake activities that write to the Kubernetes API and to the related records. Each write is atomic. */
 export function kubernetesActivities(simulation: Simulation, { fence, run }: { fence: Fence; run: Run }): Kubernetes {
   const { world, calls } = simulation;
   const write = writer(simulation, run);
@@ -38,7 +38,7 @@ export function kubernetesActivities(simulation: Simulation, { fence, run }: { f
         world.kubernetes.outdatedObjects = world.kubernetes.outdatedObjects.filter((key) => !keys.includes(key));
       });
     },
-    // The model has no objects of users.
+    // The model has no user-defined resources.
     applyResources: (mandate) => fence.mayAct(mandate),
     deleteResources: (mandate) => fence.mayAct(mandate),
     signRequests: (mandate) => fence.mayAct(mandate),
@@ -87,7 +87,7 @@ export function kubernetesActivities(simulation: Simulation, { fence, run }: { f
 
 type KubernetesOfDepartures = Parameters<typeof departureActivities>[0]['kubernetes'];
 
-/** What departures ask of Kubernetes: the model has no pods, so that a cordoned node is a drained one. */
+/** The Kubernetes calls needed to remove a node. The model has no pods, so a cordoned node counts as drained. */
 export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfDepartures {
   const { nodes } = simulation.world.kubernetes;
   const doing = () => ({ world: simulation.world, decision: run.decision });

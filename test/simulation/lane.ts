@@ -2,11 +2,11 @@ import { parentPort } from 'node:worker_threads';
 import type { FromLane } from './lanes.ts';
 import { playSeeds, type Seeds } from './play-seeds.ts';
 
-/** A thread that plays the seeds it is given, piece by piece, and tells what became of them. */
+/** A worker thread that runs the seeds it receives, batch by batch, and reports the results. */
 const port = parentPort;
 if (port === null) throw new Error('lanes are started by lanes.ts');
 
-/** Refusals are common here, and nobody reads where they came from: `--replay` tells. */
+/** Errors are common here and their stack traces are never read. Use `--replay` to see where an error came from. */
 Error.stackTraceLimit = 0;
 
 const tell = (message: FromLane): void => port.postMessage(message);

@@ -8,13 +8,13 @@ interface Listeners {
   found(finding: Finding): void;
 }
 
-/** Schedules leave much behind that is dead at once: with more room for it the collector comes less often. */
+/** Schedules create many short-lived objects. With a larger young generation, the garbage collector runs less often. */
 const youngGenerationMegabytes = 64;
 
-/** Seeds that a lane plays before it asks for more. They share one `Memory`, which takes about a second to fill. */
+/** The number of seeds that a lane (a worker thread) runs per batch. A batch shares one `Memory`, which takes about a second to fill. */
 const piece = 1_000;
 
-/** Plays seeds on several threads at once until all are played or the signal says that it is enough. */
+/** Runs seeds on several threads in parallel, until all seeds are done or the signal aborts. */
 export async function playOnLanes(seeds: Seeds, lanes: number, listeners: Listeners & { signal: AbortSignal }) {
   const pieces = cut(seeds);
   await Promise.all(Array.from({ length: lanes }, () => playOnLane(pieces, listeners)));

@@ -1,19 +1,19 @@
-/** After so many seconds without a heartbeat Temporal gives an activity to another worker. */
+/** After this many seconds without a heartbeat, Temporal gives an activity to another worker. */
 const noticedAfterSeconds = 10;
 
 type Call = (...input: never[]) => Promise<unknown>;
 
-/** A worker that is killed at some moment, and the one that comes after it. */
+/** Simulates a Temporal worker that is killed at some point, and the worker that takes over. */
 export interface Life {
-  /** Names of the calls that have come to their end. */
+  /** The names of the calls that have completed. */
   calls: string[];
-  /** The same port. After its calls the worker may be killed: what was done stands, and nobody hears of it. */
+  /** Wraps a port so that the worker can be killed after any of its calls. The call takes effect, but never returns. */
   mortal<T extends object>(port: T): T;
-  /** The same activities. One whose worker is killed is done again from its beginning, by the next worker. */
+  /** Wraps activities so that the next worker reruns an activity from the start if its worker is killed. */
   repeated<T extends object>(activities: T): T;
 }
 
-/** The worker is killed after the call number `fatal` (1, 2, …) of all ports together. */
+/** The worker is killed after call number `fatal`, counted from 1 across all ports. */
 export function createLife(fatal: number, sleep: (seconds: number) => Promise<void>): Life {
   const calls: string[] = [];
   const death = Promise.withResolvers<'killed'>();

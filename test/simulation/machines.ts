@@ -16,17 +16,17 @@ import type { Simulation } from './simulation.ts';
 /** Seconds for which a machine is down while it reboots. */
 const downSeconds = 45;
 
-/** Machines that reboot when they are told to. */
+/** Simulated machines that reboot on command. */
 export interface Machines {
-  /** Names of those that were told to reboot, once for each time. */
+  /** The names of the machines that received a reboot command, with one entry per command. */
   told: string[];
   tell(name: string): void;
   bootId(name: string): Promise<string>;
-  /** What has become of them since it was last asked. */
+  /** Powers off or on the machines that are due to go down or come back at the current time. */
   goOn(): void;
 }
 
-/** `goesDownAfter` so many seconds from the order to reboot. */
+/** `goesDownAfter` is the number of seconds from the reboot command until the machine goes down. */
 export function createMachines(world: World, { goesDownAfter }: { goesDownAfter: number }): Machines {
   const told: string[] = [];
   const boots = new Map<string, number>();
@@ -63,7 +63,7 @@ interface Scene {
   machines: Machines;
 }
 
-/** The real activities of drains, reboots and repairs, over the model's records, API servers and machines. */
+/** The real drain, reboot and repair activities, running against the model's records, API servers and machines. */
 export function machineActivities({ simulation, run, life, machines }: Scene): Partial<StepActivities> {
   const { world, calls } = simulation;
   const { store, declarations, credentials } = modelEtcdPorts(simulation, run);

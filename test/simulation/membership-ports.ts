@@ -9,10 +9,10 @@ import type { Run } from './calls.ts';
 import { violate } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
-/** Changes of the member list: the real code, with its rules, over gateways that change the model's list. */
+/** The real code that changes etcd's membership, including its safety rules, with fake gateways that edit the model's member list. */
 export function modelMemberships(simulation: Simulation, run: Run): Memberships {
   const { world, calls, watch } = simulation;
-  /** The rules were checked on facts of this very moment: nothing has happened between them and the call. */
+  /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
   const change = <T>(what: string, act: () => T) => {
     if (!hasQuorum(world)) violate(world, 'I-01', `to ${what} was asked of an etcd without a quorum`);
     return calls.effect({ what, run, act, delay: 'none' });
@@ -43,13 +43,15 @@ export function modelMemberships(simulation: Simulation, run: Run): Memberships 
   return memberships(ports);
 }
 
-/** A snapshot before members are changed. */
+/** Simulates the snapshot that is taken before a membership change. */
 export async function takeModelSnapshot({ world, watch }: Simulation): Promise<void> {
   if (!hasQuorum(world)) throw unavailable('no member is in sync');
   watch.snapshot = 'taken';
 }
 
-/** With the time for which each member has been as it is: the memory of one manager's process. */
+/**
+ * Observes etcd and adds how long each member has been in its current state. Those durations live in the memory of one manager process.
+ */
 export function lookAtEtcd({ world, steadiness }: Simulation): EtcdObservation {
   return steadiness.note('model', observeEtcd(world));
 }

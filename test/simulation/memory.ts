@@ -12,8 +12,8 @@ import { declare, type Shape } from './model/fleet.ts';
 type Wanted = Parameters<typeof componentSpec>[0];
 
 /**
- * Remembers what pure functions returned: schedules ask the same questions thousands of times. It grows with every etcd member
- * that is added, and is thrown away after some thousand schedules.
+ * Caches the results of pure functions, because schedules make the same calls thousands of times. The cache grows with every etcd
+ * member that is added, and is discarded after a few thousand schedules.
  */
 export interface Memory {
   specs: Map<string, ComponentSpec>;
@@ -72,7 +72,7 @@ export function createMemory(): Memory {
   };
 }
 
-/** All that a spec is made from and that edits in the model change: labels of nodes are not among it. */
+/** The cache key: every input of a spec that the model's edits can change. Node labels are not an input. */
 function contentOf({ declaration, node, component, membership, ciphers }: Wanted): string {
   const masters = controlPlaneNames(declaration);
   const args = declaration.options[namingOf[component].options].extra_args;

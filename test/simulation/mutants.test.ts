@@ -8,7 +8,7 @@ import { mutated } from './mutation/mutate.ts';
 const root = new URL('../../', import.meta.url);
 
 test.each(mutants.map(({ rule, removes, edits }) => [rule, removes, edits] as const))(
-  'the guard of %s stands where the table of mutants says: %s',
+  'the code that a mutant of %s edits still exists: %s',
   (_rule, _removes, edits) => {
     const texts = new Map(edits.map(({ file }) => [file, readFileSync(new URL(file, root), 'utf8')]));
     for (const edit of edits) texts.set(edit.file, mutated(texts.get(edit.file) ?? '', edit));
@@ -16,23 +16,26 @@ test.each(mutants.map(({ rule, removes, edits }) => [rule, removes, edits] as co
 );
 
 test.each(mutants.flatMap(({ hunt }) => (hunt.in === 'a test' ? [[hunt.test.name, hunt.test.file] as const] : [])))(
-  'the test "%s" stands where the table of mutants says: %s',
+  'the test "%s", which a mutant names, exists in %s',
   (name, file) => expect(readFileSync(new URL(file, root), 'utf8')).toContain(name),
 );
 
 const numbered = (letter: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${letter}-${String(index + 1).padStart(2, '0')}`);
 
-test('no rule on etcd’s members, on data and on operators is without a mutant', () => {
+test('every rule on etcd members, on data and on operators has a mutant', () => {
   const rules = new Set(mutants.map(({ rule }) => rule));
   const all = [...numbered('I', 18), ...numbered('W', 10), ...numbered('E', 7)];
   expect(all.filter((rule) => !rules.has(rule))).toEqual([]);
 });
 
-/** How long mutants are hunted here, of those that small states show: `npm run simulate:mutants` hunts them all. */
+/**
+ * The time limit for trying mutants here, all of them of the kind that small states catch. `npm run simulate:mutants` tries every
+ * mutant.
+ */
 const limitMilliseconds = 50_000;
 
-/** The check of the check: with one guard taken away the simulation must find a broken rule. */
+/** Tests the simulation itself: when a guard is removed, the simulation must find a broken rule. */
 test('some mutants, chosen by chance: each is noticed', async () => {
   const seed = Number(process.env['SIMULATION_SEED'] ?? Math.floor(Math.random() * 1e6));
   const random = seeded(seed);

@@ -11,7 +11,7 @@ interface NodesChange {
   rest: number;
 }
 
-/** Nodes come and go: machines that are free may be declared, those that are declared may leave. */
+/** An edit that adds free machines to the declaration, removes declared nodes, or does both. */
 export function nodesChange({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
   const masters = controlPlanes(declaration);
   const below = workers(declaration);
@@ -68,7 +68,7 @@ function replaced(leave: NodeDeclaration[], come: NodeDeclaration[]): Declaratio
   };
 }
 
-/** Machines change what they are: a worker and a control plane change places, or two of a kind become the other one. */
+/** An edit that changes roles: a worker and a control plane swap roles, or two nodes with the same role both take the other role. */
 export function roleChange(declaration: Declaration, rest: number): DeclarationEdit | undefined {
   const [masters, below] = [controlPlanes(declaration), workers(declaration)];
   const [master, worker] = [masters[rest % masters.length], below[rest % Math.max(1, below.length)]];

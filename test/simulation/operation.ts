@@ -16,7 +16,10 @@ const attempts = 4;
 
 export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
-/** The loop of workflows/reconcile.workflow.ts and round.ts, with the model's clock and activities: the same sequences, the same decide(). */
+/**
+ * Mirrors the loop of workflows/reconcile.workflow.ts and round.ts on the model's clock and activities. It uses the real step sequences
+ * and the real decide().
+ */
 export async function operate(simulation: Simulation, run: Run): Promise<Report> {
   const { world, calls } = simulation;
   run.epoch = simulation.takeOver();
@@ -87,7 +90,7 @@ function asideOf(step: Step, unit: Unit, error: unknown, { world }: Simulation):
   };
 }
 
-/** What Temporal does for activities: tries again what may succeed, and tells nobody of a run that is dead. */
+/** Mimics Temporal: retries activities after retryable errors, and delivers no result to a run that has died. */
 function retried(simulation: Simulation, run: Run, activities: StepActivities): StepActivities {
   const entries = Object.entries(activities as unknown as Record<string, (input: unknown) => Promise<void>>);
   const wrapped = entries.map(([name, activity]) => [
@@ -115,7 +118,7 @@ async function attempt(simulation: Simulation, run: Run, call: () => Promise<voi
   }
 }
 
-/** Never returns for a run that has died: its sequences do not go on. */
+/** Never resolves for a run that has died, so the steps of that run do not continue. */
 function whenAlive(run: Run): Promise<void> {
   return run.state === 'alive' ? Promise.resolve() : new Promise(() => undefined);
 }

@@ -19,7 +19,7 @@ interface Judged {
   observation: Observation;
 }
 
-/** What must hold for every plan, whatever becomes of it. */
+/** Checks the properties that every plan must have, whether or not it is carried out. */
 export function checkPlan({ world, memory, plan, observation }: Judged): void {
   for (const step of plan.steps) {
     const unseen = nodesOf(step).filter(
@@ -37,7 +37,7 @@ export function checkPlan({ world, memory, plan, observation }: Judged): void {
   if (lack !== undefined) violate(world, 'converged', `the plan says that nothing is to be done, and ${lack}`);
 }
 
-/** What is done through Kubernetes, etcd or commands on the worker's machine, whatever can be seen of the host. */
+/** These steps act through Kubernetes, etcd or commands on the Temporal worker's machine, so the node need not be observable. */
 const needsNoNode: Step['kind'][] = [
   'update-node-attributes',
   'delete-node-object',
@@ -52,7 +52,7 @@ const takesAway = (step: Step): boolean =>
   step.disruption !== 'none' &&
   (step.kind === 'restart-etcd-member' || (step.kind === 'run-component' && step.component === 'kube-apiserver'));
 
-/** P10, A-01: what is disturbed was seen serving, and an API server's peers were, too. */
+/** P10, A-01: a component that a step restarts must have been observed healthy. For an API server, so must the other API servers. */
 function restartsOnlyWhatServes(world: World, step: Step, observation: Observation): void {
   if (step.kind !== 'run-component') return;
   const healthy = (name: string) => {
@@ -79,7 +79,7 @@ function restartsOnlyWhatServes(world: World, step: Step, observation: Observati
     );
 }
 
-/** What still differs from the declaration in truth; undefined when nothing does. */
+/** Describes how the true state still differs from the declaration. Returns undefined if there is no difference. */
 export function whyNotConverged(world: World, memory: Memory): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
@@ -110,7 +110,10 @@ export function whyNotConverged(world: World, memory: Memory): string | undefine
   return whyMembersDiffer(world);
 }
 
-/** What differs although it has to do with no version and no member: rivers, labels, and that what is there serves. */
+/**
+ * Like `whyNotConverged`, but ignores versions and etcd membership. Checks only rivers, labels, and that existing containers are
+ * healthy.
+ */
 export function whyRestDiffers(world: World, memory: Memory): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
@@ -130,7 +133,10 @@ export function whyRestDiffers(world: World, memory: Memory): string | undefined
   return undefined;
 }
 
-/** What crashes by its own spec is cured by another one, which may have come with the version that was rejected. */
+/**
+ * A container that crashes on a bad flag needs a new spec. That spec may include the rejected version, so the container may stay
+ * unhealthy.
+ */
 const isRefusingFlag = (world: World, container: ModelContainer): boolean =>
   specOf(world, container).container.command.includes(badFlag);
 
@@ -144,7 +150,7 @@ function whyMembersDiffer(world: World): string | undefined {
   return `${votes.join(', ')} vote, and ${wanted.join(', ')} are declared`;
 }
 
-/** A node that has left and can be reached runs nothing of ours. */
+/** Checks that no reachable node that has left the cluster still has our containers. Returns a description if one does. */
 export function whyNodesRemain(world: World): string | undefined {
   const declared = latest(world).nodes.map(({ name }) => name);
   const left = [...world.hosts.values()].find(

@@ -9,10 +9,10 @@ import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
 import { describeSubject, type PendingApproval } from '../../../cluster/approval.ts';
 import { latest, say, type World } from './world.ts';
 
-/** The clock of the model as the real code reads it. */
+/** The model's current time as a `Date`, for the real code. */
 export const timeIn = ({ now }: World): Date => new Date(now * 1000);
 
-/** Puts questions on record, as activities/operation.ts does after each decision. */
+/** Records approval requests, as activities/operation.ts does after each decision. */
 export function ask(world: World, questions: PendingApproval[]): void {
   const { expire_after_hours: expireAfterHours } = latest(world).approvals;
   for (const question of questions) {
@@ -31,7 +31,7 @@ export function spend(world: World, fingerprints: string[]): void {
   }
 }
 
-/** A person answers; what can't be answered is refused, and nothing changes. */
+/** A person answers a request. If the request can't be answered, nothing changes. */
 export function answer(world: World, record: ApprovalRecord, given: Omit<AnswerInput, 'fingerprint'>): void {
   const input = { ...given, fingerprint: record.fingerprint };
   if (whyNoAnswer({ value: record }, input, timeIn(world)) !== undefined) return;
@@ -39,13 +39,13 @@ export function answer(world: World, record: ApprovalRecord, given: Omit<AnswerI
   put(world, withAnswer(record, input, timeIn(world)));
 }
 
-/** The time of a question is over, answered or not. */
+/** Expires a request, whether or not it was answered. */
 export function expire(world: World, record: ApprovalRecord): void {
   say(world, `expired: ${describeSubject(record)}`);
   put(world, { ...record, expiresAt: timeIn(world).toISOString() });
 }
 
-/** By arithmetic alone: what people have said yes to, and it holds. */
+/** The approvals that were granted and are still valid, computed without the code under test. */
 export function approvedIn(world: World): ApprovalRecord[] {
   return world.approvals.filter((record) => record.answer?.answer === 'approved' && stands(world, record));
 }

@@ -22,7 +22,7 @@ interface Birth {
   memory: Memory;
 }
 
-/** Machines that nobody has touched yet, and a declaration. */
+/** A world with a declaration and with machines on which nothing is installed yet. */
 export function freshWorld({ shape, seed, memory }: Birth): World {
   const declaration = memory.declare(shape);
   const spare = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));

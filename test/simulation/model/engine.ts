@@ -24,7 +24,7 @@ interface Creation {
   spec: string;
 }
 
-/** Names are unique on a host. */
+/** Creates a container, unless the host already has a container with that name. */
 export function create(
   world: World,
   host: Host,
@@ -51,7 +51,7 @@ export function create(
   return { outcome: 'created', id };
 }
 
-/** Starts the process. One that ends at once is restarted by the engine as time passes, if its policy says so. */
+/** Starts the container's process. If the process exits immediately, Docker restarts it later according to its restart policy. */
 export function start(world: World, host: Host, container: ModelContainer): 'started' | 'no mount source' {
   const outcome = begin(world, host, container);
   container.startedAt = world.now;
@@ -70,20 +70,20 @@ function begin(world: World, host: Host, container: ModelContainer): MemberStart
   return container.component === 'etcd' ? startMember(world, host, spec) : { state: 'up' };
 }
 
-/** The process ends by itself with an error. */
+/** The process exits with an error. */
 export function dies(world: World, host: Host, container: ModelContainer, words: string): void {
   const restart = specOf(world, container).container.restart === 'always';
   Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [words] });
   if (container.component === 'etcd') endMember(world, host);
 }
 
-/** The process is stopped from outside: the engine leaves it stopped. */
+/** The process is stopped from outside, so Docker does not restart it. */
 export function stop(world: World, host: Host, container: ModelContainer, by: 'us' | 'a person'): void {
   Object.assign(container, { state: 'exited', exitCode: 137, stoppedBy: by });
   if (container.component === 'etcd') endMember(world, host);
 }
 
-/** The engine tries again what died by itself; slower and slower in truth, every few seconds here. */
+/** Docker restarts crashed containers. The real Docker backs off more each time; the model retries every 2 s. */
 export function tickEngine(world: World, host: Host): void {
   for (const container of host.containers.values()) {
     if (container.state !== 'restarting' || world.now - container.startedAt < 2) continue;
@@ -101,7 +101,7 @@ export function powerOff(world: World, host: Host): void {
   say(world, `${host.name} is powered off`);
 }
 
-/** Docker starts again what ran before and has the policy for it. */
+/** At boot, Docker restarts the containers that were running and whose restart policy is `always`. */
 export function powerOn(world: World, host: Host): void {
   if (host.power === 'on') return;
   host.power = 'on';

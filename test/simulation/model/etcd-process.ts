@@ -4,10 +4,10 @@ import { hasQuorum, memberOn } from './etcd.ts';
 import { knownVersion, minorsAhead } from './versions.ts';
 import { latest, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
 
-/** Comes up, or ends with these words. */
+/** The result of starting etcd: it is up, it exits with the error message in `words`, or its data directory is missing. */
 export type MemberStart = { state: 'up' } | { state: 'ends'; words: string } | { state: 'no directory' };
 
-/** What an etcd process does when it is started on a directory: comes up, or ends with its own words. */
+/** Simulates starting etcd on a data directory: the process either comes up or exits with etcd's error message. */
 export function startMember(world: World, host: Host, spec: ComponentSpec): MemberStart {
   const directory = spec.container.mounts
     .find(({ destination }) => destination === '/var/lib/etcd')
@@ -38,7 +38,10 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
   return { state: 'up' };
 }
 
-/** Joins a cluster that lists it: with the state `existing` even a voter that has lost its data comes back under its old id (W-06). */
+/**
+ * Joins a cluster that already lists the member. With `--initial-cluster-state=existing`, even a voter that has lost its data comes
+ * back under its old id (W-06).
+ */
 function join(world: World, host: Host, disk: EtcdDisk, token: string): MemberStart {
   const member = memberOn(world, host.name);
   if (world.etcd.token !== token || member === undefined)

@@ -7,7 +7,7 @@ export function memberOn(world: World, name: string): ModelMember | undefined {
 
 export const voters = ({ etcd }: World): ModelMember[] => etcd.members.filter(({ role }) => role === 'voter');
 
-/** The directory that holds what a listed member knows. */
+/** The data directory of the listed member on the named host. */
 export function memberDisk(world: World, name: string): EtcdDisk | undefined {
   const member = memberOn(world, name);
   if (member === undefined) return undefined;
@@ -32,7 +32,7 @@ const liveVoters = (world: World): string[] =>
     .map(({ node }) => node)
     .filter((node) => isMemberUp(world, node));
 
-/** Asked more often than anything else: no list is made for it. */
+/** This is the most frequently called function, so it allocates no list of members. */
 export function hasQuorum(world: World): boolean {
   let [live, all] = [0, 0];
   for (const { role, node } of world.etcd.members) {
@@ -64,7 +64,10 @@ export function endMember(world: World, host: Host): void {
   if (world.etcd.leader === host.name) world.etcd.leader = undefined;
 }
 
-/** One second: catch up, elect, commit a write. Data loss is a commit whose leader lacks an acknowledged write. */
+/**
+ * Simulates one second of etcd: elects a leader, or lets members catch up and commits a write. A commit by a leader that lacks an
+ * acknowledged write counts as data loss.
+ */
 export function tickEtcd(world: World): void {
   const { etcd } = world;
   if (etcd.token === undefined) return;
@@ -75,7 +78,7 @@ export function tickEtcd(world: World): void {
   else write(world, etcd.leader);
 }
 
-/** The version of the oldest member, once all of them are up. */
+/** Once all members are up, sets the cluster version to the oldest version that any member runs. */
 function agreeOnVersion(world: World): void {
   const { etcd } = world;
   for (const { node } of etcd.members) if (!isMemberUp(world, node)) return;
@@ -98,7 +101,7 @@ export function transferLeadership(world: World, memberId: string): void {
   etcd.leader = successor;
 }
 
-/** A majority that is live, chosen at random: a member outside it is slow at this moment. */
+/** A random majority of the voters, all of them live. Members outside that majority count as slow for the moment. */
 function someMajority(world: World, including: string | undefined): string[] {
   const live = shuffled(world, liveVoters(world)).toSorted((a, b) => Number(b === including) - Number(a === including));
   return live.slice(0, Math.floor(voters(world).length / 2) + 1);

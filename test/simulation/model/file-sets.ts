@@ -1,22 +1,22 @@
 import type { FileSet } from '../../../activities/node/file-set.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
 
-/** What a published file set says to the process that reads it: names of issuers and keys, as the model's Vault writes them. */
+/** The content of a published file set, as a process reads it: the names of issuers and keys, as written by the model's Vault. */
 export interface InstalledSet {
   digest: string;
   certificates: IssuedCertificate[];
   epoch: number;
-  /** Issuers of the certificates that it shows to others, by authority. */
+  /** The issuers of the certificates that the process presents, by authority. */
   leaves: Map<string, string[]>;
-  /** CAs that it verifies others by, by authority. */
+  /** The CAs that the process trusts, by authority. */
   trusted: Map<string, string[]>;
-  /** Keys of service-account tokens: the one that signs, and those that verify; absent where it holds none. */
+  /** The keys that sign and that verify service-account tokens. The lists are empty if the set holds no such keys. */
   tokens: { signs: string[]; verifies: string[] };
-  /** What it writes and reads Secrets with, the one that writes first; undefined where it holds no such configuration. */
+  /** The keys that encrypt and decrypt Secrets, with the write key first. Undefined if the set has no encryption configuration. */
   ciphers: string[] | undefined;
 }
 
-/** Reads a set that the model's Vault has filled (rotations/vault.ts). */
+/** Parses a file set whose content comes from the model's Vault (rotations/vault.ts). */
 export function readSet({ files, manifest, by }: FileSet): InstalledSet {
   const texts = files.map(({ bytes }) => decoded(bytes.toString()));
   const words = (mark: string) => [
@@ -35,7 +35,7 @@ export function readSet({ files, manifest, by }: FileSet): InstalledSet {
   };
 }
 
-/** Lines of `<authority> <issuer>`. */
+/** Groups lines of the form `<authority> <issuer>` by authority. */
 function byAuthority(lines: string[]): Map<string, string[]> {
   const issuers = new Map<string, string[]>();
   for (const [authority = '', issuer = ''] of lines.map((line) => line.split(' ')))
@@ -43,7 +43,7 @@ function byAuthority(lines: string[]): Map<string, string[]> {
   return issuers;
 }
 
-/** With what kubeconfigs embed in base64. */
+/** The text, followed by the decoded form of any base64 data that a kubeconfig embeds. */
 function decoded(text: string): string {
   const embedded = [...text.matchAll(/-data: "?([A-Za-z0-9+/=]+)"?/gu)].map(([, data = '']) => atob(data));
   return [text, ...embedded].join('\n');

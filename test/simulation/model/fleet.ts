@@ -2,23 +2,23 @@ import type { ApprovalReason } from '../../../cluster/declaration/maintenance.ts
 import { parseDeclaration } from '../../../cluster/declaration/parse.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 
-/** How many nodes a model fleet has; spare workers are there from the start and are declared later, if at all. */
+/** How many nodes a model fleet has. Spare workers exist from the start, and may be added to the declaration later. */
 export interface Shape {
   controlPlanes: number;
   workers: number;
   spares: number;
   /** Machines that may become control planes. */
   spareMasters: number;
-  /** Versions at the beginning; what the program takes by default unless told. */
+  /** The initial versions. Defaults apply if they are omitted. */
   kubernetes?: string;
   etcd?: string;
-  /** Nodes that are drained at the same time before their kubelet gets another version. */
+  /** How many nodes may be drained at the same time for a kubelet upgrade. */
   drains?: number;
-  /** What waits for a person's yes; data loss unless told. */
+  /** The risks that need a person's approval. By default, only data loss does. */
   approvals?: ApprovalReason[];
 }
 
-/** A declaration with nodes cp-1…, worker-1…, without what a model does not look at. */
+/** A declaration with nodes cp-1…, worker-1…. It omits the settings that the model ignores. */
 export function declare({
   controlPlanes,
   workers,
@@ -83,7 +83,7 @@ export function spareMaster(declaration: Declaration, shape: Shape, number: numb
   };
 }
 
-/** A flag that every component refuses in the model: the process ends at once and says why. */
+/** A flag that every component rejects in the model: the process exits immediately with an error message. */
 export const badFlag = '--no-such-flag=true';
 
 /** Options whose arguments an edit may change. */
@@ -100,7 +100,7 @@ export const editable = [
 
 export type Editable = (typeof editable)[number];
 
-/** The same declaration with other extra arguments for one component. */
+/** A copy of the declaration with different extra arguments for one component. */
 export function withExtraArgs(declaration: Declaration, component: Editable, args: string[]): Declaration {
   const options = { ...declaration.options, [component]: { ...declaration.options[component], extra_args: args } };
   return { ...declaration, options };

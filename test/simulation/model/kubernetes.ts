@@ -3,7 +3,7 @@ import { sayVersion, versionOf } from './versions.ts';
 import { hostOf, latest, type Host, type World } from './world.ts';
 import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 
-/** One second of kubelets and controllers: nodes register, get their pod CIDR, become Ready or not. */
+/** Simulates one second of kubelets and controllers: nodes register, get their pod CIDR, and become Ready or NotReady. */
 export function tickKubernetes(world: World): void {
   if (servingApiServers(world).length === 0) return;
   for (const host of world.hosts.values()) register(world, host);

@@ -6,7 +6,7 @@ import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
 import { hostOf, isReachable, latest, say, violate, type ModelMember, type World } from './world.ts';
 
-/** The member list of the model's etcd, and what an etcd without its own strict checks does when asked to change it. */
+/** This file simulates membership changes on an etcd that has its own strict reconfiguration checks turned off. */
 function withQuorum(world: World): void {
   if (hasQuorum(world) && world.etcd.leader !== undefined) return;
   throw new CkeError({ code: 'EtcdUnavailable', message: 'etcd does not answer', remedy: 'retry' });
@@ -43,7 +43,7 @@ export function promote(world: World, memberId: string): void {
   member.role = 'voter';
 }
 
-/** P2, P3, I-03, I-08, I-09, I-10. */
+/** Removes a member, and checks P2, P3, I-03, I-08, I-09 and I-10. */
 export function remove(world: World, memberId: string): void {
   withQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);
@@ -66,7 +66,7 @@ function judgeRemoval(world: World, leaver: ModelMember): void {
   if (left.length === 0 || synced < needed) violate(world, 'P2', numbers);
   const wanted = controlPlanes(latest(world)).length;
   const mayRestAtTwo = left.length < 3 && wanted < 3;
-  // One that nobody can reach counts as failed: its own word is not to be had.
+  // An unreachable member counts as failed, because it can't report its own state.
   const healthy = isSynced(world, leaver.node) && isReachable(hostOf(world, leaver.node));
   if (healthy && synced - 1 < needed && !mayRestAtTwo) violate(world, 'P3', numbers);
 }

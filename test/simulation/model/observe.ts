@@ -16,7 +16,7 @@ import { healthOf, servingApiServers } from './serving.ts';
 import { sayVersion, versionOf } from './versions.ts';
 import { hostOf, isReachable, latest, type Host, type ModelContainer, type ModelMember, type World } from './world.ts';
 
-/** What one look can't see this time, beside what is really out of reach. */
+/** Something that a single observation fails to see, even though it may be reachable. */
 export type Blur =
   | { kind: 'node'; node: string }
   | { kind: 'health'; node: string; component: Component }
@@ -24,7 +24,10 @@ export type Blur =
   | { kind: 'member'; node: string }
   | { kind: 'kubernetes' };
 
-/** One look at the fleet, as an honest observer returns it. It is judged at once, so that nothing of it is copied. */
+/**
+ * Observes the fleet, and reports nothing false. The result is used immediately, so it shares objects with the world instead of copying
+ * them.
+ */
 export function observe(world: World, blurs: Blur[] = []): Observation {
   const isBlurred = (kind: Blur['kind'], node?: string) =>
     blurs.some((blur) => blur.kind === kind && (node === undefined || ('node' in blur && blur.node === node)));
@@ -49,7 +52,7 @@ export function observe(world: World, blurs: Blur[] = []): Observation {
   };
 }
 
-/** Nodes on record that are not declared any more. */
+/** Observes the nodes that are still recorded but no longer declared. */
 function observeDeparting(world: World, isBlurred: (name: string) => boolean): Pick<Observation, 'departing'> {
   const declared = new Set(latest(world).nodes.map(({ name }) => name));
   const gone = Object.entries(world.records.nodes ?? {}).filter(([name]) => !declared.has(name));
@@ -111,7 +114,7 @@ function observeContainer(world: World, host: Host, container: ModelContainer): 
   return seen;
 }
 
-/** Members are asked one by one; without any answer etcd is unobservable. */
+/** Queries each member separately. If no member answers as in sync, etcd is unobservable. */
 export function observeEtcd(world: World, isBlurred: (node: string) => boolean = () => false): EtcdObservation {
   const { token, members, authentication } = world.etcd;
   if (token === undefined || world.records.etcd.state === 'never')

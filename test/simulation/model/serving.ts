@@ -4,7 +4,7 @@ import type { Health } from '../../../cluster/observation.ts';
 import { hasQuorum, isSynced } from './etcd.ts';
 import { hostOf, latest, type Host, type World } from './world.ts';
 
-/** Seconds that a process needs before it serves. */
+/** Seconds that each component needs after its start to become healthy. */
 const startUp: Record<Component, number> = {
   rivers: 0,
   'etcd-rivers': 0,
@@ -37,7 +37,7 @@ function lacks(world: World, host: Host, component: Component): string | undefin
   return hasQuorum(world) && world.etcd.leader !== undefined ? undefined : 'etcd does not answer';
 }
 
-/** Hosts of declared control planes whose API server serves. */
+/** The hosts of the declared control planes whose API server is healthy. */
 export function servingApiServers(world: World): Host[] {
   return controlPlanes(latest(world))
     .map(({ name }) => hostOf(world, name))

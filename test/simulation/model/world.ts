@@ -7,33 +7,33 @@ import type { Endpoints } from '../../../cluster/resources/endpoint-slice.ts';
 import type { InstalledSet } from './file-sets.ts';
 import type { ClusterRecords, ContainerObservation, EtcdRecord, KubernetesNode } from '../../../cluster/observation.ts';
 
-/** The model fleet: what is really so, as opposed to what is observed. Mutable; one world per schedule. */
+/** The true state of the model fleet, as opposed to the observed state. It is mutable, and each schedule has its own world. */
 export interface World {
-  /** Seconds. */
+  /** The simulated time, in seconds. */
   now: number;
   random: Random;
   nextId: number;
   hosts: Map<string, Host>;
   etcd: EtcdTruth;
   kubernetes: KubernetesTruth;
-  /** The management etcd. What is in it is replaced and never changed: readers keep what they have read. */
+  /** The content of the management etcd. Records are replaced instead of mutated, so values that were already read do not change. */
   records: ClusterRecords;
   recordVersion: number;
-  /** Questions to people and their answers, kept in the management etcd, too. */
+  /** Approval requests and their answers, which are also stored in the management etcd. */
   approvals: ApprovalRecord[];
   epoch: number;
-  /** Revision r is at r - 1. */
+  /** Revision r is at index r - 1. */
   declarations: Declaration[];
-  /** Specs by their label text: labels are long and few. */
+  /** Parsed specs, cached by the text of their container label. The texts are long, and only a few are distinct. */
   specs: Map<string, ComponentSpec>;
-  /** Nodes that a person has said not to wait for: what they can't do is as it was said. */
+  /** The nodes that a person has told the manager not to wait for. Their unavailability is expected, and is not a violation. */
   leftOut: Set<string>;
-  /** Whether schedules are about the contents of files: everywhere else they are what they should be. */
+  /** Whether the schedule simulates the contents of files. If not, files are assumed to be correct. */
   files: 'as they should be' | 'looked into';
   violations: Violation[];
-  /** While faults last an answer may be lost. */
+  /** While faults are on, the response to a call may be lost. */
   faults: 'on' | 'off';
-  /** What happened, for people who read a failure. */
+  /** A log of events, for debugging a failure. */
   trace: string[];
 }
 
@@ -54,7 +54,7 @@ export interface Host {
   /** etcd data directories by name. */
   directories: Map<string, EtcdDisk>;
   cniConfiguration?: string;
-  /** Published file sets, where files are looked into. */
+  /** The published file sets. Used only when `World.files` is 'looked into'. */
   fileSets: Map<Component, InstalledSet>;
 }
 
@@ -64,31 +64,33 @@ export interface ModelContainer {
   state: ContainerObservation['state'];
   startedAt: number;
   labels: Record<string, string>;
-  /** Text of the spec in its label. */
+  /** The text of the spec, as stored in the container's label. */
   spec: string;
   restarts: number;
   exitCode: number;
   log: string[];
-  /** Whether our own stop or removal of a serving component brought it here. */
+  /** Who stopped the container: the manager ('us'), a person, or nobody. */
   stoppedBy: 'nobody' | 'us' | 'a person';
-  /** The file set that its process has read when it began. */
+  /** The file set that the container's process read at startup. */
   loaded: InstalledSet | undefined;
   /** A kubelet registers its node once after each start. */
   registered: 'no' | 'yes';
 }
 
-/** A data directory: `content` is what a process that starts on it finds. */
+/** An etcd data directory. `content` is what a process would find when starting on it. */
 export interface EtcdDisk {
   content: 'empty' | 'data';
   memberId: string;
   token: string;
-  /** Index of the last entry: in memory of the running process, and on disk unless it was emptied. */
+  /**
+   * The index of the last log entry. The running process has that entry in memory; it is also on disk unless the directory was emptied.
+   */
   index: number;
-  /** Emptied under a running process, which goes on with what it has in memory until it ends. */
+  /** Whether the directory was emptied while etcd was running. The process continues from memory until it exits. */
   emptied: 'no' | 'while running';
 }
 
-/** What a cluster of members agrees on, at the level of indices: messages between members are not played. */
+/** The true state of the etcd cluster, modelled as log indices only. Messages between members are not simulated. */
 export interface EtcdTruth {
   /** Undefined until the first member came up. */
   token: string | undefined;
@@ -97,7 +99,10 @@ export interface EtcdTruth {
   /** Index of the last acknowledged write. */
   acknowledged: number;
   authentication: 'enabled' | 'disabled';
-  /** What all members have run at the same time: a process of an older minor can't read the data any more. */
+  /**
+   * The cluster version, which all members have reached at the same time. An etcd of an older minor version can no longer read the
+   * data.
+   */
   agreedVersion?: Version;
 }
 
@@ -122,7 +127,7 @@ export function latest(world: World): Declaration {
   return declaration;
 }
 
-/** Returns the version of what was written. */
+/** Writes the etcd record and returns its new version. */
 export function putEtcdRecord(world: World, record: EtcdRecord): number {
   world.records = { ...world.records, etcd: record };
   world.recordVersion += 1;
@@ -147,7 +152,7 @@ export function violate(world: World, property: string, because: string): void {
   say(world, `VIOLATION ${property}: ${because}`);
 }
 
-/** A small seeded generator (mulberry32): the same schedule plays the same way everywhere. */
+/** A small seeded random number generator (mulberry32), so that a schedule runs identically on every machine. */
 export function seeded(seed: number): Random {
   let state = seed >>> 0;
   return () => {

@@ -5,7 +5,7 @@ const members = 'activities/etcd/members.ts';
 const adding = { file: addition, after: 'export function mayAddLearner' };
 const promoting = { file: addition, after: 'export function mayPromote' };
 
-/** Guards of members that come: learners, and their promotion. */
+/** Mutants of the guards on adding learners and promoting them. */
 export const additions: Mutant[] = inStates([
   [
     'I-01',

@@ -4,7 +4,7 @@ const apiServers = 'cluster/decide/api-servers.ts';
 const policy = 'cluster/decide/decide.ts';
 const recovering = 'cluster/decide/recovering-api-servers.ts';
 
-/** Guards of API servers and of roll-outs. */
+/** Mutants of the guards on API servers and rollouts. */
 export const apiServerGuards: Mutant[] = [
   ...inSchedules([
     [
@@ -84,7 +84,7 @@ export const apiServerGuards: Mutant[] = [
       ],
     ],
   ),
-  // Schedules have shown it once in millions: both have to come back in the moment in which they are stopped.
+  // Schedules caught this only once in millions of runs: both API servers must recover at the very moment they are stopped.
   ...inTest(
     { project: 'unit', file: 'cluster/decide/api-servers.test.ts', name: 'two are outdated and die again and again' },
     [

@@ -3,7 +3,7 @@ import { inUpkeep, type Mutant } from './mutant.ts';
 const approvals = 'cluster/decide/approvals.ts';
 const store = 'activities/store/approvals.ts';
 
-/** Guards of what waits for a person's yes (D-17). */
+/** Mutants of the guards on actions that need a person's approval (D-17). */
 export const approvalGuards: Mutant[] = inUpkeep([
   [
     'P11',

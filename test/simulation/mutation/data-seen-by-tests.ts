@@ -7,7 +7,7 @@ const leftovers = { project: 'unit', file: 'activities/steps/membership/retire.t
 const taking = { project: 'unit', file: 'activities/etcd/snapshot.test.ts' } as const;
 const specs = { project: 'unit', file: 'cluster/components/component-spec.test.ts' } as const;
 
-/** Guards of data that lie below the model's directories: what is done to files, and what a snapshot must be like. */
+/** Mutants of the data guards that the model is too coarse to check: file operations, and the requirements on a snapshot. */
 export const dataSeenByTests: Mutant[] = [
   ...inTest(
     {

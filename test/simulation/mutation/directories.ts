@@ -2,7 +2,7 @@ import { inStates, type Mutant } from './mutant.ts';
 
 const directory = 'cluster/etcd/directory.ts';
 
-/** Guards of data directories. */
+/** Mutants of the guards on etcd data directories. */
 export const directories: Mutant[] = inStates([
   [
     'W-01',

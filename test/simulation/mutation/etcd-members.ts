@@ -4,7 +4,7 @@ const steps = 'cluster/steps/membership-steps.ts';
 const directory = 'cluster/etcd/directory.ts';
 const etcdSteps = 'activities/steps/etcd-restart.ts';
 
-/** Guards of members that run: stopped, started, added and removed by whole sequences. */
+/** Mutants of the guards in the multi-step sequences that stop, start, add and remove etcd members. */
 export const etcdMembers: Mutant[] = inSchedules([
   [
     'I-03',

@@ -8,18 +8,18 @@ import { scheduleOf } from '../schedules.ts';
 import { brokenDirectoryRules } from '../small-states/directories.ts';
 import { unsafeMembershipCalls } from '../small-states/membership.ts';
 
-/** Where a mutant is looked for in the simulation: in all small states, or in so many schedules. */
+/** How the simulation tries to catch a mutant: by checking all small states, or by running up to `most` schedules. */
 export type Hunt =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
 
 export interface Catch {
   /** Id of the rule or property that is broken. */
   property: string;
-  /** After how much, e.g. `7 schedules`. */
+  /** How much work it took to catch the mutant, e.g. `7 schedules`. */
   after: string;
 }
 
-/** The first sign of a missing guard; undefined when nothing is noticed. */
+/** The first violation caused by the missing guard, or undefined if none is found. */
 export async function firstCatch(hunt: Hunt): Promise<Catch | undefined> {
   switch (hunt.in) {
     case 'schedules':
@@ -43,7 +43,7 @@ function inDirectories(): Catch | undefined {
   return rule === undefined ? undefined : { property: rule, after: `${states} states of directories` };
 }
 
-/** What schedules have found before is looked for first: some of it is rare. */
+/** Seeds that found a bug before run first, because some of those situations are rare. */
 async function inSchedules({ most, from }: Extract<Hunt, { in: 'schedules' }>): Promise<Catch | undefined> {
   const memory = createMemory();
   const known = regressions.map(([seed]) => seed).filter((seed) => isUpkept(seed) === isUpkept(from));
@@ -56,7 +56,7 @@ async function inSchedules({ most, from }: Extract<Hunt, { in: 'schedules' }>): 
   return undefined;
 }
 
-/** A rotation that is turned around at the worst moment: chance comes upon it too seldom. */
+/** Runs scripted rotations that are reversed at the worst moment. Random schedules hit that moment too rarely. */
 async function inStories(): Promise<Catch | undefined> {
   const memory = createMemory();
   for (const [played, story] of turnedAround.entries()) {

@@ -6,7 +6,7 @@ import { failsWithout } from './named-test.ts';
 
 export type Judgement = { kind: 'caught'; by: Catch } | { kind: 'escaped' } | { kind: 'out of time' };
 
-/** Whether a mutant is noticed; rejects when it can't even be run, which is no catch. */
+/** Whether a mutant is caught. Rejects if the mutant can't be run at all, because that does not count as catching it. */
 export async function judge({ edits, hunt }: Mutant, signal?: AbortSignal): Promise<Judgement> {
   if (hunt.in !== 'a test') return inSimulation(edits, hunt, signal);
   const { project, file, name } = hunt.test;

@@ -10,7 +10,7 @@ const removals = { project: 'unit', file: 'activities/steps/membership/remove.te
 const rules = { project: 'unit', file: 'cluster/etcd/rules.test.ts' } as const;
 const looks = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as const;
 
-/** Guards of members that lie outside of what the model plays: how etcd is called, and what is made of its answers. */
+/** Mutants of the membership guards that the model does not simulate: how etcd is called, and how its responses are interpreted. */
 export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...calls, name: 'members are added as learners: there is no other way (I-05)' }, [
     ['I-05', 'nothing can add a voter', { file: gateway, find: 'isLearner: true', put: 'isLearner: false' }],

@@ -3,9 +3,12 @@ import type { Hunt } from './hunt.ts';
 import type { Edit } from './mutate.ts';
 import type { NamedTest } from './named-test.ts';
 
-/** A program that lacks one guard, or does what a rule forbids altogether. Where a second guard would cover for it that one is taken away, too, and said so. */
+/**
+ * A version of the program that lacks one guard, or does something that a rule forbids outright. If a second guard would hide the
+ * missing one, the second is removed too, and `removes` says so.
+ */
 export interface Mutant {
-  /** Id of the rule or property in docs/rules.md; a name for a guard that has none there. */
+  /** The id of the rule or property in docs/rules.md, or a plain name if the guard has no id there. */
   rule: string;
   removes: string;
   edits: Edit[];
@@ -14,18 +17,18 @@ export interface Mutant {
 
 export type Row = [rule: string, removes: string, ...edits: Edit[]];
 
-/** How many schedules a mutant may survive. */
+/** The maximum number of schedules to run before a mutant counts as escaped. */
 const most = 4000;
 
-/** Mutants that small states show. */
+/** Mutants that are caught by checking all small states. */
 export const inStates = (rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'small states' } }));
 
-/** Mutants that schedules of faults show. */
+/** Mutants that are caught by schedules of faults. */
 export const inSchedules = (rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'schedules', most, from: 1 } }));
 
-/** Mutants that show when versions and roles change and people answer. */
+/** Mutants that are caught by schedules in which versions and roles change and people answer approval requests. */
 export const inUpkeep = (rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({
     rule,
@@ -34,19 +37,19 @@ export const inUpkeep = (rows: Row[]): Mutant[] =>
     hunt: { in: 'schedules', most, from: firstUpkeepSeed },
   }));
 
-/** Mutants that a test shows: what they lack lies below the model, or above it. */
+/** Mutants that are caught by a named test, because the removed guard is in a layer that the model does not cover. */
 export const inTest = (test: NamedTest, rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'a test', test } }));
 
-/** How many schedules about rotations it may survive: each takes as long as dozens of others. */
+/** The maximum number of rotation schedules per mutant. Each takes as long as dozens of ordinary schedules. */
 const mostRotations = 150;
 
-/** Mutants that schedules of rotations show. */
+/** Mutants that are caught by rotation schedules. */
 export const inRotations = (rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'rotations', most: mostRotations } }));
 
-/** A part of a condition that is left out. */
+/** An edit that deletes the matched text, such as part of a condition. */
 export const gone = (edit: Omit<Edit, 'put'>): Edit => ({ ...edit, put: '' });
 
-/** A verdict that is always yes. */
+/** An edit that replaces a check with the verdict `allowed`. */
 export const allowed = (edit: Omit<Edit, 'put'>): Edit => ({ ...edit, put: 'allowed,' });

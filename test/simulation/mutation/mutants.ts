@@ -12,7 +12,10 @@ import { dataSeenByTests } from './data-seen-by-tests.ts';
 import { operatorSeenByTests } from './operator-seen-by-tests.ts';
 import { versionGuards } from './versions.ts';
 
-/** One mutant for each guard, at least: those of etcd's members (I-…), of their data (W-…), of there being one operator (E-…), and others. */
+/**
+ * At least one mutant per guard: for the rules on etcd members (I-…), on their data (W-…), on having a single operator (E-…), and
+ * others.
+ */
 export const mutants: readonly Mutant[] = [
   ...additions,
   ...removals,

@@ -1,16 +1,16 @@
 import { registerHooks, type ModuleSource } from 'node:module';
 
-/** Text of a source file that is replaced by another: the guard is not there any more. */
+/** A text replacement in a source file that removes a guard. */
 export interface Edit {
-  /** From the root of the repository. */
+  /** The path, relative to the repository root. */
   file: string;
-  /** Where in the file to begin to look, when the text stands there more than once. */
+  /** The search for `find` starts at this text. Needed if `find` occurs more than once in the file. */
   after?: string;
   find: string;
   put: string;
 }
 
-/** The text with the edit made. @throws RangeError when the guard is not there: the table of mutants is out of date */
+/** Returns the source with the edit applied. @throws RangeError if the guard is not found, which means the mutant table is out of date */
 export function mutated(source: string, { file, after = '', find, put }: Edit): string {
   const begin = source.indexOf(after);
   const at = begin < 0 ? -1 : source.indexOf(find, begin);
@@ -22,7 +22,7 @@ function textOf(source: ModuleSource | null | undefined): string {
   return typeof source === 'string' ? source : new TextDecoder().decode(source ?? new Uint8Array());
 }
 
-/** From now on this thread imports the files as edited. */
+/** Makes all later imports in this thread load the edited files. */
 export function mutate(edits: readonly Edit[]): void {
   registerHooks({
     load(url, context, nextLoad) {

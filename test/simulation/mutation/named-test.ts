@@ -5,13 +5,13 @@ import { env, execPath } from 'node:process';
 import type { Edit } from './mutate.ts';
 import { withMutatedTree } from './scratch.ts';
 
-/** A test that has to fail when a guard is gone, where the model of the simulation does not reach as far down. */
+/** A test that must fail when a guard is removed. Used for guards that are too low-level for the simulation's model. */
 export interface NamedTest {
-  /** Of vitest.config.ts. */
+  /** The name of a project in vitest.config.ts. */
   project: 'unit' | 'workflow' | 'integration';
-  /** From the root of the repository. */
+  /** The path, relative to the repository root. */
   file: string;
-  /** Its title, or the part of it that stands in the file as such; empty for all of them. */
+  /** The test's title, or a part of the title that appears literally in the file. An empty string selects all tests in the file. */
   name: string;
 }
 
@@ -19,7 +19,9 @@ interface Report {
   testResults: { assertionResults: { fullName: string; status: string }[] }[];
 }
 
-/** Whether the test fails on mutated sources. @throws Error when it does not even run, which is no catch */
+/**
+ * Whether the test fails on mutated sources. @throws Error if the test does not run at all, which does not count as catching the mutant
+ */
 export function failsWithout(edits: readonly Edit[], test: NamedTest, signal?: AbortSignal): Promise<boolean> {
   return withMutatedTree(edits, async (directory) => {
     const report = join(directory, 'named-test.json');
@@ -40,7 +42,7 @@ const argumentsFor = ({ project, file, name }: NamedTest): string[] => {
   return ['run', '--project', project, file, `--testNamePattern=${pattern || '.'}`, '--retry=0', '--reporter=json'];
 };
 
-/** What is left of the environment when a test itself asks for this. */
+/** The environment without the test runner's variables, in case this code is itself called from a test. */
 const outside = Object.fromEntries(
   Object.entries(env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|CKE_TEST)/u.test(name)),
 );

@@ -3,7 +3,7 @@ import { gone, inSchedules, type Mutant } from './mutant.ts';
 const containers = 'activities/steps/containers.ts';
 const stopAndRemove = 'activities/steps/stop-and-remove.ts';
 
-/** Guards against two writers, and against two things at the same time. */
+/** Mutants of the guards against two writers and against concurrent actions. */
 export const oneWriter: Mutant[] = inSchedules([
   [
     'E-02',

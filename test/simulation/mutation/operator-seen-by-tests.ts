@@ -7,7 +7,10 @@ const fences = { project: 'unit', file: 'activities/fence.test.ts' } as const;
 const turns = { project: 'unit', file: 'activities/turn.test.ts' } as const;
 const stored = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
 
-/** Guards against two operators, in Temporal, in the management etcd and in the age of an attempt: the model has one of each. */
+/**
+ * Mutants of the guards against two concurrent operators. These guards rely on Temporal, on the management etcd and on the age of an
+ * activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
+ */
 export const operatorSeenByTests: Mutant[] = [
   ...inTest({ ...asked, name: 'an entity that runs is asked, and never ended or doubled (E-01)' }, [
     [

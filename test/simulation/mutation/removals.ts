@@ -5,7 +5,7 @@ const members = 'activities/etcd/members.ts';
 const healthy = { file: removal, after: 'export function mayRemoveHealthyVoter' };
 const failed = { file: removal, after: 'export function mayRemoveFailedVoter' };
 
-/** Guards of members that go. */
+/** Mutants of the guards on removing etcd members. */
 export const removals: Mutant[] = inStates([
   [
     'I-01',

@@ -6,7 +6,7 @@ const keyStages = 'cluster/encryption/key-change.ts';
 const serving = 'cluster/encryption/serving.ts';
 const keyLook = 'workflows/campaigns/key-change-look.ts';
 
-/** Guards of certificates and keys that are rotated. */
+/** Mutants of the guards on rotating certificates and keys. */
 export const rotationGuards: Mutant[] = inRotations([
   [
     'C-01',

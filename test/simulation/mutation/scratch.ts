@@ -7,7 +7,10 @@ import { mutated, type Edit } from './mutate.ts';
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const leftOut = ['node_modules', '.git', '.lab'];
 
-/** A copy of the repository that lacks a guard, for programs that read or bundle its files themselves. Gone when `use` has ended. */
+/**
+ * Calls `use` with a mutated copy of the repository, for programs that read or bundle the source files themselves. The copy is deleted
+ * when `use` finishes.
+ */
 export async function withMutatedTree<T>(edits: readonly Edit[], use: (directory: string) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-mutant-'));
   try {

@@ -4,7 +4,10 @@ const apiServers = 'cluster/decide/api-servers.ts';
 const changes = 'cluster/declaration/changes.ts';
 const skew = 'cluster/decide/version-skew.ts';
 
-/** Guards of versions: at the acceptance of a declaration, and in decide(). Where both judge the same both are taken away. */
+/**
+ * Mutants of the version guards, which run when a declaration is accepted and in decide(). If both places make the same check, the
+ * mutant removes both.
+ */
 export const versionGuards: Mutant[] = inUpkeep([
   [
     'S-01',
