@@ -9,12 +9,12 @@ import type { Suite } from './run-all/suites.ts';
 import { broken, totalsOf, verdictText } from './run-all/verdict.ts';
 
 /**
- * For all of it, the first build of the servers included: the last layers get less when time runs out, so that there is an answer before
- * somebody else ends the run after 90 minutes. Once the servers are built it takes less than an hour.
+ * The time limit for the whole run, including the first build of the servers. The last test layers get only the time that is left, so that
+ * there is a result before the run is killed from outside after 90 minutes. Once the servers are built, a run takes less than an hour.
  */
 const wholeMinutes = 84;
 
-/** `npm test`: lint and the five layers of tests, whatever fails. Leaves nothing running. */
+/** `npm test`: runs lint and all five test layers, even if some of them fail. Leaves no process running. */
 async function runAll(signal: AbortSignal): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   const place = await openPlace();

@@ -9,7 +9,7 @@ import { underLoad } from '../e2e/under-load.ts';
 const victim = 'cp-3';
 const aside = '/var/lib/put-aside';
 
-describe('the data directory of an etcd member is emptied behind our back', () => {
+describe('an etcd member’s data directory is emptied without CKE’s knowledge', () => {
   const place = { directory: '' };
   beforeAll(standingCluster);
   afterAll(async () => {
@@ -17,7 +17,7 @@ describe('the data directory of an etcd member is emptied behind our back', () =
     if (code === 0) await putBack(place.directory);
   });
 
-  test('the member never serves, and the cluster says so, while clients write', () =>
+  test('the member stays stopped and the status reports a blocker, while clients write', () =>
     underLoad('an emptied data directory', async (load) => {
       load.excuse(victim);
       place.directory = await putDataAside(victim, aside);
@@ -35,7 +35,7 @@ describe('the data directory of an etcd member is emptied behind our back', () =
       expect(Date.parse(State.StartedAt), 'it was started meanwhile').toBe(started);
     }));
 
-  test('even started by hand it does not come up on nothing', async () => {
+  test('the member refuses to start without its data, even when it is started by hand', async () => {
     const begun = Math.floor(Date.now() / 1000);
     await dockerOf(lab.node(victim)).getContainer('etcd').start();
     const words = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${begun} etcd 2>&1`]);
@@ -50,7 +50,7 @@ describe('the data directory of an etcd member is emptied behind our back', () =
     await lab.node(victim).attempt(['docker', 'kill', 'etcd']);
   });
 
-  test('put back, it heals by itself, while clients write', () =>
+  test('the member recovers automatically once its data is put back, while clients write', () =>
     underLoad('an emptied data directory that is put back', async (load) => {
       load.excuse(victim);
       await putBack(place.directory);

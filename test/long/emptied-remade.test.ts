@@ -10,7 +10,7 @@ const victim = 'cp-3';
 describe('the data directory of an etcd member is emptied and never put back', () => {
   beforeAll(standingCluster);
 
-  test('it comes back as a new member once a person has said yes, while clients write', () =>
+  test('the node rejoins as a new member once an operator has approved the data loss, while clients write', () =>
     underLoad('an emptied data directory that is given up', async (load) => {
       load.excuse(victim);
       const [members, lost] = [await memberNames(), await loseData(victim)];

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { fromJson } from '../e2e/json.ts';
 import { cluster, run } from '../e2e/story.ts';
 
-/** PEM texts. */
+/** A certificate and its private key, both in PEM format. */
 export interface ForgedPair {
   readonly certificate: string;
   readonly key: string;
@@ -15,7 +15,7 @@ export interface ForgedPair {
 interface Subject {
   readonly commonName: string;
   readonly addresses: readonly string[];
-  /** YYYYMMDDHHMMSSZ: from when on it is valid; since long unless told. */
+  /** The start of the validity period, as YYYYMMDDHHMMSSZ. Defaults to a date in the past. */
   readonly from?: string;
 }
 
@@ -34,7 +34,7 @@ copy_extensions = copy
 commonName = supplied
 `;
 
-/** A pair by a CA that nobody knows. */
+/** Issues a certificate and key from a throwaway CA that the cluster does not trust. */
 export async function byStranger({ commonName, addresses, from = '20200101000000Z' }: Subject): Promise<ForgedPair> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-forged-'));
   const openssl = (...argv: string[]) => promisify(execFile)('openssl', argv, { cwd: directory });
@@ -75,7 +75,7 @@ interface FromVault {
   readonly ttl?: string;
 }
 
-/** A pair by one of the cluster's own CAs. */
+/** Issues a certificate and key from one of the cluster's own CAs in Vault. */
 export async function byVault({ authority, role, commonName, address, ttl }: FromVault): Promise<ForgedPair> {
   const names = [`common_name=${commonName}`, `ip_sans=${address}`, 'exclude_cn_from_sans=true'];
   const path = `cke/${cluster}/ca-${authority}/issue/${role}`;

@@ -12,15 +12,15 @@ import { apply, figure, history, lab, memberNames, reconcile, seconds, until, un
 import { underLoad } from '../e2e/under-load.ts';
 import { expectStanding } from '../e2e/whole.ts';
 
-/** Long enough for whatever the sleeper was about to do when it was frozen, and for what it asks Temporal for then. */
+/** Long enough for a woken worker to finish the action it was frozen in, and any work it then fetches from Temporal. */
 const awakeMilliseconds = 15_000;
 
-describe('a worker is frozen (SIGSTOP) while it changes something, and wakes up late', () => {
+describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wakes up late', () => {
   beforeAll(standingCluster);
   beforeEach(() => lab.endWorkers('kill'));
   afterAll(() => lab.endWorkers('kill'));
 
-  test('in the middle of an activity: another finishes the operation and begins a newer one, then it wakes up', async () => {
+  test('a worker frozen during an activity does no harm when it wakes after another worker has run a newer operation', async () => {
     const [sleeper = 0] = await lab.startWorkers();
     const { applied } = await applyAndFreeze(sleeper);
     await lab.startWorkers({ from: 2 });
@@ -31,7 +31,7 @@ describe('a worker is frozen (SIGSTOP) while it changes something, and wakes up 
     await expectHarmless([sleeper]);
   });
 
-  test('before a member is added: it wakes up in the same operation, when another has added it', async () => {
+  test('a worker frozen before adding a member does no harm if it wakes in the same operation, with the member already added', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement with a worker that adds the member late', async () => {
       await withFrozen(['addLearner'], async (frozen) => {
@@ -47,7 +47,7 @@ describe('a worker is frozen (SIGSTOP) while it changes something, and wakes up 
     await expectStanding();
   });
 
-  test('before each change of etcd’s members and data: all wake up when everything is done', async () => {
+  test('workers frozen before changes to etcd’s members and data do no harm when they wake after the replacement is done', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement with four frozen workers', async () => {
       const begun = performance.now();
@@ -65,10 +65,10 @@ describe('a worker is frozen (SIGSTOP) while it changes something, and wakes up 
   });
 });
 
-/** In the order in which a replacement comes to them. */
+/** The activities that change etcd, in the order in which a node replacement runs them. */
 const changes = ['startLearner', 'promoteLearner', 'removeMember', 'trashDirectory'];
 
-/** Changes flags, again and again, until the only worker was caught in the middle of an activity that changes a node. */
+/** Applies new flags repeatedly, until the only worker has been frozen in the middle of an activity that changes a node. */
 async function applyAndFreeze(worker: number): Promise<{ applied: Promise<OperationReport> }> {
   for (let verbosity = 3; verbosity < 9; verbosity += 1) {
     let over = false;
@@ -80,7 +80,7 @@ async function applyAndFreeze(worker: number): Promise<{ applied: Promise<Operat
   throw new Error('the worker was never caught in the middle of a change');
 }
 
-/** Every scheduler and every kubelet gets another container. */
+/** Writes a declaration that causes every scheduler and kubelet container to be recreated. */
 function withFlags(verbosity: number): string {
   return writeDeclaration((document) => {
     document.setIn(['options', 'kube-scheduler', 'extra_args'], [`--v=${verbosity}`]);
@@ -96,7 +96,7 @@ async function isMember(node: string): Promise<true | undefined> {
   return (await memberNames()).some((name) => name.startsWith(node)) || undefined;
 }
 
-/** Wakes frozen workers when all is as declared: no container and no member is another one afterwards, and no file is. */
+/** Wakes the frozen workers in a converged cluster, and checks that they change no container, etcd member or file. */
 async function expectHarmless(frozen: readonly number[]): Promise<void> {
   const before = { ids: await containerIds(), members: await memberNames() };
   const creations = await recordCreations();

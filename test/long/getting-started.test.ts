@@ -17,10 +17,10 @@ const servers = ['server-1', 'server-2', 'server-3'];
 const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 let stopDns: (() => Promise<void>) | undefined;
 
-/** Follows a chapter from the directory in which the one before it ends. */
+/** Runs the commands of a chapter, starting in the directory in which the previous chapter ended. */
 function follow(chapter: string, directory: string, deviations: readonly Deviation[] = []): Promise<string> {
   const commands = deviating(blocksOf(page, chapter).join(''), deviations);
-  // The guide has bash remember the alias.
+  // The guide saves this alias for later bash sessions, so every chapter relies on it.
   const alias = 'alias cke-client="docker compose --file ~/cke/docker-compose.yml run --rm client"';
   return typed(`${alias}\ncd ${directory}\n${commands}`);
 }
@@ -30,11 +30,11 @@ const typed = (commands: string): Promise<string> => type(lab.node('manager'), c
 const itsAddresses = (): Deviation[] =>
   servers.map((name, index) => ({ guide: `10.0.0.1${index + 1}`, here: lab.node(name).address }));
 
-/** What Vault has said when it was opened first. */
+/** A shell expression that reads one field from the saved output of `vault operator init`. */
 const fromVault = (field: string): string =>
   `$(tr -d ' \\n' <~/vault.json | sed 's/.*"${field}":\\[*"\\([^"]*\\)".*/\\1/')`;
 
-/** The lab's network in the place of flannel, whose image nobody serves here, and what its kernel wants. */
+/** Replaces flannel, whose image is not available in the lab, with the ptp plugin. Also adds the settings that the lab's kernel needs. */
 const network = `cat >>cluster.yaml <<'END'
 options:
   kubelet:
@@ -53,7 +53,7 @@ beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0 });
   for (const name of ['manager', ...servers]) await lab.addNode(name, asInstalled);
-  // Containers wait for its answer, even when they look for one another.
+  // Containers wait for the upstream DNS server to answer, even when they only look up each other's names.
   stopDns = await startUpstream(lab.record().gateway, lab.record().gateway);
   const manager = lab.node('manager');
   await makeManagerImages(manager, progress);
@@ -70,7 +70,10 @@ afterAll(async () => {
   await lab.down();
 });
 
-/** The checkout in the person's home; the key of somebody who can log in to the servers; packages from an image instead of the Internet. */
+/**
+ * Moves the checkout into the user's home and installs an SSH key that can log in to the servers.
+ * Also makes the Dockerfile take its packages from an image instead of the Internet.
+ */
 const settle = `
 cd /home/cke
 mv /var/lib/checkout cke
@@ -80,44 +83,48 @@ echo 'StrictHostKeyChecking accept-new' >.ssh/config
 sed -i -e 's,^RUN npm ci .*,RUN cp -a /npm-ci/node_modules .,' -e '/^RUN apt-get update/,/lists/d' cke/Dockerfile
 chown -R cke: .`;
 
-// No second attempt: each command finds what it did before.
-test('docs/getting-started.md leads from three servers to a page, word by word', { retry: 0 }, async () => {
-  const [onDebian = '', , groups = ''] = blocksOf(page, '1.');
-  await typed(onDebian + groups);
-  const doctor = await follow('2.', '~/cke', [
-    { guide: 'compose exec', here: 'compose exec -T' },
-    { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
-    { guide: 'operator unseal', here: `operator unseal "${fromVault('unseal_keys_b64')}"` },
-  ]);
-  expect(doctor).toContain('All is well.');
-  const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${fromVault('root_token')}" cke-client init` };
-  const shown = { guide: /init first$/gm, here: 'init first >~/init' };
-  const pasted = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
-  await follow('3.', '~', [token, shown, pasted, ...itsAddresses()]);
-  await follow('4.', '~/cluster', [...itsAddresses(), { guide: /^curl .*?^END\n/gms, here: network }]);
-  await follow('5.', '~/cluster', [{ guide: 'prepare cluster.yaml', here: 'prepare cluster.yaml --yes' }]);
-  expect(await follow('6.', '~/cluster')).toContain('converged');
-  const cidrs = '{range .items[*]}{.metadata.name}={.spec.podCIDR} {end}';
-  const pods = await typed(
-    `cd ~/cluster; docker compose --file ~/cke/docker-compose.yml run --rm client kubeconfig >~/kubeconfig; ~/kubectl --kubeconfig ~/kubeconfig get nodes --output jsonpath='${cidrs}'`,
-  );
-  await lab.routes(
-    Object.fromEntries(
-      pods
-        .trim()
-        .split(' ')
-        .map((pair) => pair.split('=')),
-    ),
-  );
-  // Docker drops what it does not forward itself. Flannel adds these rules, too.
-  const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
-  for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
-  const answer = await follow('7.', '~/cluster', [
-    { guide: /^curl --fail .*$/gm, here: 'cp ~/kubectl .' },
-    { guide: 'nginx:1.29', here: 'cke.lab/echo:1' },
-    { guide: '--port=80', here: '--port=80 --target-port=8080' },
-    ...itsAddresses().slice(0, 1),
-  ]);
-  expect(answer).toMatch(/page-\S+ answers GET/);
-  expect(await follow('What next', '~/cluster')).toContain('all 8 as declared');
-});
+// No retry: on a second run, each command would find the results of the first run.
+test(
+  'following docs/getting-started.md word for word turns three servers into a cluster that serves a page',
+  { retry: 0 },
+  async () => {
+    const [onDebian = '', , groups = ''] = blocksOf(page, '1.');
+    await typed(onDebian + groups);
+    const doctor = await follow('2.', '~/cke', [
+      { guide: 'compose exec', here: 'compose exec -T' },
+      { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
+      { guide: 'operator unseal', here: `operator unseal "${fromVault('unseal_keys_b64')}"` },
+    ]);
+    expect(doctor).toContain('All is well.');
+    const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${fromVault('root_token')}" cke-client init` };
+    const shown = { guide: /init first$/gm, here: 'init first >~/init' };
+    const pasted = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
+    await follow('3.', '~', [token, shown, pasted, ...itsAddresses()]);
+    await follow('4.', '~/cluster', [...itsAddresses(), { guide: /^curl .*?^END\n/gms, here: network }]);
+    await follow('5.', '~/cluster', [{ guide: 'prepare cluster.yaml', here: 'prepare cluster.yaml --yes' }]);
+    expect(await follow('6.', '~/cluster')).toContain('converged');
+    const cidrs = '{range .items[*]}{.metadata.name}={.spec.podCIDR} {end}';
+    const pods = await typed(
+      `cd ~/cluster; docker compose --file ~/cke/docker-compose.yml run --rm client kubeconfig >~/kubeconfig; ~/kubectl --kubeconfig ~/kubeconfig get nodes --output jsonpath='${cidrs}'`,
+    );
+    await lab.routes(
+      Object.fromEntries(
+        pods
+          .trim()
+          .split(' ')
+          .map((pair) => pair.split('=')),
+      ),
+    );
+    // Docker drops packets that its own rules do not forward. Flannel adds the same rules.
+    const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
+    for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
+    const answer = await follow('7.', '~/cluster', [
+      { guide: /^curl --fail .*$/gm, here: 'cp ~/kubectl .' },
+      { guide: 'nginx:1.29', here: 'cke.lab/echo:1' },
+      { guide: '--port=80', here: '--port=80 --target-port=8080' },
+      ...itsAddresses().slice(0, 1),
+    ]);
+    expect(answer).toMatch(/page-\S+ answers GET/);
+    expect(await follow('What next', '~/cluster')).toContain('all 8 as declared');
+  },
+);

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { repository } from '../../lab/state.ts';
 
-/** What is typed instead, where the lab has no Internet, other addresses, or nobody at the keyboard. */
+/** A substitution in a documented command, needed because the lab has no Internet, uses other addresses, or runs unattended. */
 export interface Deviation {
   readonly guide: string | RegExp;
   readonly here: string;
 }
 
-/** Which test types the commands below which headings, by the beginning of the heading. */
+/** For each test file: the pages and headings whose commands it runs. A heading is matched by its beginning. */
 export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   'cis-benchmark.test.ts': { 'cis-benchmark.md': ['CIS benchmark'] },
   'documented-commands.test.ts': {
@@ -71,11 +71,11 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
 interface Sentence {
   readonly page: string;
   readonly command: string;
-  /** The exit code that the sentence promises. */
+  /** The exit code that the documentation promises. */
   readonly code?: number;
 }
 
-/** Commands in sentences, with flags that no block shows: documented-commands.test.ts types them. */
+/** Commands that appear in prose, with flags that no code block shows. documented-commands.test.ts runs them. */
 export const saidInSentences: readonly Sentence[] = [
   { page: 'daily.md', command: 'cke-client reconcile --wait' },
   { page: 'daily.md', command: 'cke-client kubeconfig --user alice --group viewers' },
@@ -87,20 +87,20 @@ export const saidInSentences: readonly Sentence[] = [
 export interface Block {
   readonly page: string;
   readonly line: number;
-  /** The heading above it. */
+  /** The heading above the block. */
   readonly chapter: string;
   readonly language: string;
   readonly text: string;
-  /** Of the line `<!-- not run: REASON -->` above it. */
+  /** The REASON from a `<!-- not run: REASON -->` line above the block, if there is such a line. */
   readonly notRun: string | undefined;
 }
 
-/** README.md, and the pages below docs/. */
+/** README.md and the pages in docs/. */
 export const pages: readonly string[] = ['README.md', ...globSync('*.md', { cwd: join(repository, 'docs') }).sort()];
 
 const textOf = (page: string) => readFileSync(join(repository, page === 'README.md' ? '' : 'docs', page), 'utf8');
 
-/** Every block of code of a page. */
+/** Returns every code block of a page. */
 export function blocksIn(page: string): Block[] {
   const lines = textOf(page).split('\n');
   const blocks: Block[] = [];
@@ -120,14 +120,14 @@ export function blocksIn(page: string): Block[] {
   return blocks;
 }
 
-/** Blocks of commands of one chapter: as many as `count` where a test says how many it types. */
+/** Returns the shell blocks of one chapter. If `count` is given, checks that there are exactly that many. */
 export function blocksOf(page: string, chapter: string, count?: number): string[] {
   const blocks = blocksIn(page).filter((one) => one.chapter.startsWith(chapter) && one.language === 'sh');
   if (count !== undefined) expect(blocks, `blocks below ${chapter} in ${page}`).toHaveLength(count);
   return blocks.map(({ text }) => text);
 }
 
-/** The commands with every deviation; each has to occur. */
+/** Applies the substitutions to the commands. Fails if a substitution matches nothing. */
 export function deviating(commands: string, deviations: readonly Deviation[]): string {
   return deviations.reduce((script, { guide, here }) => {
     const changed = script.replaceAll(guide, () => here);

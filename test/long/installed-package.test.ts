@@ -17,7 +17,7 @@ import { cluster, lab } from '../e2e/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-installed-'));
 
-/** What npm is told to install. The git URL brings what was committed last. */
+/** The arguments to `npm install`. The git URL installs the last commit. */
 const packages = {
   tarball: join(repository, 'dist', `cke-client-${program.version}.tgz`),
   git: `git+file://${repository}`,
@@ -66,7 +66,7 @@ async function install(folder: string, specification: string): Promise<void> {
   await run('npm', ['install', '--prefix', join(directory, folder), specification], { env: environment(folder) });
 }
 
-/** Finds the commands of one installation and Node 22 before all others. */
+/** An environment whose PATH starts with the commands of one installation, followed by Node 22. */
 function environment(folder: string): NodeJS.ProcessEnv {
   return { ...process.env, PATH: [commandsOf(folder), commandsOf('node'), process.env['PATH']].join(':') };
 }

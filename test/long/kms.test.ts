@@ -26,7 +26,7 @@ import { blocksOf } from './guide.ts';
 const count = 500;
 const masters = ['cp-1', 'cp-2', 'cp-3'];
 
-/** Vault, as nodes reach it: by the bridge of the lab. */
+/** Declares the KMS provider. Nodes reach Vault through the lab's network bridge. */
 const byVault = (document: Document): void => {
   const record = lab.record();
   const ca = readFileSync(lab.paths.pki('ca.crt'), 'utf8');
@@ -37,7 +37,7 @@ const byVault = (document: Document): void => {
 const bySecretbox = (document: Document): void =>
   document.set('secrets_encryption', document.createNode({ provider: 'secretbox' }));
 
-/** How many Secrets name which versions of the transit key. */
+/** Counts the stored Secrets by the version of the transit key that they name and the version that wrapped their data key. */
 const storedVersions = (): Promise<Record<string, number>> =>
   storedMarks((value) => {
     const found = kmsVersionsOf(value, kmsPluginName);
@@ -55,7 +55,7 @@ const runningOn = async (name: string): Promise<string[]> =>
     .map(({ node }) => node)
     .sort();
 
-// Each test goes on where the one before has ended: repeated, it would begin elsewhere.
+// No retries: each test continues from the state that the previous test left, so a retry would start from a different state.
 describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
   const end = new AbortController();
   const going: { account?: Promise<Account> } = {};
@@ -74,33 +74,33 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     await lab.unsealVault();
   });
 
-  test('declared, the plugin runs on every control plane, and Secrets are as they were', async () => {
+  test('once KMS is declared, the plugin runs on every control plane and Secrets are still encrypted with secretbox', async () => {
     expect(await apply(writeDeclaration(byVault))).toMatchObject({ outcome: 'blocked' });
     expect(await runningOn('vault-kms')).toEqual(masters);
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-1:":\d+}$/);
   });
 
-  test('its port answers everybody, and only its own node once it is closed as docs/security.md says', async () => {
+  test('the plugin’s port is open to every host, and only to its own node after it is closed as docs/security.md describes', async () => {
     const [close = ''] = blocksOf('security.md', 'Close the port of', 1);
     for (const name of masters) {
       const node = lab.node(name);
       const ask = () => fetch(`http://${node.address}:${ports.kmsHealth}/metrics`);
       expect((await ask()).status, name).toBe(200);
-      // Twice, as somebody does who is not sure.
+      // Run the commands twice, as an unsure operator would.
       for (const _ of [1, 2]) await node.exec(['sh', '-ec', close]);
       await expect(ask(), name).rejects.toThrow();
       expect(await node.fetch(`http://127.0.0.1:${ports.kmsHealth}/metrics`), name).toContain('process_start_time');
     }
   });
 
-  test('its container holds no secret where others can see it', async () => {
+  test('docker inspect shows no secret in the plugin’s container', async () => {
     for (const name of masters) {
       const seen = JSON.stringify(await dockerOf(lab.node(name)).getContainer('vault-kms').inspect());
       expect(seen.match(/PRIVATE KEY|hvs\.|secret-id/)).toBeNull();
     }
   });
 
-  test('switched to it while Secrets are read and written', async () => {
+  test('encryption switches to KMS while Secrets are read and written', async () => {
     going.account = readAndWrite(count, end.signal);
     const begun = performance.now();
     await beginKeyChange();
@@ -111,7 +111,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
   });
 
-  test('another version of the key, Vault sealed in the middle: no container is replaced, the old version is given up', async () => {
+  test('Vault is sealed during a key rotation: no container is replaced, and the old key version is retired', async () => {
     const before = await containerIds();
     const begun = performance.now();
     await beginKeyChange();
@@ -132,7 +132,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(replaced(before, await containerIds())).toEqual([]);
   });
 
-  test('the CA of the plugins is rotated: each control plane logs in by the new one, the old one is refused', async () => {
+  test('after the plugins’ CA is rotated, each control plane logs in with a new certificate and the old ones are refused', async () => {
     const before = await showings('vault-kms');
     for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
     const ids = await containerIds();
@@ -161,7 +161,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(certificates.map(({ node }) => node)).toEqual(masters);
   });
 
-  test('no Secret was unreadable at any sample, through any API server, and each holds what was last written to it', async () => {
+  test('every sampled read of a Secret succeeded on every API server, and each Secret holds its last written value', async () => {
     end.abort();
     const account = await going.account;
     expect(account?.unreadable).toEqual([]);
@@ -169,7 +169,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await wrongValues('cp-2', account?.written ?? new Map())).toEqual([]);
   });
 
-  test('a control plane that starts without Vault waits and says so; the others serve', async () => {
+  test('an API server that starts while Vault is sealed is reported as waiting, and the other API servers keep serving', async () => {
     await lab.sealVault();
     const node = lab.node('cp-3');
     await dockerOf(node).getContainer('kube-apiserver').restart({ t: 5 });
@@ -190,7 +190,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     });
   });
 
-  test('back to secretbox: the plugin goes when nobody needs it any more', async () => {
+  test('after a switch back to secretbox, the plugin is removed once no Secret needs it', async () => {
     expect(await apply(writeDeclaration(bySecretbox))).toMatchObject({ outcome: 'blocked' });
     expect(await runningOn('vault-kms')).toEqual(masters);
     await beginKeyChange();

@@ -15,7 +15,7 @@ interface Pods {
 
 const workload = join(import.meta.dirname, 'kubectl-workload.yaml');
 const here = ['--namespace', 'kubectl-story'];
-/** A kubelet may be busy: what it has just started is asked again for a while. */
+/** A kubelet may be busy, so checks on a container that it has just started are retried for a while. */
 const patient = { seconds: 120, everyMilliseconds: 1000 };
 
 let onNode: ReadonlyMap<string, string>;
@@ -30,8 +30,8 @@ beforeAll(async () => {
 });
 afterAll(() => kubectl('delete', '-f', workload, '--ignore-not-found'));
 
-describe('kubectl with the kubeconfig of cke-client', () => {
-  test('version, readyz and whoami', async () => {
+describe('kubectl with the kubeconfig that cke-client issues', () => {
+  test('version, readyz and whoami work', async () => {
     const { serverVersion } = fromJson<{ serverVersion: { gitVersion: string } }>(
       await kubectl('version', '--output', 'json'),
     );
@@ -52,29 +52,29 @@ describe('kubectl with the kubeconfig of cke-client', () => {
     expect(all.trim().split('\n')).toHaveLength(declaredNames.length);
   });
 
-  test('exec hands on input and the exit code', async () => {
+  test('exec forwards standard input and returns the exit code', async () => {
     const [node = ''] = declaredNames;
     const args = [...here, 'exec', '-i', podOn(node), '-c', 'main', '--', 'sh', '-c', 'cat; exit 9'];
     const { code, stdout } = await lab.run('kubectl', args, 'through the pipe\n');
     expect([code, stdout]).toEqual([9, 'through the pipe\n']);
   });
 
-  test('attach reaches the process itself', async () => {
+  test('attach reaches the container’s main process', async () => {
     const [node = ''] = declaredNames;
-    // kubectl's end closes with its input; what the process heard stands in its log.
+    // kubectl exits when its input ends, so look for the received text in the container's log.
     await lab.run('kubectl', [...here, 'attach', '-i', podOn(node), '-c', 'main'], 'attached\n');
     const heard = async () =>
       (await kubectl(...here, 'logs', podOn(node), '-c', 'main')).includes('heard attached') || undefined;
     await until('what attach said', heard, patient);
   });
 
-  test('port-forward leads to a pod of every node, and to a Service', async () => {
+  test('port-forward reaches a pod on every node, and a Service', async () => {
     for (const node of declaredNames)
       expect(await throughForward(...here, `pod/${podOn(node)}`, ':8080')).toBe(`${podOn(node)} answers GET /`);
     expect(await throughForward(...here, 'service/talks', ':80')).toContain('answers GET /');
   });
 
-  test('cp brings a file into a pod and back', async () => {
+  test('cp copies a file into a pod and back', async () => {
     const [node = ''] = declaredNames;
     const directory = mkdtempSync(join(tmpdir(), 'kubectl-'));
     try {
@@ -89,7 +89,7 @@ describe('kubectl with the kubeconfig of cke-client', () => {
     }
   });
 
-  test('the API leads to pods, Services and kubelets', async () => {
+  test('the API server proxies requests to pods, Services and kubelets', async () => {
     const [node = ''] = declaredNames;
     const inside = '/api/v1/namespaces/kubectl-story';
     expect(await kubectl('get', '--raw', `${inside}/pods/${podOn(node)}:8080/proxy/`)).toContain('answers GET /');
@@ -97,7 +97,7 @@ describe('kubectl with the kubeconfig of cke-client', () => {
     expect(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/healthz`)).toBe('ok');
   });
 
-  test('a kubeconfig for somebody else is theirs', async () => {
+  test('a kubeconfig issued for another user has that user’s identity and permissions', async () => {
     const file = join(lab.paths.directory, 'alice.kubeconfig');
     const flags = ['--user', 'alice', '--group', 'viewers', '--cluster', cluster];
     writeFileSync(file, await run('cke-client', 'kubeconfig', ...flags), { mode: 0o600 });

@@ -20,24 +20,24 @@ import { directory, typed, type Typing } from './reader.ts';
 
 const vault = { unsealKeys: [''], rootToken: '' };
 
-/** The keys of Vault, one person after the other. */
+/** Returns Vault's unseal keys in turn, as if each were held by a different person. */
 function nextKey(): string {
   const [key = '', ...others] = vault.unsealKeys;
   vault.unsealKeys = [...others, key];
   return key;
 }
 
-/** The page's `read` gets a prompt, at which the root token is pasted. */
+/** Adds a prompt to the documented `read` command, and pastes the root token at that prompt. */
 const pastingToken = (...more: Deviation[]): Typing => ({
   instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...more],
   answers: { Paste: vault.rootToken },
 });
 
-describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () => {
+describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, () => {
   let stopDns: (() => Promise<void>) | undefined;
   let manager: ManagerMachine;
 
-  /** Types commands of a page at a terminal of the manager, where somebody has logged in by ssh. */
+  /** Types documented commands into an SSH session on the manager. */
   async function typedThere(commands: string, { instead = [], ...typing }: Typing = {}, from = '~/cke') {
     const { node } = manager;
     const [alias = ''] = (blocksOf('client.md', 'On the manager', 1)[0] ?? '').split('\n');
@@ -73,7 +73,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     rmSync(directory, { recursive: true });
   });
 
-  test('it is installed, and builds a cluster (install-manager.md, keys.md)', { retry: 0 }, async () => {
+  test('the manager is installed and builds a cluster (install-manager.md, keys.md)', { retry: 0 }, async () => {
     const [start = ''] = blocksOf('install-manager.md', 'Install the manager', 1);
     const [initialise = '', unseal = '', switchOnAudit = ''] = blocksOf('install-manager.md', 'Initialise Vault', 3);
     const [init = '', lookAtAudit = ''] = blocksOf('keys.md', 'An operator', 2);
@@ -107,7 +107,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     expect(said).toMatch(/commands\/history\.ts was accepted/u);
   });
 
-  test('somebody uses it from another machine with a login file (README.md, client.md)', { retry: 0 }, async () => {
+  test('a user connects from another machine with a login file (README.md, client.md)', { retry: 0 }, async () => {
     const [onManager = '', onLaptop = ''] = blocksOf('client.md', 'On another machine', 2);
     const [, , inReadme = ''] = blocksOf('README.md', 'CKE on Temporal', 3);
     const [install = '', ...use] = withoutComments(onLaptop).split('\n');
@@ -142,7 +142,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     expect(await laptop('cke-client status 2>&1 || true')).toContain('the management etcd does not know bob');
   });
 
-  test('who has no certificate of a client reaches neither Temporal nor the management etcd', async () => {
+  test('neither Temporal nor the management etcd can be reached without a client certificate', async () => {
     const temporal = 'docker compose run --rm -T --entrypoint temporal';
     const list = 'temporal-namespace workflow list --namespace cke --command-timeout 10s';
     expect(await manager.type(`${temporal} ${list}`)).toContain(`cluster/${cluster}`);
@@ -159,13 +159,13 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     await expect(reach('vault 8200')).rejects.toThrow();
   });
 
-  test('the Web UI only reads, and the worker decrypts for who has a link of cke-client', async () => {
+  test('the Web UI is read-only, and the worker decrypts payloads only for users who have a link from cke-client', async () => {
     const onMachine = 'docker run --rm --network host --entrypoint node cke-temporal:0.2.0 --eval';
     const ask = (script: string) => manager.type(`${onMachine} '${script}.then(console.log)'`);
     const settingsOfUi = 'fetch("http://127.0.0.1:8080/api/v1/settings").then((answer) => answer.text())';
     expect(await ask(settingsOfUi)).toContain('"DisableWriteActions":true');
     const workflow = `http://127.0.0.1:8080/api/v1/namespaces/cke/workflows/cluster%2F${cluster}`;
-    // As its own pages ask: without these headers it refuses everybody.
+    // Send the CSRF headers that the UI's own pages send. Without them the UI refuses every such request.
     const asPage = '{method: "POST", body: "{}", headers: {cookie: "_csrf=1", "x-csrf-token": "1"}}';
     expect(await ask(`fetch("${workflow}/terminate", ${asPage}).then((answer) => answer.status)`)).toBe('405\n');
     const decode = (server: string) =>
@@ -176,33 +176,41 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     expect(await decode((await manager.type('cke-client web-ui')).trim())).toContain('{"payloads":[]}');
   });
 
-  test('its keys and its log are at hand (manager-care.md)', { retry: 0 }, async () => {
-    const [whoUsedKeys = ''] = blocksOf('manager-care.md', 'Who used which key', 1);
-    const [, rotate = ''] = blocksOf('manager-care.md', 'Read what Temporal stores', 2);
-    expect(await typedThere(whoUsedKeys)).toMatch(/ca-kubernetes\/issue\//u);
-    const answers = { "Operator's token": vault.rootToken };
-    expect(await typedThere(rotate, { answers })).toContain('encrypts from now on, 2 keys decrypt');
-  });
+  test(
+    'the audit log shows who used which key, and the payload key can be rotated (manager-care.md)',
+    { retry: 0 },
+    async () => {
+      const [whoUsedKeys = ''] = blocksOf('manager-care.md', 'Who used which key', 1);
+      const [, rotate = ''] = blocksOf('manager-care.md', 'Read what Temporal stores', 2);
+      expect(await typedThere(whoUsedKeys)).toMatch(/ca-kubernetes\/issue\//u);
+      const answers = { "Operator's token": vault.rootToken };
+      expect(await typedThere(rotate, { answers })).toContain('encrypts from now on, 2 keys decrypt');
+    },
+  );
 
-  test('its certificates are renewed, and it is upgraded (manager-care.md)', { retry: 0 }, async () => {
-    const [renew = ''] = blocksOf('manager-care.md', 'Certificates of the manager', 1);
-    const [unseal = ''] = blocksOf('manager-care.md', 'Unseal Vault', 1);
-    const [upgrade = ''] = blocksOf('manager-care.md', 'Upgrade the manager', 1);
-    const [pull = '', unsealAgain = ''] = upgrade.split('\n');
-    const before = await containerIds();
-    await typedThere(renew);
-    await unsealed(unseal);
-    await untilWell();
+  test(
+    'the manager’s certificates are renewed, and the manager is upgraded (manager-care.md)',
+    { retry: 0 },
+    async () => {
+      const [renew = ''] = blocksOf('manager-care.md', 'Certificates of the manager', 1);
+      const [unseal = ''] = blocksOf('manager-care.md', 'Unseal Vault', 1);
+      const [upgrade = ''] = blocksOf('manager-care.md', 'Upgrade the manager', 1);
+      const [pull = '', unsealAgain = ''] = upgrade.split('\n');
+      const before = await containerIds();
+      await typedThere(renew);
+      await unsealed(unseal);
+      await untilWell();
 
-    await manager.type(`cd ~/released\n${nextRelease}`);
-    await typedThere(pull);
-    expect(await manager.type('docker compose exec -T vault vault status || true')).toMatch(/Sealed +true/u);
-    await unsealed(unsealAgain);
-    await untilWell();
-    expect(replaced(before, await containerIds())).toEqual([]);
-  });
+      await manager.type(`cd ~/released\n${nextRelease}`);
+      await typedThere(pull);
+      expect(await manager.type('docker compose exec -T vault vault status || true')).toMatch(/Sealed +true/u);
+      await unsealed(unsealAgain);
+      await untilWell();
+      expect(replaced(before, await containerIds())).toEqual([]);
+    },
+  );
 
-  test('a backup is made, and checked beside the running manager (manager-care.md)', { retry: 0 }, async () => {
+  test('a backup is created, and verified alongside the running manager (manager-care.md)', { retry: 0 }, async () => {
     const [make = '', check = ''] = blocksOf('manager-care.md', 'Backups', 2);
     const begun = performance.now();
     await typedThere(make, { answers: { 'Operator token': vault.rootToken } });
@@ -217,7 +225,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     await expect(manager.type('deploy/restore.sh manager.backup')).rejects.toThrow('has a manager already');
   });
 
-  test('cron backs it up every night, and keeps the last good backup (manager-care.md)', async () => {
+  test('cron backs up the manager every night, and keeps the last good backup (manager-care.md)', async () => {
     const line = blocksIn('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
     const night = deviating(line, [
       { guide: /^(\S+ ){5}/gu, here: '' },
@@ -232,31 +240,35 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     expect(await manager.type(good)).toMatch(/manager-\d\.backup/u);
   });
 
-  test('a new machine gets it back, which changes nothing on the cluster (manager-care.md)', { retry: 0 }, async () => {
-    const [restore = ''] = blocksOf('manager-care.md', 'Restore the manager', 1);
-    const [configure = '', build = '', bringBack = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
-    const before = await containerIds();
-    // With the token of the backup before, nobody is asked.
-    const backup = await manager.type('deploy/backup.sh | base64');
-    const password = /^BACKUP_PASSWORD=(.*)$/mu.exec(await manager.type('cat .env'))?.[1] ?? '';
-    await lab.removeNode('manager-1');
-    manager = await addManagerMachine('manager-2');
-    await manager.type(`base64 --decode >manager.backup <<'END'\n${backup}END`);
-    const values = filledIn({ POSTGRES_PASSWORD: 'two', BACKUP_PASSWORD: password, CKE_UID: '$(id -u)' });
-    await typedThere(`${configure}\n${build}`, { instead: [values] });
-    const begun = performance.now();
-    expect(await typedThere(bringBack)).toContain(`clusters: ${cluster}`);
-    figure('restore', seconds(performance.now() - begun));
-    await unsealed(unseal);
-    await untilWell();
-    await declare(manager);
-    expect(await typedThere(plan)).toContain('Nothing to do');
-    expect(await typedThere(apply)).toContain('converged');
-    await manager.type('cke-client status');
-    expect(replaced(before, await containerIds())).toEqual([]);
-  });
+  test(
+    'restoring the manager on a new machine changes nothing on the cluster (manager-care.md)',
+    { retry: 0 },
+    async () => {
+      const [restore = ''] = blocksOf('manager-care.md', 'Restore the manager', 1);
+      const [configure = '', build = '', bringBack = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
+      const before = await containerIds();
+      // The script reuses the token from the previous backup, so it does not prompt.
+      const backup = await manager.type('deploy/backup.sh | base64');
+      const password = /^BACKUP_PASSWORD=(.*)$/mu.exec(await manager.type('cat .env'))?.[1] ?? '';
+      await lab.removeNode('manager-1');
+      manager = await addManagerMachine('manager-2');
+      await manager.type(`base64 --decode >manager.backup <<'END'\n${backup}END`);
+      const values = filledIn({ POSTGRES_PASSWORD: 'two', BACKUP_PASSWORD: password, CKE_UID: '$(id -u)' });
+      await typedThere(`${configure}\n${build}`, { instead: [values] });
+      const begun = performance.now();
+      expect(await typedThere(bringBack)).toContain(`clusters: ${cluster}`);
+      figure('restore', seconds(performance.now() - begun));
+      await unsealed(unseal);
+      await untilWell();
+      await declare(manager);
+      expect(await typedThere(plan)).toContain('Nothing to do');
+      expect(await typedThere(apply)).toContain('converged');
+      await manager.type('cke-client status');
+      expect(replaced(before, await containerIds())).toEqual([]);
+    },
+  );
 
-  test('it goes back to the release before the upgrade (manager-care.md)', { retry: 0 }, async () => {
+  test('the manager is rolled back to the release before the upgrade (manager-care.md)', { retry: 0 }, async () => {
     const [goBack = ''] = blocksOf('manager-care.md', 'Go back to', 1);
     const [check = '', ...others] = goBack.trim().split('\n');
     const before = await containerIds();
@@ -270,7 +282,7 @@ describe('a manager that docker-compose.yml runs', { timeout: 1_800_000 }, () =>
     await typedThere(check, { answers: { 'Unseal Key': nextKey } });
     const unseal = others.pop() ?? '';
     const restore = 'deploy/restore.sh manager.backup';
-    // Ctrl-C as soon as etcd is restored: `timeout` passes the signal on to all processes of the script.
+    // Simulate Ctrl-C as soon as etcd is restored: `timeout` forwards the signal to all processes of the script.
     const interrupted = {
       guide: restore,
       here: `timeout 600 ${restore} </dev/null &
@@ -290,7 +302,7 @@ ${restore}`,
   });
 });
 
-/** Makes the checkout a repository that somebody clones. */
+/** Turns the checkout into a git repository that can be cloned. */
 const commit = `git config --global user.name cke
 git config --global user.email cke@example.com
 git init --quiet
@@ -300,11 +312,11 @@ const release = `mv cke released
 cd released
 ${commit}`;
 
-/** One that has another setting for Vault, whose container is replaced by it. */
+/** Commits a release that changes a setting of Vault's container, so that the upgrade recreates the container. */
 const nextRelease = `sed -i "s/max-file: '10'/max-file: '11'/" docker-compose.yml
 git commit --quiet --all --message 'next release'`;
 
-/** Fills in what the page asks for in a comment. */
+/** Sets the .env values that a `# fill in` comment on the page asks the reader to set. */
 const filledIn = (values: Readonly<Record<string, string>>): Deviation => ({
   guide: /# fill in .*/gu,
   here: Object.entries(values)
@@ -314,11 +326,14 @@ const filledIn = (values: Readonly<Record<string, string>>): Deviation => ({
 
 const withoutComments = (commands: string) => commands.replaceAll(/ +#.*/gu, '');
 
-/** A machine with Node and the package cke-client, whose user may log in to the manager by ssh. Runs commands there. */
+/**
+ * Adds a machine with Node and the cke-client package, whose user may log in to the manager over SSH.
+ * Returns a function that runs commands on that machine.
+ */
 async function laptopWithClient(install: string): Promise<(commands: string) => Promise<string>> {
   const installed = mkdtempSync(join(tmpdir(), 'cke-laptop-'));
   await run('npm', ['run', 'packages'], { cwd: repository, env: process.env });
-  // The lab's machines don't reach the registry, so this one installs it for them.
+  // The lab's machines can't reach the npm registry, so the package is installed on the host and copied over.
   const environment = { ...process.env, npm_config_prefix: installed };
   await run('sh', ['-c', install], { cwd: join(repository, 'dist'), env: environment });
   const node = await lab.addNode('laptop', { system: 'trixie', setup: 'as-installed' });

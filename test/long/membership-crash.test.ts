@@ -6,7 +6,7 @@ import { figure, memberNames, reconcile, seconds, untilConverged } from '../e2e/
 import { underLoad } from '../e2e/under-load.ts';
 import { expectStanding } from '../e2e/whole.ts';
 
-/** One for each kind of change to etcd's members and their data, in the order in which a replacement comes to them. */
+/** One kill point for each kind of change to etcd's members and their data, in the order in which a replacement makes them. */
 const after = (activity: string): Boundary => ({ activity, when: 'after' });
 const boundaries: Boundary[] = [
   'recordMembership',
@@ -20,10 +20,10 @@ const boundaries: Boundary[] = [
   'removeFiles',
 ].map(after);
 
-describe('the worker is killed right after it has changed something, before anybody knows', () => {
+describe('the Temporal worker is killed right after it has made a change, before it can report the change', () => {
   beforeAll(standingCluster);
 
-  test('new workers find what was done, and finish the replacement of a control plane', async () => {
+  test('new workers detect the changes already made, and finish replacing a control plane', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement with a death after each change', async () => {
       const begun = performance.now();

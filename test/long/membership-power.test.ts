@@ -9,7 +9,7 @@ import { expectStanding } from '../e2e/whole.ts';
 describe('a control plane is replaced, while clients write', () => {
   beforeAll(standingCluster);
 
-  test('one loses its power while another is replaced: it stops, says who is missing, and goes on when that is back', async () => {
+  test('when another control plane loses power, the replacement pauses, names that node, and resumes once it is back', async () => {
     const { goes, stays, free } = await cast();
     const [off = ''] = stays;
     await underLoad('power lost in the middle of a replacement', async (load) => {

@@ -9,7 +9,7 @@ import { expectStanding } from '../e2e/whole.ts';
 const three = ['cp-1', 'cp-2', 'cp-3'];
 const five = [...three, spare, otherSpare];
 
-describe('three control planes become five, and three again, while clients write', () => {
+describe('the cluster grows from three control planes to five and shrinks back, while clients write', () => {
   beforeAll(async () => {
     await standingCluster();
     await lab.addNode(otherSpare);
@@ -20,14 +20,14 @@ describe('three control planes become five, and three again, while clients write
     await lab.removeNode(otherSpare);
   });
 
-  test('3 → 5: one learner after the other', () =>
+  test('3 → 5: learners are added one at a time', () =>
     underLoad('3 → 5 control planes', async () => {
       await applyAndFinish('3 → 5', withControlPlanes(five));
       expect(await memberNames()).toEqual(five.toSorted());
       await expectStanding();
     }));
 
-  test('5 → 3 is refused with the numbers while one that stays is down, and nothing happens', () =>
+  test('5 → 3 is refused while a control plane that would stay is down: the error gives the quorum numbers, and nothing changes', () =>
     underLoad('a shrink that is refused', async (load) => {
       load.excuse('cp-3');
       await lab.node('cp-3').powerOff();
@@ -42,14 +42,14 @@ describe('three control planes become five, and three again, while clients write
       expect(await memberNames()).toEqual(five.toSorted());
     }));
 
-  test('5 → 3: one after the other, and the machines that leave are clean', () =>
+  test('5 → 3: members are removed one at a time, and their machines are cleaned up', () =>
     underLoad('5 → 3 control planes', async () => {
       await applyAndFinish('5 → 3', withControlPlanes(three));
       expect(await memberNames()).toEqual(three);
       await expectStanding();
     }));
 
-  test('two of three in one go are refused: a majority would leave', async () => {
+  test('removing two of three control planes at once is refused, because they are a majority', async () => {
     const { code, stderr } = await cke('apply', withControlPlanes(['cp-1']), '--yes');
     expect(code).toBe(1);
     expect(stderr).toContain('1 of 3 control planes would stay (cp-2, cp-3 would leave)');

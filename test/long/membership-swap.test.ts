@@ -10,7 +10,7 @@ const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];
 const after = [spare, ...added];
 
-describe('all three control planes are other machines in one declaration, while clients write', () => {
+describe('one declaration replaces all three control planes with other machines, while clients write', () => {
   beforeAll(async () => {
     await standingCluster();
     for (const name of added) await lab.addNode(name);
@@ -19,7 +19,7 @@ describe('all three control planes are other machines in one declaration, while 
     for (const name of added) await lab.removeNode(name);
   });
 
-  test('without rolling_replace it is refused, says what would allow it, and nothing happens', async () => {
+  test('without rolling_replace the declaration is refused, the error names that setting, and nothing changes', async () => {
     const { code, stderr } = await cke('apply', withControlPlanes(after), '--yes');
     expect(code).toBe(1);
     expect(stderr).toContain('0 of 3 control planes would stay');
@@ -28,7 +28,7 @@ describe('all three control planes are other machines in one declaration, while 
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('with it they are swapped one by one, and the old machines are left clean', () =>
+  test('with rolling_replace the control planes are replaced one by one, and the old machines are cleaned up', () =>
     underLoad('all three control planes swapped', async () => {
       await applyAndFinish('three swapped', withControlPlanes(after, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(after);
@@ -37,7 +37,7 @@ describe('all three control planes are other machines in one declaration, while 
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
     }));
 
-  test('and back to the machines that were there before', () =>
+  test('the control planes can be moved back to the original machines', () =>
     underLoad('all three control planes swapped back', async () => {
       await applyAndFinish('three swapped back', withControlPlanes(before, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(before);

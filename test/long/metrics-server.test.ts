@@ -16,7 +16,7 @@ const source = join(import.meta.dirname, 'metrics-server.yaml');
 const image = 'registry.k8s.io/metrics-server/metrics-server:v0.8.0';
 const patient = { seconds: 180, everyMilliseconds: 2000 };
 
-/** The cluster of the stories with the add-on, its image being another than its manifests name. */
+/** Writes the shared test cluster's declaration plus the add-on, overriding the image that the add-on's manifests name. */
 const withAddon = (): string =>
   writeDeclaration((document) =>
     document.set(
@@ -32,7 +32,7 @@ const withAddon = (): string =>
     ),
   );
 
-/** `kubectl top` comes to tell of every node. */
+/** Waits until `kubectl top` reports metrics for every node. */
 async function tellsOfEveryNode(): Promise<void> {
   const everyNode = async () => {
     const lines = (await kubectl('top', 'nodes', '--no-headers')).trim().split('\n');
@@ -55,33 +55,33 @@ beforeAll(async () => {
 });
 
 describe('metrics-server is an add-on', () => {
-  test('applied with the declaration, with the image that was declared', async () => {
+  test('the add-on is applied with the declaration, and uses the declared image', async () => {
     expect(await apply(withAddon())).toMatchObject({ outcome: 'converged', failed: [] });
     const path = 'jsonpath={.spec.template.spec.containers[0].image}';
     expect(await kubectl('get', 'deployment', 'metrics-server', '-n', 'kube-system', '-o', path)).toBe(image);
     await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/metrics-server', '--timeout=180s');
   });
 
-  test('kubectl top tells of every node, and of pods', async () => {
+  test('kubectl top reports metrics for every node, and for pods', async () => {
     await tellsOfEveryNode();
     const pods = async () =>
       /cluster-dns-\S+\s+\d+m\s+\d+Mi/.test(await kubectl('top', 'pods', '-n', 'kube-system')) || undefined;
     await until('kubectl top pods', pods, patient);
   });
 
-  test('nothing is left to do', async () => {
+  test('a further reconcile has nothing to do, and the plan is empty', async () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await planOf(withAddon())).steps).toEqual([]);
   });
 
-  test('taken out of the declaration, its objects go', async () => {
+  test('the add-on’s objects are deleted when it is removed from the declaration', async () => {
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged' });
     await untilGone();
     expect((await cke('resource', 'list', '--cluster', cluster)).stdout).not.toContain('metrics-server');
   });
 });
 
-/** The chart as its authors publish it, which is in the Go module of the program, rendered by Helm for the image that the lab has. */
+/** Renders the unmodified upstream chart with Helm, for the image that the lab has. The chart comes from metrics-server's Go module. */
 async function renderedChart(): Promise<string> {
   const sources = await moduleSources('metrics-server', 'sigs.k8s.io/metrics-server');
   const helm = (await resolveTools(['helm'], new Progress()))('helm');
@@ -90,11 +90,11 @@ async function renderedChart(): Promise<string> {
   return runProgram(helm, ['template', 'metrics-server', chart, ...values]);
 }
 
-describe('the chart of metrics-server is a set of resources', () => {
+describe('the Helm chart of metrics-server is applied as a set of resources', () => {
   const file = () => join(lab.paths.directory, 'chart.yaml');
   const resource = (...args: string[]) => cke('resource', ...args, '--cluster', cluster, '--output', 'json');
 
-  test('as Helm renders it, nothing changed', async () => {
+  test('Helm’s output is applied unmodified, and metrics-server works', async () => {
     writeAtomically(file(), await renderedChart());
     const { code, stdout, stderr } = await resource('set', file(), '--wait');
     expect(code, stderr).toBe(0);
@@ -104,7 +104,7 @@ describe('the chart of metrics-server is a set of resources', () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('and goes with its file', async () => {
+  test('the chart’s objects are deleted by resource delete --file', async () => {
     const { code, stderr } = await resource('delete', '--file', file());
     expect(code, stderr).toBe(0);
     await untilGone();

@@ -57,7 +57,7 @@ describe(
     });
     afterAll(async () => {
       await bucket?.stop();
-      // The machines of before are no more: the next story gets a lab of its own.
+      // The original machines no longer exist, so the next test file needs a fresh lab.
       await freshLab();
     });
 
@@ -65,13 +65,13 @@ describe(
     const restore = (...options: string[]) =>
       cke('etcd', 'restore', place, '--accept-loss', '--confirm', cluster, '--cluster', cluster, ...options);
 
-    test('while they serve they can’t be given up', async () => {
+    test('the old control planes can’t be declared lost while etcd has its quorum', async () => {
       const { code, stderr } = await applySuccessors('--lost', ...before);
       expect(code, stderr).toBe(1);
       expect(stderr).toContain('etcd has its quorum');
     });
 
-    test('once they are gone the declaration may name others, and says who is missing', async () => {
+    test('once the old control planes are gone, a declaration with new machines is accepted, but only with --lost', async () => {
       for (const name of before) await lab.removeNode(name);
       const refused = await applySuccessors();
       expect(refused.code, refused.stderr).toBe(1);
@@ -81,7 +81,7 @@ describe(
       expect([0, 3], stderr).toContain(code);
     });
 
-    test('a restore wants to hear that the old machines are gone, and then happens', async () => {
+    test('a restore is refused without --lost, and succeeds with it', async () => {
       const refused = await restore();
       expect(refused.code, refused.stderr).toBe(1);
       expect(refused.stderr).toContain("can't be queried");
@@ -96,7 +96,7 @@ describe(
       expect(await memberNames()).toEqual(after.toSorted());
     });
 
-    test('the data are there, the Nodes of the old machines are not, and the cluster works', async () => {
+    test('the data is restored, the old machines’ Node objects are gone, and the cluster works', async () => {
       await prepareKubectl();
       expect(await kubectl('get', 'configmap', '-o', 'name')).toContain('configmap/kept');
       const names = (await kubernetesNodes()).map(({ metadata }) => metadata.name);

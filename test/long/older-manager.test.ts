@@ -19,13 +19,13 @@ import {
 } from '../e2e/manager-machine.ts';
 import { cluster, kubectl, lab, until } from '../e2e/story.ts';
 
-/** The commit whose managers every later release takes over. */
+/** The oldest commit whose managers every later release must be able to take over. */
 const first = 'd74172c';
 
-/** What the newer manager recreates: docs/manager-care.md, "From release 0.1.0". */
+/** The containers that the newer manager recreates. See docs/manager-care.md, "From release 0.1.0". */
 const mended = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
-/** Present servers take the place of those that the older docker-compose.yml names, and images the place of the Internet. */
+/** Adapts the older checkout to the lab: its docker-compose.yml gets the current server images, and its build needs no Internet. */
 const settle = `
 cd /home/cke
 mv /var/lib/older .
@@ -36,10 +36,10 @@ sed -i -e 's,bookworm-slim,trixie-slim,' -e 's,^RUN npm ci .*,COPY node_modules 
 echo '!node_modules' >>older/.dockerignore
 chown -R cke: older`;
 
-/** Where sshd of the lab's nodes looks for keys. */
+/** The file in which sshd on the lab's nodes looks for authorized keys. */
 const authorizedKeys = '/etc/ssh/authorized_keys/cke';
 
-/** No version is named; unbound is the one that the lab has an image of. */
+/** Writes a declaration that has no Kubernetes version and uses the unbound image that the lab has. */
 const declareOlder = (manager: ManagerMachine) =>
   declare(manager, (document) => {
     document.delete('kubernetes_version');
@@ -47,7 +47,7 @@ const declareOlder = (manager: ManagerMachine) =>
     document.setIn(['images', 'unbound'], 'ghcr.io/cybozu/unbound:1.25.2.1');
   });
 
-/** What programs of an operator read: each prints JSON. */
+/** The commands whose JSON output an operator's scripts may read. */
 const answers = [
   'certificates list',
   'doctor',
@@ -67,14 +67,14 @@ async function fieldsOfAnswers(manager: ManagerMachine): Promise<string[]> {
   return [...new Set(fields)];
 }
 
-/** The fields below a value, each by its way there; the entries of a list have theirs together. */
+/** Lists the paths of all leaf fields in a value. All entries of an array share one path, which is marked with `[]`. */
 function fieldsOf(value: unknown, way: string): string[] {
   if (Array.isArray(value)) return value.flatMap((entry) => fieldsOf(entry, `${way}[]`));
   if (typeof value !== 'object' || value === null) return [way];
   return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, `${way}.${name}`));
 }
 
-describe('a manager that an older docker-compose.yml runs', { timeout: 1_800_000, retry: 0 }, () => {
+describe('a manager that was installed from an older docker-compose.yml', { timeout: 1_800_000, retry: 0 }, () => {
   let stopDns: (() => Promise<void>) | undefined;
   let manager: ManagerMachine;
   let keys: VaultKeys;
@@ -106,7 +106,7 @@ cke-client kubeconfig >admin.kubeconfig`);
   });
   afterAll(async () => stopDns?.());
 
-  test('goes on when its containers are newer, and recreates what docs/manager-care.md names', async () => {
+  test('keeps working after its containers are upgraded, and recreates the containers that docs/manager-care.md lists', async () => {
     const before = await containerIds();
     await manager.type(`
 cp ../older/.env ../older/cluster.yaml ../older/admin.kubeconfig .
@@ -120,7 +120,7 @@ docker compose build --quiet && docker compose up --detach`);
     expect(await manager.type('cke-client certificates rotate')).toContain('converged');
   });
 
-  test('is upgraded as docs/manager-care.md says, and keeps the cluster as it is', async () => {
+  test('is upgraded as docs/manager-care.md describes, and leaves the cluster unchanged', async () => {
     const before = await containerIds();
     await manager.type(`VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster}`);
     const isWell = async () => (await manager.type('cke-client doctor || true')).includes('All is well') || undefined;
@@ -131,7 +131,7 @@ docker compose build --quiet && docker compose up --detach`);
     expect(await manager.type('cke-client status')).toContain('v1.34.4');
   });
 
-  test('does what an operator had the older release do', async () => {
+  test('still accepts the kubeconfig and the operator commands of the older release', async () => {
     writeAtomically(lab.paths.kubeconfig, await manager.type('cat admin.kubeconfig'), 0o600);
     expect(await kubectl('get', 'nodes', '--output', 'name')).toContain('node/cp-1');
     await manager.type(`
@@ -146,7 +146,7 @@ cke-client etcd backup`);
     expect(await manager.type('cke-client reconcile --wait')).toContain('converged');
   });
 
-  test('answers programs with all fields that they know', async () => {
+  test('still prints every JSON field that the older release printed', async () => {
     const present = await fieldsOfAnswers(manager);
     expect(fields.length).toBeGreaterThan(50);
     expect(fields.filter((field) => !present.includes(field))).toEqual([]);

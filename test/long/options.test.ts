@@ -8,7 +8,7 @@ import { fromJson } from '../e2e/json.ts';
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, figure, kubectl, lab, planOf, run, seconds } from '../e2e/story.ts';
 
-/** The argument that each component gets, and where its effect is looked for: on its command line or in HAProxy's configuration. */
+/** The extra argument for each component, and the text that must then appear on its command line or in HAProxy's configuration. */
 const additions: Record<string, { args: string; shows: string }> = {
   etcd: { args: '--snapshot-count=20000', shows: '--snapshot-count=20000' },
   rivers: { args: '--shutdown-timeout=2s', shows: 'hard-stop-after 2s' },
@@ -37,7 +37,7 @@ function withEverything(document: Document): void {
   document.set('nodes', document.createNode(nodes));
 }
 
-describe('arguments, binds and variables of every component, labels, annotations and taints', () => {
+describe('extra arguments, binds and environment variables for every component, and node labels, annotations and taints', () => {
   beforeAll(async () => {
     await standingCluster();
     for (const name of declaredNames)
@@ -45,7 +45,7 @@ describe('arguments, binds and variables of every component, labels, annotations
   });
   afterAll(standingCluster);
 
-  test('are on every container and on the Node', async () => {
+  test('the declared options appear on every container and on the Node', async () => {
     const begun = performance.now();
     const report = await apply(writeDeclaration(withEverything));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
@@ -59,7 +59,7 @@ describe('arguments, binds and variables of every component, labels, annotations
     expect(spec.taints).toContainEqual(taint);
   });
 
-  test('that somebody takes off the Node by hand are put back', async () => {
+  test('a label and a taint that are removed from the Node by hand are restored', async () => {
     await kubectl('label', 'node', worker, 'example.com/rack-');
     await kubectl('taint', 'node', worker, 'example.com/story-');
     await run('cke-client', 'reconcile', '--wait', '--cluster', 'story');
@@ -68,7 +68,7 @@ describe('arguments, binds and variables of every component, labels, annotations
     expect(spec.taints).toContainEqual(taint);
   });
 
-  test('go when they are taken out of the declaration; what others have set stays', async () => {
+  test('options removed from the declaration are removed from the cluster, but a label set by somebody else stays', async () => {
     await kubectl('label', 'node', worker, 'example.com/theirs=yes', '--overwrite');
     await apply(writeDeclaration());
     const { metadata, spec } = await nodeObject();
@@ -87,7 +87,7 @@ async function ourContainers(): Promise<Container[]> {
   return all.filter(({ name }) => components.some((component) => component === name));
 }
 
-/** What an operator sees in `docker inspect`, and what the process itself sees. */
+/** Checks the extra options both in `docker inspect` and from the point of view of the running process. */
 async function expectAdditions({ node, name, pid, command }: Container): Promise<void> {
   const option = namingOf[name as Component].options;
   const where = `${name} on ${node}`;

@@ -9,13 +9,13 @@ import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { cke, cluster, lab, run } from '../e2e/story.ts';
 
-/** A secret, and texts that only it has. */
+/** A secret, with search strings that occur only in that secret. */
 export interface Secret {
   readonly what: string;
   readonly needles: readonly string[];
 }
 
-/** What the story itself puts in: no program makes such words. */
+/** Marker secrets that the test plants. No program would produce these strings by chance. */
 export const canaries = {
   signingKey: 'canary-signing-key-5b1f9c3e',
   webhookPath: 'canary-webhook-token-a7d24e60',
@@ -24,7 +24,7 @@ export const canaries = {
   sshKey: 'canary-ssh-key-f61b0d9a27',
 } as const;
 
-/** A receiver of webhooks that fails the first call, and keeps what it was told: headers and bodies. */
+/** Starts a webhook receiver that fails the first request, and records the headers and body of every request. */
 export async function openReceiver(): Promise<{ told: string[]; url: string; server: Server }> {
   const told: string[] = [];
   const server = createServer((request, response) => {
@@ -53,7 +53,7 @@ function written(name: string, text: string): string {
   return file(name);
 }
 
-/** A Secret of a user's that is applied. */
+/** Applies a user's Secret that contains the marker password. */
 export async function setSecret(): Promise<void> {
   const manifest = stringify(secretNamed('canary', { stringData: { password: canaries.password } }));
   await run('cke-client', 'resource', 'set', written('secret.yaml', manifest), '--wait', '--cluster', cluster);
@@ -64,7 +64,7 @@ export async function deleteSecrets(): Promise<void> {
     await cke('resource', 'delete', 'secret', `default/${name}`, '--cluster', cluster);
 }
 
-/** Everything that cke-client says when it is handed secrets that it, or an API server, must refuse. */
+/** Passes cke-client secrets that it or an API server must refuse, and returns all of its output. */
 export async function refusals(): Promise<string> {
   const value = Buffer.from(canaries.refused).toString('base64');
   const noCertificate = { type: 'kubernetes.io/tls', data: { 'tls.key': value } };
@@ -90,7 +90,7 @@ export async function refusals(): Promise<string> {
   return said.join('\n');
 }
 
-/** All that must not be found, and the places where it may, as one text. */
+/** Returns the secrets that must not leak and, as one text, the contents of the places where they legitimately appear. */
 export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }> {
   const [encryption, serviceAccount, ssh, notifications, payloads, keys] = await Promise.all([
     vaultValue<{ keys: { secret: string }[] }>('encryption'),
@@ -125,7 +125,7 @@ async function vaultValue<T>(name: string, mount = `cke/${cluster}/secrets`): Pr
   return fromJson<{ data: { data: T } }>(text).data.data;
 }
 
-/** Every private key that lies on a node now, those inside kubeconfigs included. */
+/** Returns every private key currently stored on a node, including the keys inside kubeconfigs. */
 async function keysOnNodes(): Promise<{ what: string; pem: string }[]> {
   const script =
     "find -L /etc/kubernetes /etc/etcd /etc/rivers -path '*/.sets' -prune -o -name '*.key' -print -o -name kubeconfig -print";
@@ -144,20 +144,20 @@ async function keysOnNodes(): Promise<{ what: string; pem: string }[]> {
 
 const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
 
-/** A line from the middle of a PEM text, and the same in base64 as kubeconfigs and payloads have it. */
+/** Search strings for a PEM text: a line from its middle, and a piece of its base64 encoding, which kubeconfigs and payloads use. */
 function pieces(pem: string): string[] {
   const lines = pem.trim().split('\n').slice(1, -1);
   const middle = lines[Math.floor(lines.length / 2)] ?? '';
   return [middle, Buffer.from(pem).toString('base64').slice(64, 128)];
 }
 
-/** A word as it is, and in base64 at whatever place of a longer text. */
+/** Search strings for a word: the word itself, and its base64 encoding at each of the three possible alignments in a longer text. */
 function spellings(text: string): string[] {
   const shifted = [0, 1, 2].map((by) => Buffer.from(`${'x'.repeat(by)}${text}`).toString('base64'));
   return [text, ...shifted.map((base64) => base64.slice(4, 4 * Math.floor((text.length * 8) / 24) - 4))];
 }
 
-/** How many of the needles a text has, slashes written as JSON has them sometimes included. */
+/** Counts the search strings that occur in a text. Also matches slashes that are escaped as `\/`, as JSON allows. */
 export const hits = (text: string, needles: readonly string[]): number =>
   needles.filter(
     (needle) => needle.length > 15 && (text.includes(needle) || text.includes(needle.replaceAll('/', String.raw`\/`))),

@@ -3,7 +3,10 @@ import { once } from 'node:events';
 import process from 'node:process';
 import { lab } from '../e2e/story.ts';
 
-/** What `kubectl port-forward` lets answer at `GET /` of a port of its own choice; it is ended then. Throws with its words. */
+/**
+ * Starts `kubectl port-forward` on a local port that kubectl picks, returns the response to `GET /`, and stops kubectl.
+ * If kubectl exits early, throws an error with its output.
+ */
 export async function throughForward(...args: string[]): Promise<string> {
   const env = { ...process.env, ...lab.environment() };
   const forward = spawn('kubectl', ['port-forward', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });

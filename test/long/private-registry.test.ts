@@ -23,7 +23,7 @@ const withImage = (image: string) => (document: Document) => {
   document.set('private_registries', document.createNode([{ host: registry.host, credentials_secret: entry }]));
 };
 
-/** As an operator stores it; what it is never is an argument. */
+/** Stores the login in Vault as an operator would: through standard input, never as a command-line argument. */
 async function storeLogin(login: string): Promise<void> {
   const { code, stderr } = await lab.run(
     'vault',
@@ -33,7 +33,7 @@ async function storeLogin(login: string): Promise<void> {
   if (code !== 0) throw new Error(stderr);
 }
 
-describe('images come from a registry that asks for a login', () => {
+describe('images come from a registry that requires a login', () => {
   beforeAll(async () => {
     await standingCluster();
     registry = await startRegistry();
@@ -48,7 +48,7 @@ describe('images come from a registry that asks for a login', () => {
     registry?.stop();
   });
 
-  test('with a wrong login nothing is replaced, and the error says where the login is, and not what it is', async () => {
+  test('with a wrong login no container is replaced, and the error says where the login is stored without revealing it', async () => {
     await storeLogin('robot:wrong-password');
     const before = await containerIds();
     const report = await apply(writeDeclaration(withImage(first)));
@@ -61,9 +61,9 @@ describe('images come from a registry that asks for a login', () => {
     expect(replaced(before, await containerIds()).filter((place) => place.endsWith('/kube-proxy'))).toEqual([]);
   });
 
-  test('with the right one every node pulls; the login stands in Vault and nowhere in the declaration', async () => {
+  test('with the right login every node pulls the image, and the password is in Vault but not in the management etcd', async () => {
     await storeLogin(registry.login);
-    // Docker is told at each pull; the kubelets, which began with the wrong one, with their next file set.
+    // Docker gets the login with each pull. The kubelets started with the wrong login, and get the new one with their next set of files.
     await run('cke-client', 'certificates', 'rotate', '--kind', 'kubelet', '--cluster', cluster);
     const { stdout } = await cke('reconcile', '--wait', '--cluster', cluster, '--output', 'json');
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
@@ -73,7 +73,7 @@ describe('images come from a registry that asks for a login', () => {
     expect(stored.includes(password), 'the password in the management etcd').toBe(false);
   });
 
-  test('pods pull from it without a secret of their own', async () => {
+  test('pods pull from the registry without an image pull secret', async () => {
     const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
     const pull = ['--image-pull-policy=Always', `--overrides=${JSON.stringify(overrides)}`];
     await run('kubectl', 'run', 'pulled', `--image=${echo}`, ...pull);
@@ -83,7 +83,7 @@ describe('images come from a registry that asks for a login', () => {
     expect(mode).toBe('600 0\n');
   });
 
-  test('the present image and the one before stay on a node, an older one goes', async () => {
+  test('a node keeps the current image and the previous image, and older images are removed', async () => {
     await apply(writeDeclaration(withImage(second)));
     expect(await imagesOfProxies()).toEqual(declaredNames.map(() => second));
     for (const name of declaredNames) expect(await proxyImagesOn(name), name).toEqual([second, first].sort());
@@ -108,7 +108,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
     .sort();
 }
 
-/** No registry of the lab has the image that the other stories run: it gets its name back by hand. */
+/** Restores the original tag of the image that the other test files use, because no registry in the lab has that image. */
 async function nameOriginal(): Promise<void> {
   const [repo = '', tag = ''] = original.split(':');
   for (const name of declaredNames)

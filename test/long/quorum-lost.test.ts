@@ -18,7 +18,7 @@ import { expectStanding } from '../e2e/whole.ts';
 const names = Array.from({ length: 50 }, (_, index) => `written-${index}`);
 
 describe(
-  'two of three members of etcd have lost their data, and the third has all that was written',
+  'two of three etcd members have lost their data, and the third has every write',
   {
     timeout: 1_200_000,
   },
@@ -31,13 +31,13 @@ describe(
     const recover = (from: string, ...options: string[]) =>
       cke('etcd', 'recover', '--from', from, '--yes', '--cluster', cluster, ...options);
 
-    test('while the quorum is alive nothing is done', async () => {
+    test('recovery is refused while etcd has its quorum', async () => {
       const { code, stderr } = await recover('cp-1');
       expect(code, stderr).toBe(1);
       expect(stderr).toContain('the cluster is healthy: 3 of 3 voters are in sync');
     });
 
-    test('a member without data is refused', async () => {
+    test('recovery from a member without data is refused', async () => {
       for (const name of names) await kubectl('create', 'configmap', name, '--from-literal=a=1');
       for (const name of ['cp-2', 'cp-3']) await loseData(name);
       await until('a quorum that is lost', async () => (await reconcile()).outcome === 'blocked' || undefined, {
@@ -49,7 +49,7 @@ describe(
       expect(stderr).toContain('cp-2 has no data');
     });
 
-    test('etcd starts again from the data of the third, which was restarted and serves nobody', async () => {
+    test('etcd is recovered from the third member’s data, even after that member was restarted and serves no clients', async () => {
       await lab.node('cp-1').exec(['docker', 'restart', 'etcd']);
       const shown = await recover('cp-1', '--dry-run');
       expect(shown.code, shown.stderr).toBe(0);

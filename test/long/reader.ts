@@ -8,7 +8,7 @@ import { lab, until } from '../e2e/story.ts';
 import { blocksOf, deviating, type Deviation } from './guide.ts';
 import { type Answers, typeAtTerminal } from './terminal.ts';
 
-/** Where somebody who follows the pages stands, with the cluster.yaml of the lab's cluster. */
+/** The working directory of a user who follows the documentation. It holds the cluster.yaml of the lab's cluster. */
 export const directory = mkdtempSync(join(tmpdir(), 'cke-pages-'));
 export const at = (file: string): string => join(directory, file);
 
@@ -19,7 +19,7 @@ export interface Typing {
   readonly code?: number;
 }
 
-/** Types commands of a page, and returns what the terminal shows. */
+/** Types documented commands at a terminal, and returns the terminal's output. */
 export async function typed(commands: string, { instead = [], answers = {}, code = 0 }: Typing = {}): Promise<string> {
   const environment = { ...process.env, ...lab.environment(), KUBECONFIG: at('admin.kubeconfig') };
   const here = deviating(commands, instead);
@@ -28,13 +28,13 @@ export async function typed(commands: string, { instead = [], answers = {}, code
   return ended.shown;
 }
 
-/** The commands of a chapter that has one block, line by line. */
+/** Returns the command lines of a chapter that has exactly one shell block. */
 export function linesOf(page: string, chapter: string): string[] {
   const [block = ''] = blocksOf(page, chapter, 1);
   return block.split('\n').filter(Boolean);
 }
 
-/** Types a command until the terminal shows this. */
+/** Repeats a command until its output matches `wanted`. */
 export const untilShown = (command: string, wanted: RegExp, seconds = 300): Promise<string> =>
   until(
     `${String(wanted)} from ${command}`,

@@ -15,7 +15,7 @@ const template = (app: string) => `
   selector: {matchLabels: {app: ${app}}}
   template: {metadata: {labels: {app: ${app}}}, spec: {terminationGracePeriodSeconds: 1, containers: [{name: a, image: 'cke.lab/echo:1'}]}}`;
 
-/** A Deployment of which one pod may be away, a StatefulSet, a DaemonSet, and a Job that a second attempt would fail. */
+/** A Deployment whose budget allows one unavailable pod, a StatefulSet, a DaemonSet, and a Job that fails if its pod is interrupted. */
 const workload = `
 apiVersion: apps/v1
 kind: Deployment
@@ -50,15 +50,15 @@ spec:
 `;
 const workloads = ['deployment/web', 'pdb/web', 'statefulset/db', 'daemonset/agent', 'job/sum'];
 
-/** Machines that don't start again by themselves. */
+/** Machines that `keepPowered` leaves switched off. */
 const dead = new Set<string>();
 const firmware = new AbortController();
-/** Machines that have started again, in this order. */
+/** Machines that have been powered on again, in the order of their starts. */
 const started: string[] = [];
 /** Machines that were off at the same time as a control plane. */
 const beside = new Set<string>();
 
-/** As firmware does: a machine that has shut down to reboot starts again a few seconds later. */
+/** Simulates firmware: a machine that has shut down to reboot is powered on again a few seconds later. */
 async function keepPowered(): Promise<void> {
   while (!firmware.signal.aborted) {
     for (const name of names.filter((one) => !dead.has(one))) {
@@ -100,7 +100,7 @@ const bootIds = async () =>
 const reboots = async () =>
   fromJson<RebootView[]>((await cke('reboot', 'list', '--cluster', cluster, '--output', 'json')).stdout);
 
-/** As one of the API servers says; undefined while none answers. */
+/** The available replicas of deployment/web, from the first API server that answers. Undefined if none answers. */
 async function availablePods(): Promise<number | undefined> {
   const path = '--output=jsonpath={.status.availableReplicas}';
   for (const name of ['cp-1', 'cp-2', 'cp-3']) {
@@ -116,12 +116,12 @@ async function untilAllTakePods(): Promise<void> {
   await until('nodes that take pods', async () => (await cordoned()) === '' || undefined, { seconds: 300 });
 }
 
-/** What only gets its new pods when somebody deletes the old ones. */
+/** A DaemonSet patch whose new pods are created only when the old pods are deleted. */
 const onDelete = {
   spec: { updateStrategy: { type: 'OnDelete' }, template: { metadata: { labels: { release: 'b' } } } },
 };
 
-test('eight nodes reboot, control planes last and one by one; no budget is broken, and a Job runs to its end', async () => {
+test('eight nodes reboot, control planes last and one by one; no disruption budget is violated, and a Job completes', async () => {
   started.length = 0;
   const { code, stderr: said } = await lab.run('kubectl', ['apply', '--filename=-'], workload);
   expect(code, said).toBe(0);
@@ -146,7 +146,7 @@ test('eight nodes reboot, control planes last and one by one; no budget is broke
   expect(started.slice(5).toSorted(), 'started last').toEqual(['cp-1', 'cp-2', 'cp-3']);
   expect([...beside], 'off beside a control plane').toEqual([]);
   const updated = async () => (await kubectl('get', 'pods', '-l', 'release=b', '--output=name')).trim().split('\n');
-  // The last node that rebooted is just replacing its pod.
+  // The node that rebooted last may still be replacing its pod.
   await until('updated pods', async () => (await updated()).length === names.length || undefined, { seconds: 120 });
   const answers = available.filter((count) => count !== undefined);
   figure('samples of the budget, answered', `${available.length}, ${answers.length}`);
@@ -156,7 +156,7 @@ test('eight nodes reboot, control planes last and one by one; no budget is broke
   await untilAllTakePods();
 });
 
-test('the worker dies before and after each thing it does for a reboot: the machine reboots once, and takes pods again', async () => {
+test('the Temporal worker dies before and after each activity of a reboot: the machine reboots once and is uncordoned', async () => {
   started.length = 0;
   const deaths = await withDeathAtEach(async () => {
     const { code, stderr } = await cke('reboot', 'worker-2', '--wait', '--cluster', cluster);
@@ -169,7 +169,7 @@ test('the worker dies before and after each thing it does for a reboot: the mach
   expect(started).toEqual(['worker-2']);
 }, 1_800_000);
 
-test('a machine that never comes back holds up the others for its time only, and is named', async () => {
+test('a machine that does not come back delays other reboots only until its timeout, and status reports it as absent', async () => {
   const limit = writeDeclaration(
     (document) => document.setIn(['constraints'], { wait_seconds_to_repair_rebooting: 30 }),
     names,
@@ -197,7 +197,7 @@ test('a machine that never comes back holds up the others for its time only, and
   });
 });
 
-test('after a loss of power boot taints are on the node before its kubelet is Ready again', async () => {
+test('after a power loss, boot taints are on the node before its kubelet is Ready again', async () => {
   const taint = { key: 'cke.lab/booting', value: 'true', effect: 'NoSchedule' };
   const file = writeDeclaration((document) => document.setIn(['options', 'kubelet', 'boot_taints'], [taint]), names);
   expect(await apply(file)).toMatchObject({ outcome: 'converged' });

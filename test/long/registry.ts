@@ -12,18 +12,18 @@ import { unpackPackages } from './sources.ts';
 const port = 5443;
 const login = { username: 'robot', password: 'right-and-long' };
 
-/** A registry on the lab's bridge that gives images to those only who log in, with a certificate of its own CA. */
+/** A registry on the lab's network bridge that requires a login and has a self-signed certificate. */
 export interface Registry {
-  /** `host:port`, as in names of images. */
+  /** `host:port`, as used in image names. */
   readonly host: string;
   /** `USERNAME:PASSWORD`. */
   readonly login: string;
-  /** Puts an image that the nodes have into the registry, by way of a node; the node does not keep the new name. */
+  /** Pushes an image from a node to the registry, and returns its new name. The node does not keep the new tag. */
   hold(image: string, name: string): Promise<string>;
   stop(): void;
 }
 
-/** Starts Debian's docker-registry, and has the nodes trust it, as their operator would. */
+/** Starts Debian's docker-registry, and makes the nodes trust its certificate, as an operator would. */
 export async function startRegistry(): Promise<Registry> {
   const { gateway } = lab.record();
   const host = `${gateway}:${port}`;
@@ -32,7 +32,7 @@ export async function startRegistry(): Promise<Registry> {
   const at = (name: string) => join(directory, name);
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', at('key.pem')];
   const names = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${gateway}`];
-  // One for the life of the lab: containerd reads the system's roots once.
+  // Keep one certificate for the lifetime of the lab, because containerd reads the system's root CAs only once.
   if (!existsSync(at('ca.crt')))
     await runProgram('openssl', ['req', '-x509', ...key, '-days', '2', ...names, '-out', at('ca.crt')]);
   writeFileSync(at('htpasswd'), `${login.username}:${await bcrypt(login.password)}\n`, { mode: 0o600 });
@@ -45,7 +45,7 @@ export async function startRegistry(): Promise<Registry> {
   return { host, login: `${login.username}:${login.password}`, hold: (image, name) => hold(host, image, name), stop };
 }
 
-/** From Debian's package, beside the lab's other programs. */
+/** Returns the path of the registry binary. Unpacks it from Debian's package, next to the lab's other programs, if necessary. */
 async function registryProgram(): Promise<string> {
   const directory = join(cacheDirectory(), 'docker-registry');
   const program = join(directory, 'usr/bin/docker-registry');
@@ -70,7 +70,7 @@ async function asksForLogin(host: string, authority: string): Promise<true | und
   return (await runProgram('curl', [...argv, `https://${host}/v2/`])) === '401' || undefined;
 }
 
-/** Docker reads its directory at each pull, containerd the system's roots at its first one. */
+/** Installs the CA on a node. Docker reads certs.d at each pull; containerd reads the system's root CAs only at its first pull. */
 async function trust(name: string, host: string, authority: string): Promise<void> {
   const [docker, system] = [`/etc/docker/certs.d/${host}`, '/etc/ssl/certs'];
   const script = `mkdir -p ${docker} ${system} && tee ${docker}/ca.crt >>${system}/ca-certificates.crt`;

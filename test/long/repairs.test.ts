@@ -10,14 +10,16 @@ import { fromJson } from '../e2e/json.ts';
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, cke, cluster, figure, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
-/** Programs and files that the worker reaches, whoever it runs as. */
+/** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
 const orders = join(directory, 'orders');
-/** Is there while a machine wants to be power-cycled. */
+/** This file exists while a machine needs a power cycle. */
 const worn = join(directory, 'worn');
 const program = (name: string) => join(directory, name);
 
-/** The worker orders a power cycle by writing the address down; the test is the power distribution unit that obeys. */
+/**
+ * The worker requests a power cycle by appending the address to a file. The test acts as the power distribution unit and carries it out.
+ */
 const powerCycle = `#!/bin/sh
 echo "$1" >>${orders}
 `;
@@ -29,7 +31,7 @@ timeout 2 bash -c "</dev/tcp/$1/22" 2>/dev/null && echo true
 const isFresh = `#!/bin/sh
 [ -e ${worn} ] || echo true
 `;
-/** Whether the unit has switched the machine with this address on since that time. */
+/** Whether the simulated power distribution unit has switched on the machine with address $1 since time $2. */
 const hasBooted = `#!/bin/sh
 [ "$(cat ${directory}/on-$1)" -ge "$2" ] && echo true
 `;
@@ -119,7 +121,7 @@ async function untilReady(name: string): Promise<void> {
   );
 }
 
-test('a worker and a control plane without power are power-cycled, once each', async () => {
+test('a worker node and a control plane that have lost power are power-cycled, once each', async () => {
   for (const name of ['worker-1', 'cp-2']) {
     const before = ordered().length;
     await lab.node(name).powerOff();
@@ -140,7 +142,7 @@ test('a healthy machine is left alone', async () => {
   expect(ordered().length).toBe(before);
 });
 
-test('the worker dies before and after each thing it does for a repair: one power cycle, and the node takes pods again', async () => {
+test('the Temporal worker dies before and after each activity of a repair: the node is power-cycled once and uncordoned', async () => {
   const before = ordered().length;
   writeFileSync(worn, '');
   const deaths = await withDeathAtEach(async () => {
@@ -154,7 +156,7 @@ test('the worker dies before and after each thing it does for a repair: one powe
   expect(ordered().slice(before)).toEqual([lab.node('worker-2').address]);
 }, 1_800_000);
 
-test('a repair that helps nothing has failed, is named by status, and its node takes pods again', async () => {
+test('a repair that does not help fails, status reports the failure, and the node is uncordoned', async () => {
   const { code, stderr } = await askFor('worker-2', 'hopeless');
   expect(code).toBe(1);
   expect(stderr).toContain('the machine is not healthy after the only step of hopeless');
@@ -163,7 +165,7 @@ test('a repair that helps nothing has failed, is named by status, and its node t
   await untilReady('worker-2');
 });
 
-test('the declared commands reboot a machine, and tell when it is back', async () => {
+test('the declared commands reboot a machine and detect when it is back', async () => {
   const before = ordered().length;
   const { code, stderr } = await cke('reboot', 'worker-1', '--wait', '--cluster', cluster);
   expect(code, stderr).toBe(0);

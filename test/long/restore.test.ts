@@ -22,7 +22,7 @@ import { expectStanding } from '../e2e/whole.ts';
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const lost = ['cp-2', 'cp-3'];
 
-/** Where a worker dies, in this order. */
+/** The points at which the Temporal worker is killed, in order. */
 const deaths: Boundary[] = ['beginRestore', 'stopForRestore', 'restoreDirectory', 'concludeBootstrap'].flatMap(
   (activity) => (['before', 'after'] as const).map((when) => ({ activity, when })),
 );
@@ -44,13 +44,13 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     await kubectl('delete', 'configmap', 'kept', 'later', '--ignore-not-found');
   });
 
-  test('75: not while the quorum is healthy', async () => {
+  test('75: a restore is refused while etcd has a healthy quorum', async () => {
     const { code, stderr } = await restore('--accept-loss');
     expect(code, stderr).toBe(1);
     expect(stderr).toContain('the cluster is healthy: 3 of 3 voters are in sync');
   });
 
-  test('74: two of three members have lost their data, and nobody has accepted the loss of what came after', async () => {
+  test('74: after two of three members have lost their data, a restore is refused without --accept-loss', async () => {
     for (const name of lost) await loseData(name);
     await until('a quorum that is lost', async () => (await reconcile()).outcome === 'blocked' || undefined, {
       seconds: 120,
@@ -60,7 +60,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     expect(stderr).toContain('--accept-loss');
   });
 
-  test(`then it begins anew with the data of the snapshot, the worker being killed ${deaths.map(boundaryText).join(', ')}`, async () => {
+  test(`etcd restarts from the snapshot, although the worker is killed ${deaths.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
     await withDeaths(deaths, async () => {
       await until('a restore that is on record', isOrdered, { seconds: 300, everyMilliseconds: 1000 });
@@ -70,7 +70,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     expect(await memberNames()).toEqual(controlPlanes);
   });
 
-  test('what was written before is there, what came after is not, and the cluster works', async () => {
+  test('data written before the snapshot is present, data written after it is gone, and the cluster works', async () => {
     await prepareKubectl();
     expect(await kubectl('get', 'configmap', '-o', 'name')).toContain('configmap/kept');
     expect(await kubectl('get', 'configmap', '-o', 'name')).not.toContain('configmap/later');
@@ -79,7 +79,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     await expectStanding();
   });
 
-  test('the data of before lie where they were (W-09), and the copies of the snapshot are gone', async () => {
+  test('the old data directory is left in place (W-09), and the copies of the snapshot are removed', async () => {
     const volume = made.before.slice(0, made.before.lastIndexOf('/'));
     expect(await dataDirectory('cp-1')).not.toBe(made.before);
     expect(await lab.node('cp-1').exec(['ls', `${made.before}/member`])).toContain('wal');
@@ -90,7 +90,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   const restore = (...options: string[]) =>
     cke('etcd', 'restore', made.place, '--confirm', cluster, '--cluster', cluster, ...options);
 
-  /** Said again and again, as a person does while workers die: what was ordered is not ordered twice. */
+  /** Requests the restore. Called repeatedly, as an operator would while workers die: a repeated request starts no second restore. */
   async function isOrdered(): Promise<true | undefined> {
     const { stderr } = await restore('--accept-loss', '--no-wait');
     return /the restore is ordered|the cluster is healthy/u.test(stderr) || undefined;

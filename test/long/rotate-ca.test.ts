@@ -8,15 +8,15 @@ import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, cke, cluster, figure, reconcile, seconds, status } from '../e2e/story.ts';
 
-/** The one whose rotation could cost the quorum; `npm run test:ca` rotates everything. */
+/** Only the CA whose rotation could cost etcd its quorum. `npm run test:ca` rotates all of them. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
 
-/** A few minutes on a machine that is not busy. */
+/** A timeout in milliseconds. A rotation takes a few minutes on an idle machine. */
 const longest = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-describe('CAs are rotated under a client that retries', { timeout: longest }, () => {
+describe('CAs are rotated while a client sends requests and retries failures', { timeout: longest }, () => {
   beforeAll(async () => {
     await standingCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
@@ -25,7 +25,7 @@ describe('CAs are rotated under a client that retries', { timeout: longest }, ()
     await apply(writeDeclaration());
   });
 
-  test.each(rotated)('%s: no request is lost, and what is old is refused at the end', async (of) => {
+  test.each(rotated)('%s: no request is lost, and the old credentials are refused afterwards', async (of) => {
     const before = await showings(of);
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
@@ -44,7 +44,7 @@ describe('CAs are rotated under a client that retries', { timeout: longest }, ()
     for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, by the old`).not.toBe('yes');
   });
 
-  test('a rotation is turned around while both are trusted', async () => {
+  test('a rotation is rolled back while both the old and the new CA are trusted', async () => {
     const before = await issuersOf('kubernetes-aggregation');
     const going = cke('certificates', 'rotate-ca', 'kubernetes-aggregation', '--cluster', cluster);
     await expect.poll(async () => (await status()).rotations.length, { timeout: 60_000, interval: 500 }).toBe(1);
@@ -56,6 +56,6 @@ describe('CAs are rotated under a client that retries', { timeout: longest }, ()
   });
 });
 
-test('the authorities of Vault and of this story are the same', () => {
+test('the list of what can be rotated is exactly Vault’s CAs, the token signing key and the KMS plugins’ CA', () => {
   expect(rotatables).toEqual([...authorities, tokenSigner, pluginAuthority]);
 });

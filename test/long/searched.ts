@@ -7,7 +7,7 @@ import { fromJson } from '../e2e/json.ts';
 import { clientCredentials } from '../e2e/servers.ts';
 import { lab, run } from '../e2e/story.ts';
 
-/** Places where people and programs look, each read whole as one text. */
+/** Each function in this file reads, as one text, a place where people or programs could come across a leaked secret. */
 
 export async function temporalDatabase(): Promise<string> {
   const directory = lab.paths.server('temporal');
@@ -54,7 +54,7 @@ export async function inspections(): Promise<string> {
   return JSON.stringify(perNode);
 }
 
-/** What the components themselves say on the nodes, and what lies around there. */
+/** The container logs and the temporary files of all nodes. */
 export function nodesOwnLogs(): Promise<string> {
   const logs = 'for id in $(docker ps --all --quiet); do docker logs --tail 20000 "$id" 2>&1; done';
   const leftovers = String.raw`find /tmp /var/tmp -xdev -type f -size -4096k -exec cat {} + 2>/dev/null || true`;
@@ -74,7 +74,7 @@ async function onNodes(script: string): Promise<string> {
 
 export const managementEtcd = (): Promise<string> => run('etcdctl', 'get', '', '--prefix');
 
-/** The cluster's own etcd, whole: Secrets are there, and in clear they must not be. */
+/** All contents of the cluster's own etcd. Secrets are stored there, and must not appear in plain text. */
 export async function clusterEtcd(): Promise<string> {
   const { etcd } = await clientCredentials();
   const at = (name: string) => join(lab.paths.directory, `cluster-etcd-${name}.pem`);

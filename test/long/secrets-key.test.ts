@@ -7,7 +7,7 @@ import { createSecrets, readAndWrite, storedPrefixes, wrongValues, type Account 
 
 const count = 500;
 
-describe('Secrets get a new key while 500 of them are read and written', () => {
+describe('the encryption key is rotated while 500 Secrets are read and written', () => {
   const end = new AbortController();
   const going: { account?: Promise<Account>; before: string; begun: number } = { before: '', begun: 0 };
 
@@ -22,7 +22,7 @@ describe('Secrets get a new key while 500 of them are read and written', () => {
     await lab.unsealVault();
   });
 
-  test('the worker is killed, and Vault is sealed, in the middle: it resumes, and the old key goes', async () => {
+  test('the rotation resumes after the worker is killed and Vault is sealed, and the old key is removed', async () => {
     expect(Object.keys(await storedPrefixes())).toEqual([prefixOf(going.before)]);
     going.account = readAndWrite(count, end.signal);
     going.begun = performance.now();
@@ -42,7 +42,7 @@ describe('Secrets get a new key while 500 of them are read and written', () => {
     figure('another key for 500 Secrets, worker killed and Vault sealed', seconds(performance.now() - going.begun));
   });
 
-  test('no Secret was unreadable at any sample, through any API server', async () => {
+  test('every sampled read of a Secret succeeded on every API server', async () => {
     end.abort();
     const account = await going.account;
     expect(account?.unreadable).toEqual([]);
@@ -51,7 +51,7 @@ describe('Secrets get a new key while 500 of them are read and written', () => {
     figure('Secrets written to', account?.written.size ?? 0);
   });
 
-  test('every Secret holds what was last written to it, and etcd knows the new key only', async () => {
+  test('every Secret holds its last written value, and is stored in etcd under the new key', async () => {
     const { settled } = await recorded();
     expect(settled).toHaveLength(1);
     expect(settled[0]).not.toBe(going.before);

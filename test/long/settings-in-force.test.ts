@@ -29,10 +29,10 @@ interface ExtenderArgs {
   NodeNames?: string[];
 }
 
-/** Which pods the extender was asked about, and with which nodes. */
+/** The pods that the scheduler sent to the extender, each with its candidate nodes. */
 const asked: { pod: string; nodes: readonly string[] }[] = [];
 
-/** Lets one node through, and says of every other why not. */
+/** The extender's filter: accepts one node, and rejects every other node with a reason. */
 function filter(body: unknown) {
   const { Pod, NodeNames = [] } = body as ExtenderArgs;
   asked.push({ pod: Pod.metadata.name, nodes: NodeNames });
@@ -65,7 +65,7 @@ const settings = (extender: OutsideServer) => (document: Document) => {
   document.setIn(['options', 'kube-proxy', 'config', 'mode'], 'iptables');
 };
 
-/** A pod of the default namespace that does nothing. */
+/** An idle pod in the default namespace. */
 const idle = (name: string, spec: object, resources: object = {}) => ({
   apiVersion: 'v1',
   kind: 'Pod',
@@ -88,13 +88,13 @@ async function placed(pod: { metadata: { name: string } }): Promise<string> {
 
 const modeOn = (name: string) => lab.node(name).fetch('http://127.0.0.1:10249/proxyMode');
 
-/** On a busy machine it has just been started, or is slow to say. */
+/** Waits for kube-proxy to report the mode. On a busy machine it may have only just started, or may answer slowly. */
 const untilMode = (name: string, mode: string) =>
   until(`${mode} on ${name}`, async () => (await modeOn(name)) === mode || undefined, patient);
 
 const apiVia = (name: string) => ['--server', `https://${lab.node(name).address}:6443`];
 
-describe('settings of components, at work in the cluster', () => {
+describe('component settings take effect in the cluster', () => {
   let extender: OutsideServer | undefined;
   beforeAll(async () => {
     await standingCluster();
@@ -111,7 +111,7 @@ describe('settings of components, at work in the cluster', () => {
     for (const name of controlPlanes) await lab.node(name).exec(['rm', '-rf', '/var/log/audited']);
   });
 
-  test('a scheduler extender decides where a pod goes, and is asked about no pod but its own', async () => {
+  test('a scheduler extender decides where a pod runs, and is called only for pods that request its resource', async () => {
     asked.length = 0;
     expect(await placed(idle('with-shelf', {}, { limits: { [thing]: '1' }, requests: { [thing]: '1' } }))).toBe(chosen);
     await placed(idle('without-shelf', {}));
@@ -127,7 +127,7 @@ describe('settings of components, at work in the cluster', () => {
     expect(await until('the event', by, patient)).toBe('second');
   });
 
-  test('the audit log of every control plane has what its policy asks for, and nothing else', async () => {
+  test('the audit log of every control plane contains the events that the policy selects, and nothing else', async () => {
     for (const name of controlPlanes) {
       const map = `audited-by-${name}`;
       await kubectl(...apiVia(name), 'create', 'configmap', map, '--from-literal=colour=red');
@@ -145,7 +145,7 @@ describe('settings of components, at work in the cluster', () => {
     }
   });
 
-  test('the audit log is rotated, and only as many old ones are kept as are wanted', async () => {
+  test('the audit log is rotated, and only the configured number of old files is kept', async () => {
     const [name = ''] = controlPlanes;
     const big = {
       apiVersion: 'v1',
@@ -165,14 +165,14 @@ describe('settings of components, at work in the cluster', () => {
     await until('two old audit logs', old, patient);
   });
 
-  test('kube-proxy works in the mode that is declared, on every node', async () => {
+  test('kube-proxy runs in the declared mode on every node', async () => {
     for (const name of declaredNames) {
       await untilMode(name, 'iptables');
       expect(await lab.node(name).exec(['nft', 'list', 'tables'])).not.toContain('ip kube-proxy');
     }
   });
 
-  test('without kube-proxy no node has its container; with it again the declared mode is in force', async () => {
+  test('disabling kube-proxy removes its container from every node; enabled again, it runs in the declared mode', async () => {
     const without = writeDeclaration((document) => {
       if (extender !== undefined) settings(extender)(document);
       document.setIn(['options', 'kube-proxy', 'disable'], true);

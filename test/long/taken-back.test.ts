@@ -5,7 +5,7 @@ import { writeDeclaration } from '../e2e/declaration.ts';
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, cke, untilConverged } from '../e2e/story.ts';
 
-/** No registry has it. */
+/** A Kubernetes version for which no registry has an image. */
 const mistyped = present.kubernetes.replace(/\d+$/u, '99');
 
 describe('a version that does not exist is declared', () => {
@@ -19,14 +19,14 @@ describe('a version that does not exist is declared', () => {
     await apply(writeDeclaration());
   });
 
-  test('its image is missing, and what serves goes on', async () => {
+  test('the apply fails on the missing image, and the running containers are left alone', async () => {
     const report = await apply(writeDeclaration((document) => document.set('kubernetes_version', mistyped)));
     expect(report.outcome).not.toBe('converged');
     expect(JSON.stringify(report)).toContain(mistyped);
     expect(await containerIds()).toEqual(before.containers);
   });
 
-  test('nothing has run on it: the version before may be declared again', async () => {
+  test('the previous version can be declared again, because nothing has run the mistyped version', async () => {
     const { code, stderr } = await cke('apply', writeDeclaration(), '--yes');
     expect(code, stderr).toBe(0);
     await untilConverged(120);

@@ -13,22 +13,22 @@ import { prepareKubectl } from '../e2e/standing.ts';
 import { cke, cluster, figure, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
-/** The commit whose clusters every later release takes up, and what a cluster that names no version got from it. */
+/** The oldest commit whose clusters every later release must be able to take over, and the default versions of that commit. */
 const first = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
 
-/** What this release recreates, since the older one made it with faults: docs/manager-care.md says so. */
+/** The containers that this release recreates because the older release created them with faults. See docs/manager-care.md. */
 const mended = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
 const older = mkdtempSync(join(tmpdir(), 'cke-older-'));
 
-/** `cke-client …` of the older release. Throws with what it said when it fails. */
+/** Runs `cke-client …` of the older release. If the command fails, throws with its error output. */
 async function olderClient(...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await lab.run(execPath, [join(older, 'client', 'main.ts'), ...args]);
   expect(code, stderr).toBe(0);
   return stdout;
 }
 
-/** No version is named; unbound is the one that the lab has an image of. */
+/** Writes a declaration that has no Kubernetes version and uses the unbound image that the lab has. */
 const declaration = () =>
   writeDeclaration((document) => {
     document.delete('kubernetes_version');
@@ -44,13 +44,13 @@ const imagesOfKubernetes = async (): Promise<string[]> =>
     )
     .sort();
 
-describe('a cluster that an older release built, without a version in its file', () => {
+describe('a cluster that an older release built from a declaration without a version', () => {
   beforeAll(async () => {
     await run('sh', ['-c', `git archive ${first.commit} | tar -x -C "$0"`, older], { cwd: repository });
     await run('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: older, env: process.env });
     await lab.down();
     await lab.up({ controlPlanes: 3, workers: 2, images: 'all older too' });
-    // The older release's default, which the lab has no image of.
+    // The older release defaults to haproxy:3.0.10, and the lab has no such image.
     for (const name of declaredNames) await lab.node(name).exec(['docker', 'tag', 'haproxy:3.0.25', 'haproxy:3.0.10']);
     await olderClient('init', cluster, '--ssh-key', lab.paths.sshKey);
     await lab.startWorkers({ checkout: older, environment: { CKE_WORKFLOW_BUNDLE: undefined } });
@@ -62,7 +62,7 @@ describe('a cluster that an older release built, without a version in its file',
     rmSync(older, { recursive: true });
   });
 
-  test('keeps its versions when the worker is this one, and its pods', { retry: 0 }, async () => {
+  test('keeps its versions and its pods when this release’s worker takes over', { retry: 0 }, async () => {
     await prepareKubectl();
     await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
@@ -82,7 +82,7 @@ describe('a cluster that an older release built, without a version in its file',
     await expectNoDrift();
   });
 
-  test('plan names the newer versions and moves to none of them', async () => {
+  test('plan lists the newer versions but upgrades to none of them', async () => {
     expect((await planOf(declaration())).steps).toEqual([]);
     const said = await cke('plan', declaration(), '--cluster', cluster);
     expect(said.stdout + said.stderr).toMatch(/^Newer versions: 1\.35\.\d+, /mu);

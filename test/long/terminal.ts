@@ -9,10 +9,10 @@ interface Typing {
   readonly answers?: Answers;
 }
 
-/** What a person answers whenever a question with these words appears: always the same, or something new each time. */
+/** Maps the text of a prompt to the user's answer: a fixed string, or a function that is called each time the prompt appears. */
 export type Answers = Readonly<Record<string, string | (() => string)>>;
 
-/** A person at a terminal: types commands until one fails. Returns its exit code, and all that the terminal showed. */
+/** Simulates a user at a terminal: runs the commands until one fails. Returns the exit code and all terminal output. */
 export async function typeAtTerminal({ directory, environment, commands, answers = {} }: Typing) {
   const shell = spawn('script', ['--quiet', '--return', '--command', 'stty cols 250; bash -ec "$TYPED"', '/dev/null'], {
     cwd: directory,

@@ -19,7 +19,7 @@ const page = 'three-managers.md';
 const composeFile = 'deploy/three/docker-compose.yml';
 const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 
-/** The machines of the manager, by their numbers on the page. */
+/** The three manager machines, in the order in which docs/three-managers.md numbers them. */
 export function managers(): [LabNode, LabNode, LabNode] {
   const [first, second, third] = lab.nodes().filter(({ name }) => name.startsWith('manager-'));
   if (first === undefined || second === undefined || third === undefined)
@@ -27,7 +27,10 @@ export function managers(): [LabNode, LabNode, LabNode] {
   return [first, second, third];
 }
 
-/** A lab of a control plane, two servers for a worker node, and three machines for the manager. Returns what ends its DNS server. */
+/**
+ * Starts a lab with one control plane, two servers that take turns as the worker node, and three manager machines.
+ * Returns a function that stops the lab's DNS server.
+ */
 export async function startMachines(images?: ImageChoice): Promise<() => Promise<void>> {
   const isKept = existsSync(lab.paths.directory);
   const stopDns = await bareControlPlanes(1, images);
@@ -40,7 +43,7 @@ export async function startMachines(images?: ImageChoice): Promise<() => Promise
   return stopDns;
 }
 
-/** Adds a machine with the checkout, and with copies of the published images that these files name. `other` has them. */
+/** Adds a machine with the checkout, and with the published images that `files` name. The images are copied from `other`. */
 export async function addMachine(name: string, other: LabNode, files = [composeFile]): Promise<LabNode> {
   const machine = await lab.addNode(name, asInstalled);
   const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
@@ -51,7 +54,10 @@ export async function addMachine(name: string, other: LabNode, files = [composeF
   return machine;
 }
 
-/** A checkout in the person's home; the key of somebody who can log in; packages of npm from an image instead of the Internet. */
+/**
+ * Copies the checkout into the user's home and installs an SSH key that can log in to the other machines.
+ * Also makes the Dockerfile take its npm packages from an image instead of the Internet.
+ */
 export async function settle(machine: LabNode): Promise<void> {
   const checkout = join(machine.disk, 'checkout');
   const files = await run('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: repository });
@@ -84,13 +90,13 @@ export function cke(machine: LabNode, words: string): Promise<string> {
   return type(machine, `${alias}\ncd ~/cke\n${words}`);
 }
 
-/** Chapter 1, where the checkout is there already. */
+/** Runs chapter 1 of getting-started.md, except for the clone: the checkout already exists. */
 export async function installDocker(machine: LabNode): Promise<void> {
   const [onDebian = '', , groups = ''] = blocksOf('getting-started.md', '1.');
   await type(machine, onDebian + groups);
 }
 
-/** Chapters 1 to 4. */
+/** Runs chapters 1 to 4 of three-managers.md. */
 export async function startManager(): Promise<void> {
   const [first] = managers();
   await Promise.all(managers().map(installDocker));
@@ -109,7 +115,7 @@ export async function startManager(): Promise<void> {
   for (const machine of managers()) await allIsWell(machine);
 }
 
-/** What Vault has said when it was initialised, which the first machine keeps. */
+/** Reads the output of `vault operator init`, which is saved on the first machine. */
 export async function vaultKeys(): Promise<{ unsealKey: string; rootToken: string }> {
   const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await type(managers()[0], 'cat vault.json'));
   return { unsealKey: said.unseal_keys_b64[0] ?? '', rootToken: said.root_token };
@@ -119,7 +125,7 @@ export const vaultStatus = (machine: LabNode): Promise<string> =>
   inDirectory(machine, 'docker compose exec -T vault vault status || true');
 
 export async function unseal(machine: LabNode): Promise<void> {
-  // A new member has to join the others first.
+  // A new Vault node has to join the cluster before it can be unsealed.
   await until(
     `an initialised Vault on ${machine.name}`,
     async () => /Initialized +true/.test(await vaultStatus(machine)) || undefined,
@@ -130,7 +136,7 @@ export async function unseal(machine: LabNode): Promise<void> {
   await type(machine, deviating(command, [noTerminal, key]));
 }
 
-/** Types commands with set-up.sh on the first machine, and unseals Vault on each one when set-up.sh waits for that. */
+/** Runs commands that call set-up.sh on the first machine, and unseals Vault on each machine when set-up.sh waits for the unseal. */
 export async function setUpAndUnseal(commands: string): Promise<void> {
   const unsealEach = async () => {
     for (const machine of managers()) {
@@ -150,7 +156,7 @@ export async function allIsWell(machine: LabNode): Promise<void> {
   );
 }
 
-/** Has the manager build a cluster of cp-1 and worker-1. Returns what `apply` prints. */
+/** Makes the manager build a cluster of cp-1 and worker-1. Returns the output of `apply`. */
 export async function buildCluster(): Promise<string> {
   const [first] = managers();
   await sendDeclaration(
@@ -174,7 +180,10 @@ export async function workerAndSpare(): Promise<[worker: string, spare: string]>
   return (await hasContainers('worker-1')) ? ['worker-1', 'worker-2'] : ['worker-2', 'worker-1'];
 }
 
-/** Puts the free server in the place of the worker node, and has `event` happen as soon as the free one has a container. Returns what `replace` prints. */
+/**
+ * Replaces the worker node with the free server, and runs `event` as soon as that server has a container.
+ * Returns the output of `replace`.
+ */
 export async function replaceWhile(other: LabNode, event: () => Promise<void>): Promise<string> {
   const [goes, comes] = await workerAndSpare();
   const begun = performance.now();

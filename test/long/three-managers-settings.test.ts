@@ -28,7 +28,7 @@ const password = 'one$two#three';
 let stopDns: (() => Promise<void>) | undefined;
 let database: LabNode;
 
-/** PostgreSQL as Debian installs it, with a certificate of a CA that signs nothing else. */
+/** Installs and starts Debian's PostgreSQL, with a certificate from a CA that signs nothing else. */
 const startPostgresql = `
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends postgresql openssl >/dev/null
@@ -61,7 +61,7 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test('a manager whose Temporal uses your own PostgreSQL', long, async () => {
+test('a manager whose Temporal uses an external PostgreSQL builds a cluster', long, async () => {
   await database.exec(['sh', '-ec', startPostgresql]);
   const ca = await database.exec(['cat', '/etc/postgresql/17/main/ca.crt']);
   const own = deviating(blocksOf(page, 'Your own PostgreSQL').join(''), [
@@ -76,13 +76,17 @@ test('a manager whose Temporal uses your own PostgreSQL', long, async () => {
   expect(await buildCluster()).toContain('converged');
 });
 
-test('set-up.sh opens Vault for nodes while a node is replaced, which ends converged', long, async () => {
-  const [, second] = managers();
-  const [open = ''] = blocksOf(page, 'Keys that never leave Vault');
-  const said = await replaceWhile(second, () => setUpAndUnseal(deviating(open, itsAddresses())));
-  expect(said).toContain('converged');
-  for (const machine of managers()) await allIsWell(machine);
-});
+test(
+  'set-up.sh makes Vault reachable from nodes during a node replacement, and the replacement converges',
+  long,
+  async () => {
+    const [, second] = managers();
+    const [open = ''] = blocksOf(page, 'Keys that never leave Vault');
+    const said = await replaceWhile(second, () => setUpAndUnseal(deviating(open, itsAddresses())));
+    expect(said).toContain('converged');
+    for (const machine of managers()) await allIsWell(machine);
+  },
+);
 
 test('Vault encrypts Secrets for a control plane', long, async () => {
   const [first, second] = managers();
@@ -102,7 +106,7 @@ test('Vault encrypts Secrets for a control plane', long, async () => {
   await sendDeclaration(first, byVault);
   const { rootToken } = await vaultKeys();
   await cke(first, `VAULT_TOKEN='${rootToken}' cke-client init ${cluster} --kms-from ${lab.node('cp-1').address}/32`);
-  // It ends with what is left to a person: to rotate the key.
+  // The apply exits with code 3, because the key rotation is left to the operator.
   await cke(first, 'cke-client apply cluster.yaml --yes || [ $? = 3 ]');
   await cke(first, 'cke-client secrets rotate-key');
   expect(await cke(first, 'cke-client secrets status')).toContain('kms v1');

@@ -36,18 +36,18 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test('docs/three-managers.md leads from three machines to a manager, word by word', long, startManager);
+test('following docs/three-managers.md word for word sets up a manager on three machines', long, startManager);
 
-test('it builds a cluster', long, async () => {
+test('the manager builds a cluster', long, async () => {
   expect(await buildCluster()).toContain('converged');
 });
 
-test('each server lets in the programs that need it, and no other', long, async () => {
+test('each server accepts the client certificates of the programs that need it, and no others', long, async () => {
   const [first, second] = managers();
   const isServed = async (owner: string, port: number) => {
     const own = `/var/lib/docker/volumes/cke-three_${owner}-tls/_data/tls`;
     const connect = `openssl s_client -connect ${second.address}:${port} -cert ${own}.crt -cert_chain ${own}.crt -key ${own}.key 2>&1`;
-    // A server says no after it has read the certificate.
+    // A server sends its TLS alert only after it has read the client certificate, hence the sleep.
     return !(await first.exec(['sh', '-c', `sleep 1 | ${connect} || true`])).includes('alert');
   };
   const servedAt = async (port: number) => {
@@ -60,36 +60,40 @@ test('each server lets in the programs that need it, and no other', long, async 
   expect(await servedAt(8008), 'Patroni').toEqual(['postgres', 'manager']);
 });
 
-test('people use it from another machine within their roles, until their logins are ended', long, async () => {
-  const [first] = managers();
-  const [command = ''] = blocksOf(page, 'People');
-  const { rootToken } = await vaultKeys();
-  const makeLogin = (...named: Deviation[]) => {
-    const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
-    const making = deviating(command, [...named, token, { guide: 'alice@10.0.0.21', here: `cke@${first.address}` }]);
-    return type(first, `${making}cat login.cke`);
-  };
-  const laptop = await addLaptop();
-  await laptop('cat >login.cke && cke-client login login.cke', await makeLogin());
-  expect(await laptop('cke-client status')).toContain(cluster);
-  await laptop('cke-client pause --reason "a test" && cke-client resume');
-  expect(await laptop('cke-client reconcile --wait')).toContain('converged');
+test(
+  'users connect from another machine and are limited to their roles, until their logins are revoked',
+  long,
+  async () => {
+    const [first] = managers();
+    const [command = ''] = blocksOf(page, 'People');
+    const { rootToken } = await vaultKeys();
+    const makeLogin = (...named: Deviation[]) => {
+      const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
+      const making = deviating(command, [...named, token, { guide: 'alice@10.0.0.21', here: `cke@${first.address}` }]);
+      return type(first, `${making}cat login.cke`);
+    };
+    const laptop = await addLaptop();
+    await laptop('cat >login.cke && cke-client login login.cke', await makeLogin());
+    expect(await laptop('cke-client status')).toContain(cluster);
+    await laptop('cke-client pause --reason "a test" && cke-client resume');
+    expect(await laptop('cke-client reconcile --wait')).toContain('converged');
 
-  const ended = await cke(first, `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`);
-  expect(ended).toContain('management etcd and Temporal: deleted the user alice');
-  expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
+    const ended = await cke(first, `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`);
+    expect(ended).toContain('management etcd and Temporal: deleted the user alice');
+    expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
 
-  const vera = await makeLogin(
-    { guide: 'login-file alice', here: 'login-file vera' },
-    { guide: 'operator', here: 'viewer' },
-  );
-  await laptop('cat >login.cke && cke-client login login.cke', vera);
-  expect(await laptop('cke-client history')).toContain('converged');
-  expect(await laptop('cke-client pause --reason "a test" 2>&1 || true')).toContain('does not let vera change this');
-  expect(await laptop('cke-client reconcile 2>&1 || true')).toContain('which does not allow this');
-});
+    const vera = await makeLogin(
+      { guide: 'login-file alice', here: 'login-file vera' },
+      { guide: 'operator', here: 'viewer' },
+    );
+    await laptop('cat >login.cke && cke-client login login.cke', vera);
+    expect(await laptop('cke-client history')).toContain('converged');
+    expect(await laptop('cke-client pause --reason "a test" 2>&1 || true')).toContain('does not let vera change this');
+    expect(await laptop('cke-client reconcile 2>&1 || true')).toContain('which does not allow this');
+  },
+);
 
-test('new certificates come into use, and no server restarts that keeps data', long, async () => {
+test('renewed certificates take effect without a restart of etcd, Vault or PostgreSQL', long, async () => {
   const [first, second] = managers();
   const show = `openssl s_client -connect ${second.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -serial`;
   const starts = () =>
@@ -112,14 +116,14 @@ test('new certificates come into use, and no server restarts that keeps data', l
 interface Death {
   /** The machine that leads etcd, Vault and PostgreSQL. */
   readonly victim: LabNode;
-  /** On which somebody watches. */
+  /** Another manager machine, on which the user runs cke-client. */
   readonly other: LabNode;
 }
 
-/** Vault decides by itself who is next: the others are moved to its active node. */
+/** Makes one machine the leader of everything. Vault's active node can't be chosen, so the etcd and PostgreSQL leaders move to it. */
 async function withAllRoles(): Promise<Death> {
   const [first, second] = managers();
-  // A Vault that was just unsealed does not know the active one yet.
+  // A Vault that was just unsealed does not know the active node yet.
   const active = async () =>
     /Active Node Address +\S*(manager-\d)|HA Mode +active/.exec(await vaultStatus(first)) ?? undefined;
   const [, name = first.name] = await until('an active Vault', active, { seconds: 120, everyMilliseconds: 1000 });
@@ -137,7 +141,7 @@ exit 1`,
 }
 
 test.each(['etcd', 'vault', 'postgres', 'proxy', 'temporal', 'worker'])(
-  '%s dies in the middle of a node’s replacement, which ends converged',
+  '%s dies in the middle of a node replacement, and the replacement still converges',
   { retry: 0 },
   async (service) => {
     const { victim, other } = await withAllRoles();
@@ -154,7 +158,7 @@ test.each(['etcd', 'vault', 'postgres', 'proxy', 'temporal', 'worker'])(
 );
 
 test(
-  'the machine that leads everything loses its power in the middle of a node’s replacement, which ends converged',
+  'the machine that leads etcd, Vault and PostgreSQL loses power during a node replacement, which still converges',
   { retry: 0 },
   async () => {
     const { victim, other } = await withAllRoles();
@@ -165,34 +169,40 @@ test(
   },
 );
 
-test('a lost machine is replaced, word by word, and Vault stays unsealed on the others', long, async () => {
-  const [first, second, lost] = managers();
-  const startOfVault = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
-  const begun = await startOfVault();
-  // The other way round it would get the address of the lost one, whose host key ssh knows.
-  const comes = await addMachine('manager-4', first);
-  await lab.removeNode(lost.name);
-  await installDocker(comes);
-  const commands = deviating(blocksOf(page, 'Replace a machine').join(''), [
-    noTerminal,
-    { guide: '10.0.0.21', here: first.address },
-    { guide: '10.0.0.22', here: second.address },
-    { guide: '10.0.0.24', here: comes.address },
-  ]);
-  await type(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
-  await unseal(comes);
-  for (const machine of managers()) await allIsWell(machine);
-  const [states = ''] = blocksOf(page, 'When something dies');
-  const areComplete = async () => {
-    const said = await inDirectory(comes, deviating(states, [noTerminal]));
-    return (said.match(/ started /g)?.length === 3 && said.match(/ (running|streaming) /g)?.length === 3) || undefined;
-  };
-  await until('three members of etcd and of PostgreSQL', areComplete, { seconds: 180, everyMilliseconds: 3000 });
-  expect(await startOfVault()).toBe(begun);
-});
+test(
+  'a lost machine is replaced exactly as documented, and Vault stays unsealed on the other machines',
+  long,
+  async () => {
+    const [first, second, lost] = managers();
+    const startOfVault = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
+    const begun = await startOfVault();
+    // Add the new machine before removing the lost one. Otherwise it would reuse an address for which ssh knows a different host key.
+    const comes = await addMachine('manager-4', first);
+    await lab.removeNode(lost.name);
+    await installDocker(comes);
+    const commands = deviating(blocksOf(page, 'Replace a machine').join(''), [
+      noTerminal,
+      { guide: '10.0.0.21', here: first.address },
+      { guide: '10.0.0.22', here: second.address },
+      { guide: '10.0.0.24', here: comes.address },
+    ]);
+    await type(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
+    await unseal(comes);
+    for (const machine of managers()) await allIsWell(machine);
+    const [states = ''] = blocksOf(page, 'When something dies');
+    const areComplete = async () => {
+      const said = await inDirectory(comes, deviating(states, [noTerminal]));
+      return (
+        (said.match(/ started /g)?.length === 3 && said.match(/ (running|streaming) /g)?.length === 3) || undefined
+      );
+    };
+    await until('three members of etcd and of PostgreSQL', areComplete, { seconds: 180, everyMilliseconds: 3000 });
+    expect(await startOfVault()).toBe(begun);
+  },
+);
 
 test(
-  'an upgrade goes from machine to machine while a node is replaced, and leaves the others alone',
+  'the manager is upgraded machine by machine during a node replacement, and no control plane container is replaced',
   long,
   async () => {
     const [first, second, last] = managers();
@@ -210,7 +220,7 @@ test(
       (await last.attempt(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
     const patience = { seconds: 900, everyMilliseconds: 1000 };
     await Promise.race([upgrading, until('the images of the next release', hasImage, patience)]);
-    // As the page says, the command may stop following the work.
+    // As the page warns, cke-client may stop following the operation during the upgrade.
     const said = await replaceWhile(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
       return cke(second, 'cke-client reconcile --wait');
@@ -225,13 +235,13 @@ test(
 );
 
 test(
-  'a backup of the three is checked, and becomes one manager, which changes nothing on the cluster',
+  'a backup of three managers is verified and restored as a single manager, which changes nothing on the cluster',
   long,
   async () => {
     const [first] = managers();
     const before = await containerIds();
     const { rootToken, unsealKey } = await vaultKeys();
-    // Two of three machines have a Vault in standby.
+    // Two of the three machines run a standby Vault, so make sure that the backup is taken on a standby.
     if (/HA Mode +active/.test(await vaultStatus(first)))
       await inDirectory(
         first,

@@ -18,7 +18,7 @@ import {
   withClients,
 } from './upgrading.ts';
 
-/** The cluster of the stories at these versions. */
+/** Writes the declaration of the shared test cluster with these versions. */
 function versions({ kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
   return writeDeclaration((document) => {
     document.set('kubernetes_version', kubernetes);
@@ -31,22 +31,22 @@ async function dataOf36(): Promise<true | undefined> {
   return (etcd?.state === 'observed' && etcd.members.every((one) => one.dataVersion === '3.6.0')) || undefined;
 }
 
-describe('a cluster is upgraded while clients work with it', () => {
+describe('a cluster is upgraded while clients use it', () => {
   beforeAll(() => buildAt(() => versions(previous), 'older too'));
-  // Its versions are no other story's: there is no way back.
+  // No other test file uses these versions, and a downgrade is impossible, so the lab is torn down.
   afterAll(() => lab.down());
 
   test.each([
-    ['Kubernetes goes back', { ...previous, kubernetes: '1.36.1' }, /downgrade refused, 1\.36\.8 → 1\.36\.1/],
-    ['etcd goes back', { ...previous, etcd: '3.6.14' }, /downgrade refused, v3\.6\.16 → v3\.6\.14/],
-  ])('%s: refused with the numbers, and nothing is changed', async (_what, wish, says) => {
+    ['a Kubernetes downgrade', { ...previous, kubernetes: '1.36.1' }, /downgrade refused, 1\.36\.8 → 1\.36\.1/],
+    ['an etcd downgrade', { ...previous, etcd: '3.6.14' }, /downgrade refused, v3\.6\.16 → v3\.6\.14/],
+  ])('%s is refused with an error that names both versions, and nothing changes', async (_what, wish, says) => {
     const said = await cke('apply', versions(wish), '--yes');
     expect(said.code).toBe(1);
     expect(said.stderr).toMatch(says);
     expect((await planOf()).steps).toEqual([]);
   });
 
-  test('images are brought to the nodes before', async () => {
+  test('images can be pulled to the nodes in advance', async () => {
     const file = versions({ ...previous, kubernetes: present.kubernetes });
     const said = await cke('images', 'pull', file, '--output', 'json');
     expect(said.code, said.stderr).toBe(0);
@@ -61,7 +61,7 @@ describe('a cluster is upgraded while clients work with it', () => {
     expect(wanting.stdout).toContain('quay.io/coreos/etcd:v3.6.99');
   });
 
-  test('plan shows the rounds of the upgrade with what each disturbs', async () => {
+  test('plan shows the rounds of the upgrade and the disruption that each step causes', async () => {
     const plan = await planOf(versions({ ...previous, kubernetes: present.kubernetes }));
     const { forecast } = plan as PlanPreview;
     const steps = forecast.rounds.flatMap((round) => round.steps);
@@ -74,7 +74,7 @@ describe('a cluster is upgraded while clients work with it', () => {
     expect(forecast.ends).toBe('then the cluster is as declared');
   });
 
-  test('Kubernetes by a minor: API servers one by one, the rest after them, and no request fails', async () => {
+  test('a minor Kubernetes upgrade replaces the API servers one by one, then the other components, and no request fails', async () => {
     const pods = await podsOf('app=echo');
     const file = versions({ ...previous, kubernetes: present.kubernetes });
     await withClients('upgrade of Kubernetes', () => upgradeTo(present.kubernetes, file));
@@ -84,7 +84,7 @@ describe('a cluster is upgraded while clients work with it', () => {
     await expectNoDrift();
   });
 
-  test('etcd by a minor: one member at a time, and no request fails', async () => {
+  test('a minor etcd upgrade restarts one member at a time, and no request fails', async () => {
     const report = await withClients('upgrade of etcd', () => upgradeTo(`etcd ${present.etcd}`, versions(present)));
     const restarts = report.done.filter((step) => step.startsWith('restart the etcd member'));
     expect(restarts.map((step) => /cp-\d/.exec(step)?.[0] ?? step).sort()).toEqual(controlPlanes);
@@ -92,7 +92,7 @@ describe('a cluster is upgraded while clients work with it', () => {
     await expectNoDrift();
   });
 
-  test('etcd back by a minor: once it was told to, and no request fails', async () => {
+  test('a minor etcd downgrade is accepted only after etcdctl downgrade enable, and no request fails', async () => {
     const file = versions({ ...present, etcd: previous.etcd });
     const refused = await cke('apply', file, '--yes');
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');

@@ -15,7 +15,10 @@ import { startRiversClients } from '../workload/rivers-clients.ts';
 
 export const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
 
-/** Runs changes under the workload, with a client beside it on every node that retries through rivers: none of its requests fails. */
+/**
+ * Runs `change` under load, while an extra client on every node sends requests through rivers and retries them.
+ * Checks that none of these requests fails.
+ */
 export async function withClients<T>(what: string, change: () => Promise<T>): Promise<T> {
   const { kubernetes } = await clientCredentials();
   const nodes = declaredNames.map((name) => lab.node(name));
@@ -35,7 +38,7 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
   });
 }
 
-/** Applies a declaration that has to be carried out whole, and prints how long that took. */
+/** Applies a declaration, checks that the cluster converges, and prints how long the apply took. */
 export async function upgradeTo(what: string, file: string): Promise<OperationReport> {
   const begun = performance.now();
   const report = await apply(file);
@@ -44,11 +47,11 @@ export async function upgradeTo(what: string, file: string): Promise<OperationRe
   return report;
 }
 
-/** A fresh lab with a cluster as declared, pods and a Service on it. */
+/** Builds the declared cluster in a fresh lab, and deploys pods and a Service on it. */
 export async function buildAt(declaration: () => string, images: ImageChoice): Promise<void> {
   await freshLab({ images });
   await lab.startWorkers();
-  // What a busy machine made an operation give up is made up for by the next.
+  // On a busy machine the first operation may give up on a step. The next operation then completes the work.
   const report = await apply(declaration());
   const { outcome, failed, blockers } = report.outcome === 'converged' ? report : await reconcile();
   expect({ outcome, failed, blockers }).toEqual({ outcome: 'converged', failed: [], blockers: [] });
@@ -58,7 +61,7 @@ export async function buildAt(declaration: () => string, images: ImageChoice): P
   await kubectl('rollout', 'status', 'deployment/asker', '--timeout=120s');
 }
 
-/** S-03, as the nodes tell it: what follows the API servers was started after the last of them. */
+/** Checks rule S-03 from container start times: the components that depend on the API servers started after the last API server. */
 export async function expectOrder(): Promise<void> {
   const made = await allContainers();
   const started = (name: string) => made.filter((one) => one.name === name).map((one) => Date.parse(one.startedAt));
@@ -84,7 +87,10 @@ export async function expectVersion(kubernetes: string): Promise<void> {
   expect(told.sort()).toEqual(declaredNames.map((name) => `${name} v${kubernetes} Ready True`));
 }
 
-/** Runs etcdctl as user root of the cluster's etcd, as an operator does; the lab's own variables are for the management etcd. */
+/**
+ * Runs etcdctl as user root of the cluster's etcd, as an operator would.
+ * Overrides the lab's ETCDCTL_* variables, which point to the management etcd.
+ */
 export async function etcdctl(...args: string[]): Promise<void> {
   const root = fromJson<{ endpoints: string[]; ca: string; cert: string; key: string }>(
     await run('cke-client', 'etcd', 'root-cert', '--cluster', cluster),
@@ -117,7 +123,7 @@ interface PodList {
   items: { metadata: { name: string; uid: string }; status: { containerStatuses?: { restartCount: number }[] } }[];
 }
 
-/** Name, UID and restarts of each pod. */
+/** Returns the name, UID and restart count of each pod. */
 export async function podsOf(selector: string): Promise<string[]> {
   const { items } = fromJson<PodList>(await kubectl('get', 'pods', '--selector', selector, '--output', 'json'));
   return items

@@ -20,7 +20,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     await apply(writeDeclaration());
   });
 
-  test('all leaves: what was there serves on, each pair on disk is a whole one, and all are new in the end', async () => {
+  test('all leaf certificates: the old ones keep working, each certificate on disk matches its key, and all end up new', async () => {
     const before = new Set((await allPairs()).map(({ serial }) => serial));
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
@@ -40,7 +40,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('a CA: the rotation waits where it stands, and goes on from there', async () => {
+  test('a CA: the rotation waits at its current stage, and resumes from that stage', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const going = rotate('server');

@@ -16,22 +16,22 @@ import {
 const [oldest, next] = olderKubernetes;
 const upgrades = [...olderKubernetes.slice(1), present.kubernetes];
 
-/** As a user does it: images, that of etcd too, follow the version. */
+/** Sets only kubernetes_version, as a user would. All images, including etcd's, follow from that version. */
 const at = (version: string) => writeDeclaration((document) => document.set('kubernetes_version', version));
 
-describe('a cluster goes from the oldest minor to the newest while clients work with it', () => {
+describe('a cluster is upgraded from the oldest minor version to the newest while clients use it', () => {
   beforeAll(() => buildAt(() => at(oldest), 'all older too'));
   afterAll(() => lab.down());
 
-  test('a minor can’t be left out, and nothing is changed', async () => {
+  test('skipping a minor version is refused, and nothing changes', async () => {
     const said = await cke('apply', at(olderKubernetes[2]), '--yes');
     expect(said.code).toBe(1);
     expect(said.stderr).toContain(`a version of ${next.replace(/\.\d+$/u, '')} first`);
     expect((await planOf()).steps).toEqual([]);
   });
 
-  // No second attempt: the way back is refused.
-  test('one minor after the other, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
+  // No retry: it would have to downgrade the cluster first, and downgrades are refused.
+  test('the minor versions are applied in order, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
     const pods = await podsOf('app=echo');
     await expectEtcd(previous.etcd);
     await withClients(`${oldest} → ${present.kubernetes}`, async () => {
