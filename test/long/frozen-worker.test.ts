@@ -31,7 +31,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
     await expectHarmless([sleeper]);
   });
 
-  test('a worker frozen before adding a member does no harm if it wakes in the same operation, with the member already added', async () => {
+  test('a worker frozen before adding a member does no harm if it wakes in the same operation, after the member was added', async () => {
     const { goes, stays, free } = await cast();
     await underLoad('replacement with a worker that adds the member late', async () => {
       await withFrozen(['addLearner'], async (frozen) => {
