@@ -8,8 +8,8 @@ import type { HollowContainer } from './hollow-docker.ts';
 import type { HollowFiles } from './hollow-files.ts';
 
 /**
- * Runs a program with the arguments that its container was to have, and with the files and data that it would see there: in a mount namespace
- * whose /etc and /var/lib lie below `disk`. Resolves with the exit code.
+ * Runs a program with the arguments, files and data that it would have in its container. The program runs in a mount namespace
+ * whose /etc and /var/lib are stored under `disk`. Resolves with the exit code.
  */
 export async function runProgram(
   program: string,
@@ -31,7 +31,7 @@ export async function runProgram(
   return code ?? 137;
 }
 
-/** In the place of HAProxy: listens where its configuration says, and leads to the first upstream. */
+/** A fake HAProxy: listens on the configured port and forwards connections to the first upstream. */
 export function runProxy(configuration: string, stopped: AbortSignal): Promise<number> {
   const [, port = ''] = /bind 127\.0\.0\.1:(\d+)/.exec(configuration) ?? [];
   const [, host = '', to = ''] = /server \S+ ([\d.]+):(\d+)/.exec(configuration) ?? [];
@@ -44,7 +44,7 @@ export function runProxy(configuration: string, stopped: AbortSignal): Promise<n
   return serving(server.listen(Number(port), '127.0.0.1'), stopped);
 }
 
-/** In the place of a program that is asked for nothing but its health, over TLS with its own certificate. */
+/** Fakes a program that only receives health checks. Answers them over TLS, with the program's own certificate. */
 export function runHealthPort(
   { container: { request }, files, port }: { container: HollowContainer; files: HollowFiles; port: number },
   stopped: AbortSignal,

@@ -3,10 +3,10 @@ import { enrolled } from '../../cluster/declaration/enrolled.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 
-/** All nodes of a fleet have addresses in it. */
+/** The subnet that contains the addresses of all nodes in a fleet. */
 export const fleetSubnet = '10.1.0.0/16';
 
-/** A cluster.yaml with so many nodes, three of them control planes: cp-1…, worker-1…. `more` is YAML for further fields. */
+/** Returns a cluster.yaml with `nodes` nodes in total, named cp-1… and worker-1…. `more` is YAML for additional fields. */
 export function fleetYaml(nodes: number, more = '', controlPlanes = 3): string {
   const lines = Array.from({ length: nodes }, (_, index) => {
     const isControlPlane = index < controlPlanes;
@@ -17,14 +17,14 @@ export function fleetYaml(nodes: number, more = '', controlPlanes = 3): string {
   return `name: fleet\nnodes:\n${lines.join('\n')}\nservice_subnet: 10.96.0.0/16\npod_subnet: 100.64.0.0/10\n${more}`;
 }
 
-/** The same, parsed. */
+/** Returns the result of `fleetYaml` as a parsed declaration. */
 export function declareFleet(nodes: number, more = '', controlPlanes = 3): Declaration {
   const parsed = parseDeclaration(fleetYaml(nodes, more, controlPlanes));
   if (parsed.outcome === 'refused') throw new Error(JSON.stringify(parsed.problems.slice(0, 3)));
   return parsed.declaration;
 }
 
-/** The same facts with a record of each node, as after a real build. */
+/** Returns `facts` with a record added for each node, as a real cluster build would leave them. */
 export function withRecords(facts: Facts): Facts {
   const { declaration, observation } = facts;
   const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, enrolled(node)]));

@@ -6,7 +6,7 @@ import type { ObservePorts } from '../../activities/observe/ports.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { containersOf } from './hollow-nodes.ts';
 
-/** What a look asks, with etcd, Vault and Kubernetes answering as they were observed. */
+/** The dependencies needed to observe a cluster. etcd, Vault and Kubernetes are fakes that answer from `observation`. */
 export function portsBeside(nodes: Nodes, observation: Observation): ObservePorts {
   const nothing = async () => new Map();
   return {
@@ -21,7 +21,7 @@ export function portsBeside(nodes: Nodes, observation: Observation): ObservePort
   } as unknown as ObservePorts;
 }
 
-/** Nodes whose Docker answers as it was observed, without a connection: what a look costs beside SSH and HTTP. */
+/** Nodes whose Docker answers from `observation`, without a connection. Shows the cost of observing, excluding SSH and HTTP. */
 export function nodesFromMemory(observation: Observation): Nodes {
   const lists = new Map(Object.keys(observation.nodes).map((name) => [name, containersOf(observation, name)]));
   return {

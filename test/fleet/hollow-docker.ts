@@ -10,22 +10,22 @@ export interface HollowContainer {
   name: string;
   request: Docker.ContainerCreateOptions;
   state: 'created' | 'running' | 'exited';
-  /** When it was started, or has ended, in milliseconds since 1970. */
+  /** When the container started or exited, in milliseconds since 1970. */
   since: number;
   exitCode: number;
-  /** Lines that it has printed. */
+  /** The lines that the container has printed. */
   log: string[];
 }
 
-/** Runs what is in a container until it ends by itself or is stopped. Resolves with its exit code. */
+/** Runs a container's program until it exits or is stopped. Resolves with its exit code. */
 export type RunContainer = (container: HollowContainer, stopped: AbortSignal) => Promise<number>;
 
 export interface HollowDocker {
   answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
-  /** As `docker kill`. Resolves with the milliseconds until a container of that name runs again, or after two minutes. */
+  /** Like `docker kill`. Resolves with the milliseconds until a container of that name runs again. Gives up after two minutes. */
   kill: (name: string) => Promise<number>;
   isRunning: (name: string) => boolean;
-  /** Streams of events that stand. */
+  /** The number of open event streams. */
   streams: () => number;
 }
 
@@ -42,7 +42,7 @@ interface Reply {
 
 const gone: Reply = { status: 404, body: { message: 'No such container' } };
 
-/** Docker of one node, from memory: it has every image, and does with containers what this program asks of it. */
+/** An in-memory fake of one node's Docker. It has every image, and supports the container calls that this program makes. */
 export function createHollowDocker(files: HollowFiles, run: RunContainer): HollowDocker {
   const containers = new Map<string, Standing>();
   const streams = new Set<ServerResponse>();
@@ -80,7 +80,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     return { status: 201, body: { Id: id, Warnings: [] } };
   };
 
-  /** Calls about one container, by method and the last word of the path. */
+  /** Handlers for requests about one container, keyed by HTTP method and last path segment. */
   const calls: Record<string, (container: Standing, request: IncomingMessage, path: string) => Reply | Promise<Reply>> =
     {
       'GET json': (container) => ({ status: 200, body: inspected(container) }),
@@ -186,7 +186,7 @@ function inspected({ id, name, request: { Image, Labels }, state, since, exitCod
   return { Id: id, Name: `/${name}`, Config: { Image, Labels: Labels ?? {} }, State, RestartCount: 0 };
 }
 
-/** As Docker's list says it. */
+/** Formats a duration the way Docker's container list does. */
 function inWords(seconds: number): string {
   if (seconds < 1) return 'Less than a second';
   if (seconds < 60) return `${Math.floor(seconds)} seconds`;

@@ -11,25 +11,25 @@ export interface HollowFiles {
   write: (archive: Readable) => Promise<void>;
   /** Does what the script in the file container does. */
   publish: () => void;
-  /** Value of Docker's header about a path; undefined where nothing lies there. */
+  /** The value of Docker's path-stat header for a path, or undefined if the path does not exist. */
   stat: (path: string) => string | undefined;
-  /** Archive of a file, or of the names in a directory. */
+  /** Returns a tar archive of a file, or of the names in a directory. */
   read: (path: string) => Promise<Buffer | undefined>;
-  /** A published file by its path on the node. */
+  /** Returns the content of a published file, given its path on the node. */
   published: (path: string) => string;
 }
 
 /** Bits of Go's file modes. */
 const [directoryMode, linkMode] = [2 ** 31, 2 ** 27];
 
-/** CNI programs stand on every node. */
+/** The CNI programs exist on every node. */
 const programs = `${hostPrefix}/opt/cni/bin`;
 
-/** Files in memory. With a `disk` what is published stands below that directory, too, for programs that really run. */
+/** Keeps files in memory. If `disk` is given, published files are also written under that directory, for real programs to read. */
 export function createHollowFiles(disk?: string): HollowFiles {
   const files = new Map<string, Buffer>();
   const directories = new Set<string>();
-  /** Generation of each set, by the set's directory. */
+  /** The current generation of each file set, keyed by the set's directory. */
   const current = new Map<string, string>();
 
   const resolve = (path: string): string => {

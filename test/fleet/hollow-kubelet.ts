@@ -8,19 +8,19 @@ import type { HollowFiles } from './hollow-files.ts';
 export interface ApiCall {
   method: 'GET' | 'POST' | 'PATCH';
   path: string;
-  /** For whom; groups are those of a node unless it is the administrator. */
+  /** The user to act as. The administrator is in system:masters; every other user is in system:nodes. */
   user: string;
   body?: object;
 }
 
-/** Asks the API server, and returns status and answer. Throws when it can't be reached. */
+/** Sends a request to the API server and returns the status and body. Throws if the server can't be reached. */
 export type AskApi = (call: ApiCall) => Promise<{ status: number; answer: unknown }>;
 
 export const administrator = 'fleet';
 
 /**
- * The API server of the control plane with these files. The fleet comes as the front proxy, whose certificate is there, and names the user of
- * each request: one connection serves all kubelets.
+ * A client for the API server of the control plane that has `files`. It authenticates with the front proxy's certificate from those files
+ * and names the user in each request, so all kubelets can share connections.
  */
 export function apiOf(address: string, files: HollowFiles): AskApi {
   const pki = (name: string) => files.published(`/etc/kubernetes/pki/${name}`);
@@ -52,10 +52,10 @@ export interface HollowKubelet {
   version: string;
 }
 
-/** As often as kubelets do. */
+/** The lease is renewed at the same interval as by a real kubelet. */
 const leaseSeconds = 10;
 
-/** Registers a node as Ready, and renews its lease until the signal ends it. */
+/** Registers a node as Ready, and renews its lease until `stopped` is aborted. */
 export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: AbortSignal): Promise<void> {
   const { name } = kubelet;
   const user = `system:node:${name}`;
@@ -84,7 +84,7 @@ export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: A
   }
 }
 
-/** Has cluster DNS and the caches of nodes count as serving, in the place of controllers and pods. */
+/** Marks cluster DNS and the nodes' DNS caches as ready, because no real controllers or pods run. */
 export async function runControllers(api: AskApi, nodes: number, stopped: AbortSignal): Promise<void> {
   const workloads = '/apis/apps/v1/namespaces/kube-system';
   const caches = { currentNumberScheduled: nodes, desiredNumberScheduled: nodes, numberReady: nodes };
@@ -102,7 +102,7 @@ export async function runControllers(api: AskApi, nodes: number, stopped: AbortS
   await untilDone(stopped, () => serve(`daemonsets/${dnsNames.cache}`, { ...caches, numberMisscheduled: 0 }));
 }
 
-/** Tries again each second until the API server says that it is done. */
+/** Retries every second until the API server returns a 2xx status. */
 async function untilDone(stopped: AbortSignal, attempt: () => Promise<number>): Promise<void> {
   while (!stopped.aborted) {
     const status = await attempt().catch(() => 0);

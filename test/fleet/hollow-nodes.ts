@@ -8,23 +8,23 @@ import type { Observation } from '../../cluster/observation.ts';
 import { createHollowSshd } from './hollow-sshd.ts';
 
 export interface HollowFleet {
-  /** Address of each node, below 127.0.0.0/8, by name. */
+  /** The address of each node, within 127.0.0.0/8, keyed by node name. */
   addresses: Record<string, string>;
   observation: Observation;
-  /** Most milliseconds that a node takes for an answer; which node takes how many follows from `seed`. */
+  /** The maximum response time of a node, in milliseconds. `seed` determines each node's actual response time. */
   latency: number;
   seed: number;
-  /** Names of nodes that accept connections and say nothing. */
+  /** Names of nodes that accept connections but never respond. */
   silent: readonly string[];
-  /** Names of nodes that nobody listens on. */
+  /** Names of nodes that refuse connections. */
   closed: readonly string[];
 }
 
 export interface HollowNodes {
-  /** Where all of them listen. */
+  /** The port that all nodes listen on. */
   port: number;
   count: () => Counts;
-  /** Sends the event of a kubelet that has died; the node's list stays as it is. */
+  /** Sends a Docker `die` event for the node's kubelet. The node's container list does not change. */
   reportDeath: (node: string) => void;
   close: () => void;
 }
@@ -32,15 +32,15 @@ export interface HollowNodes {
 export interface Counts {
   connections: number;
   logins: number;
-  /** Most logins that were under way at the same time. */
+  /** The peak number of concurrent logins. */
   loginsAtOnce: number;
-  /** Streams of Docker events that stand. */
+  /** The number of open Docker event streams. */
   streams: number;
   lists: number;
 }
 
 /**
- * Nodes that are no machines: to each address an sshd answers, and behind it a Docker that lists the containers that were observed.
+ * Starts hollow (simulated) nodes. Each address has an sshd, and behind it a fake Docker that lists the containers in the observation.
  */
 export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes> {
   const counts = { connections: 0, lists: 0 };
@@ -93,12 +93,12 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
   };
 }
 
-/** Milliseconds that a node takes for an answer. */
+/** A node's response time, in milliseconds. */
 export function latencyOf({ latency, seed }: Pick<HollowFleet, 'latency' | 'seed'>, name: string): number {
   return (latency * createHash('sha256').update(`${seed} ${name}`).digest().readUInt16BE(0)) / 65_536;
 }
 
-/** Docker's list, with the labels that our containers have; nothing where the node is not prepared. */
+/** A node's container list as Docker returns it, with our labels. The list is empty if the node has not passed preflight. */
 export function containersOf({ nodes }: Observation, name: string): string {
   const seen = nodes[name];
   if (seen?.state !== 'observed' || seen.preflight !== 'passed') return '[]';

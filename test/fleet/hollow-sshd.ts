@@ -6,13 +6,13 @@ import { newSshKey } from '../../activities/vault/ssh-keys.ts';
 export interface HollowSshd {
   /** Serves a connection to one of the nodes. */
   serve: (socket: Socket) => void;
-  /** Name of the node whose Docker is asked. */
+  /** The name of the node that a Docker request is addressed to. */
   nodeOf: (request: IncomingMessage) => string;
-  /** Logins so far, and the most that were under way at the same time. */
+  /** The number of logins so far, and the peak number of concurrent logins. */
   counts: { logins: number; loginsAtOnce: number };
 }
 
-/** The sshd of all nodes, by address. It lets everybody in, and forwards to `docker`. */
+/** One sshd for all nodes, which it tells apart by address. It accepts every login and forwards to `docker`. */
 export function createHollowSshd(names: ReadonlyMap<string, string>, docker: HttpServer): HollowSshd {
   const counts = { logins: 0, loginsAtOnce: 0 };
   let underWay = 0;
@@ -40,7 +40,7 @@ export function createHollowSshd(names: ReadonlyMap<string, string>, docker: Htt
   };
 }
 
-/** ssh2 does not say to which of our addresses a client came. */
+/** Reads the local address from the private socket, because ssh2 does not expose which address a client connected to. */
 function addressOf(client: ssh2.Connection): string {
   const socket: unknown = Reflect.get(client, '_sock');
   return typeof socket === 'object' && socket !== null ? String(Reflect.get(socket, 'localAddress')) : '';

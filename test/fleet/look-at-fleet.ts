@@ -17,18 +17,18 @@ export interface FleetOptions {
   nodes: number;
   latency: number;
   seed: number;
-  /** How many of the last nodes say nothing. */
+  /** How many nodes, at the end of the list, accept connections but never respond. */
   silent: number;
-  /** How many of those before them nobody listens on. */
+  /** How many nodes, just before the silent ones in the list, refuse connections. */
   closed: number;
 }
 
-/** A fleet that is as declared, but for those of its nodes that are down. */
+/** Describes a fleet that matches its declaration, except for the nodes that are down. */
 export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): Facts & { fleet: HollowFleet } {
   const facts = converged(declareFleet(nodes));
   const { declaration, observation } = facts;
   const names = declaration.nodes.map(({ name }) => name);
-  // No declaration may name loopback addresses: they are put in afterwards.
+  // A declaration must not contain loopback addresses, so they are substituted after parsing.
   const addresses = Object.fromEntries(declaration.nodes.map(({ name, address }) => [name, `127${address.slice(2)}`]));
   const down = {
     silent: names.slice(nodes - silent),
@@ -39,18 +39,18 @@ export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): F
 
 export interface Watched {
   look: () => Promise<Observation>;
-  /** As after an event, or in a later round of an operation. */
+  /** Observes the fleet the way a worker does after an event, or in a later round of an operation. */
   lookAtChanged: () => Promise<Observation>;
-  /** Digests of all worker nodes, as one share. */
+  /** Observes all worker nodes as a single share (the part of a fleet that one Temporal worker observes). Returns their digests. */
   lookAtShare: () => Promise<string[]>;
-  /** As after workers have looked at the shares. */
+  /** Observes the fleet after Temporal workers have observed their shares. Skips the nodes that `digests` confirm as unchanged. */
   lookAtUnconfirmed: (digests: string[]) => Promise<Observation>;
-  /** Follows events of all nodes, as a worker does beside its looks, until `close`. */
+  /** Follows the events of all nodes until `close`, as a worker does in parallel with its observations. */
   watch: () => void;
   close: () => void;
 }
 
-/** A worker's looks at a fleet and its watch: its nodes are reached over SSH, everything else is played from memory. */
+/** Observes and watches a fleet as a worker does. The nodes are reached over SSH; everything else is faked in memory. */
 export function reachFleet(
   { declaration: declared, observation, fleet }: Facts & { fleet: HollowFleet },
   port: number,

@@ -1,4 +1,4 @@
-/** A process of its own for a hollow fleet, so that its CPU time is told apart from the worker's. Started by `npm run bench:scale`. */
+/** Runs a simulated fleet in its own process, to keep its CPU time separate from the worker's. Started by `npm run bench:scale`. */
 import process from 'node:process';
 import { startHollowNodes, type Counts } from './hollow-nodes.ts';
 import { planFleet, type FleetOptions } from './look-at-fleet.ts';
@@ -6,7 +6,7 @@ import { planFleet, type FleetOptions } from './look-at-fleet.ts';
 export interface Told {
   port: number;
   counts: Counts;
-  /** Microseconds of CPU since the start. */
+  /** CPU time since the process started, in microseconds. */
   cpu: number;
 }
 

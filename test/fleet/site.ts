@@ -23,26 +23,26 @@ import type { FleetAnswer, FleetOrder, WholeFleetOptions } from './whole-fleet.t
 /** The whole program with real servers, and a fleet for it to build a cluster on. */
 export interface FleetSite {
   directory: string;
-  /** Files: settings of the manager, and the key for logins at nodes. */
+  /** `settings` is the path of the manager's settings file; `sshKey` is the path of the key for logging in to nodes. */
   settings: string;
   sshKey: string;
   vaultToken: string;
-  /** Runs cke-client. Throws with its last words unless it ends with one of these exit codes, 0 unless given. */
+  /** Runs cke-client. Throws with the end of its output unless the exit code is in `codes` (default: 0). */
   cke: (words: string[], codes?: readonly number[]) => Promise<string>;
-  /** Starts workers up to this number. */
+  /** Starts workers until `count` are running. */
   startWorkers: (count: number) => Promise<void>;
   endWorkers: () => Promise<void>;
-  /** PIDs of the workers that run. */
+  /** PIDs of the running workers. */
   workers: () => number[];
   /** PID of Temporal's server. */
   temporal: () => number;
-  /** PID of the process of the hollow nodes. */
+  /** PID of the process that simulates the nodes. */
   hollowNodes: () => number;
   fleet: (order: FleetOrder) => Promise<FleetAnswer>;
   close: () => Promise<void>;
 }
 
-/** Starts Temporal, Vault, the management etcd and the fleet; in a network of its own, see `own-network.ts`. */
+/** Starts Temporal, Vault, the management etcd and the fleet. Must run in its own network namespace; see `own-network.ts`. */
 export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): Promise<FleetSite> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-fleet-'));
   const paths = pathsOf(directory);

@@ -1,4 +1,7 @@
-/** The whole program builds a cluster of hollow nodes, and serves those that are well while others are not. Run by test/integration/whole-fleet.test.ts. */
+/**
+ * The whole program builds a cluster of simulated nodes, and keeps maintaining the healthy nodes while others fail.
+ * Run by test/integration/whole-fleet.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +26,10 @@ async function recovery(node: string): Promise<number> {
   return milliseconds;
 }
 
-/** A full look has two shares, and the worker with the watch decides. On a busy machine another worker may stand in for it at times. */
+/**
+ * Checks that a full observation is split into two shares, and that the worker that watches the cluster makes the decision.
+ * Retries, because on a busy machine another worker sometimes decides instead.
+ */
 async function demandSharedLook(): Promise<void> {
   const settings = loadSettings(site.settings);
   const client = await connectTemporal(settings, openVault(settings));

@@ -1,7 +1,7 @@
 /**
- * The process of a whole fleet: cp-1 runs a real etcd and a real API server, with the arguments and files that the program has sent; all other
- * containers are played from memory, and kubelets register their nodes. Needs a network namespace of its own, in which all addresses of the fleet
- * are local. Started by `openFleetSite`.
+ * The process that simulates a whole fleet. cp-1 runs a real etcd and a real API server, with the arguments and files that the program
+ * sent. All other containers are faked in memory, and fake kubelets register their nodes. Needs its own network namespace, in which all
+ * fleet addresses are local. Started by `openFleetSite`.
  */
 import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Socket } from 'node:net';
@@ -20,14 +20,14 @@ import { nodeFacts } from './node-facts.ts';
 
 export interface WholeFleetOptions {
   nodes: number;
-  /** Most milliseconds that a node takes for an answer. */
+  /** The maximum response time of a node, in milliseconds. */
   latency: number;
   seed: number;
   /** Where cp-1 keeps its files and data. */
   disk: string;
 }
 
-/** `silent`: connections are accepted, and nothing is said. `garbage`: lists of containers have no end. `slow`: each answer takes 30 s. */
+/** `silent`: accepts connections but never responds. `garbage`: sends an endless container list. `slow`: each response takes 30 s. */
 export type Fault = 'none' | 'silent' | 'garbage' | 'slow';
 
 export type FleetOrder =
@@ -36,11 +36,11 @@ export type FleetOrder =
   | { order: 'break'; nodes: string[]; fault: Fault };
 
 export interface FleetAnswer {
-  /** Microseconds of CPU that the fleet has taken, its real etcd and API server not included. */
+  /** CPU time used by the fleet, in microseconds, excluding its real etcd and API server. */
   cpu: number;
   logins: number;
   streams: number;
-  /** After `kill`: until the container ran again. */
+  /** Only in the answer to `kill`: the time until the container was running again. */
   milliseconds?: number;
 }
 
@@ -59,7 +59,7 @@ interface HollowNode {
 
 let api: AskApi | undefined;
 
-/** What a container does on a node. */
+/** Returns the function that simulates the containers of a node. */
 function runOn(node: Pick<HollowNode, 'name' | 'address' | 'files'>): RunContainer {
   const { name, address, files } = node;
   const isControlPlane = name === 'cp-1';
@@ -82,7 +82,7 @@ function runOn(node: Pick<HollowNode, 'name' | 'address' | 'files'>): RunContain
         return runProgram(tools(container.name), { container, disk: options.disk }, stopped);
       case 'rivers':
       case 'etcd-rivers':
-        // The loopback interface is that of all nodes.
+        // All nodes share one loopback interface, so only cp-1 runs the proxy.
         return isControlPlane
           ? runProxy(files.published(`/etc/rivers/${container.name}/haproxy.cfg`), stopped)
           : forever();
@@ -144,7 +144,7 @@ const ssh = createServer({ noDelay: true }, (socket) => {
   else sshd.serve(socket);
 });
 
-/** The health port of a component on all nodes. */
+/** Serves a component's health port for all nodes. */
 function healthOf(component: string, port: number): void {
   const server = createHttpServer(({ socket }, response) => {
     const isRunning = byAddress.get(socket.localAddress ?? '')?.docker.isRunning(component) === true;
@@ -163,7 +163,7 @@ async function obey(order: FleetOrder): Promise<Partial<FleetAnswer>> {
   if (order.order === 'break')
     for (const name of order.nodes) {
       faults.set(name, order.fault);
-      // A machine that is gone leaves its connections behind; here they end.
+      // A real machine that disappears leaves its connections hanging. This simulation closes them.
       for (const socket of sockets.get(name) ?? []) socket.destroy();
     }
   return {};

@@ -38,6 +38,6 @@ test('a kubeconfig of cke:administrators has the rights that its binding gives, 
   await expect.poll(() => missingRights(url(), bound), { timeout: 10_000 }).toContain('or names other groups');
 });
 
-test('where no API server answers, nothing is said of the rights', async () => {
+test('no missing rights are reported if no API server answers', async () => {
   expect(await missingRights('https://127.9.9.9:6443', bound)).toBeUndefined();
 });

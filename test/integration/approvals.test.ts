@@ -43,10 +43,10 @@ async function fresh(): Promise<void> {
   epoch = await store.epochs.acquire(cluster);
 }
 
-describe('a question', () => {
+describe('an approval request', () => {
   beforeAll(fresh);
 
-  test('is asked once: who asked first and until when stay', async () => {
+  test('keeps its first requester and its expiry time when it is repeated', async () => {
     const [first] = await ask('q-1');
     later(1);
     const [again] = await ask('q-1');
@@ -55,7 +55,7 @@ describe('a question', () => {
     expect(await state('q-1')).toBe('open');
   });
 
-  test('is not asked by an operation that a newer one has overtaken', async () => {
+  test('cannot be created by an operation that a newer operation has superseded', async () => {
     const old = epoch;
     epoch = await store.epochs.acquire(cluster);
     const asked = store.approvals.request(cluster, [question('q-2')], { by: 'x', expireAfterHours: 1, epoch: old });
@@ -63,33 +63,33 @@ describe('a question', () => {
   });
 });
 
-describe('an answer', () => {
+describe('an answer to an approval request', () => {
   beforeAll(fresh);
 
-  test('counts from the moment it is on record, with the name of who gave it', async () => {
+  test('takes effect as soon as it is recorded, and names the person who gave it', async () => {
     await ask('q-1');
     expect(await answer('q-1')).toMatchObject({ answer: { answer: 'approved', by: 'bob' } });
     expect(await state('q-1')).toBe('approved');
   });
 
-  test('counts once: the same person, and another one, are refused', async () => {
+  test('is final: a second answer is refused, from the same person or from anyone else', async () => {
     expect(await refusal(answer('q-1'))).toMatch(
       /^ApprovalRefused: q-1 can't be approved: you have approved it already/,
     );
     expect(await refusal(answer('q-1', 'carol', 'rejected'))).toContain('bob has approved it already');
   });
 
-  test('of many at the same moment one counts', async () => {
+  test('is accepted from only one of several people who answer at the same time', async () => {
     await ask('q-2');
     const all = await Promise.all(['a', 'b', 'c', 'd'].map((by) => refusal(answer('q-2', by))));
     expect(all.filter((one) => one === 'no error')).toHaveLength(1);
   });
 
-  test('to something that nobody asked is refused', async () => {
+  test('is refused if no approval was requested', async () => {
     expect(await refusal(answer('q-9'))).toContain('no approval was requested');
   });
 
-  test('holds for one time: used, it allows nothing, and can’t be given again', async () => {
+  test('is valid for one use: afterwards it allows nothing, and can’t be given again without a new request', async () => {
     await store.approvals.spend(cluster, ['q-1'], { epoch });
     expect(await state('q-1')).toBe('open');
     expect(await refusal(answer('q-1'))).toContain('it was used at');
@@ -98,7 +98,7 @@ describe('an answer', () => {
     expect(await refusal(answer('q-1'))).toBe('no error');
   });
 
-  test('expires, answered or not, and is then asked anew', async () => {
+  test('expires with its request; an expired request can’t be answered and is created again', async () => {
     await ask('q-3');
     await answer('q-3');
     later(25);
@@ -111,14 +111,14 @@ describe('an answer', () => {
     expect(again?.answer).toBeUndefined();
   });
 
-  test('a rejection is kept with its reason', async () => {
+  test('is stored with its reason if it is a rejection', async () => {
     await ask('q-5');
     await store.approvals.answer(cluster, { fingerprint: 'q-5', answer: 'rejected', by: 'bob', reason: 'not today' });
     const facts = approvalFacts(await store.approvals.list(cluster), 1, now);
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
-  test('lets the key of Secrets change without a lost machine, however often the cluster is found as declared', async () => {
+  test('stays valid in a converged cluster if it allows changing the Secret encryption key without a lost machine', async () => {
     const lost = { ...question('q-7'), kind: 'change-encryption-key-without', target: 'cp-3', to: 'secretbox key-2' };
     await store.approvals.request(cluster, [lost], { by: 'timer', expireAfterHours: 24, epoch });
     await answer('q-7');
@@ -126,7 +126,7 @@ describe('an answer', () => {
     expect(obsoleteApprovals(await store.approvals.list(cluster), plan, now)).toEqual([]);
   });
 
-  test('is left over when the cluster is as declared, and not before', async () => {
+  test('becomes obsolete when the cluster has converged, and not before', async () => {
     await ask('q-6');
     await answer('q-6');
     const records = await store.approvals.list(cluster);
@@ -136,7 +136,7 @@ describe('an answer', () => {
   });
 });
 
-describe('a policy that wants another person', () => {
+describe('a policy that requires approval by another person', () => {
   const policy = {
     required_for: ['worker-removal' as const, 'certificate-authority-rotation' as const],
     expire_after_hours: 24,
@@ -169,7 +169,7 @@ describe('a policy that wants another person', () => {
     expect(await approve('bob')).toBe('no error');
   });
 
-  test('whoever applied the text can’t approve it either when somebody has rotated a CA since', async () => {
+  test('whoever applied the declaration still can’t approve it after somebody else has rotated a CA', async () => {
     await store.declarations.putTrust(cluster, {}, { by: 'bob', expectedRevision: 1 });
     await store.declarations.putTrust(cluster, {}, { by: 'carol', expectedRevision: 2 });
     await askAbout({ fingerprint: 'q-1', revision: 3 });
@@ -177,7 +177,7 @@ describe('a policy that wants another person', () => {
     expect(await approve('bob')).toBe('no error');
   });
 
-  describe('and a change that waits while somebody else applies another one', () => {
+  describe('when a change awaits approval and somebody else applies a second change', () => {
     const strict = 'approvals: {by_another_person: true, required_for: [outage]}';
     const lowered = {
       kind: 'change-approvals',
@@ -187,7 +187,7 @@ describe('a policy that wants another person', () => {
       revision: 4,
     };
 
-    test('it is still that of who made it, and everybody else can approve it', async () => {
+    test('the author of the first change still can’t approve it, and everybody else can', async () => {
       await declare(document({ approvals: strict }), 'carol');
       await declare(document(), 'alice');
       await declare(document({ ...fleet(1, 1) }), 'bob');
@@ -196,7 +196,7 @@ describe('a policy that wants another person', () => {
       expect(await approve('bob')).toBe('no error');
     });
 
-    test('the same holds for templates of an inventory', async () => {
+    test('the author of an inventory template still can’t approve the first change, and everybody else can', async () => {
       const generated = (text: string, templateBy: string) =>
         store.declarations.put(cluster, text, { ...versions, by: 'inventory', templateBy });
       await generated(document({ approvals: strict }), 'carol');
@@ -208,7 +208,7 @@ describe('a policy that wants another person', () => {
       expect(await approve('bob')).toBe('no error');
     });
 
-    test('of a policy that several people have lowered nobody of them approves anything', async () => {
+    test('if several people have weakened the policy, none of them can approve that change', async () => {
       await declare(document({ approvals: strict }), 'carol');
       await declare(document({ approvals: 'approvals: {by_another_person: true}' }), 'alice');
       await declare(document(), 'bob');
@@ -218,7 +218,7 @@ describe('a policy that wants another person', () => {
     });
   });
 
-  test('what an inventory leads to is not approved by who set the template, or had nodes removed', async () => {
+  test('a change from an inventory can’t be approved by whoever set the template or approved removing the nodes', async () => {
     await store.inventory.setTemplate(cluster, { text: 'name: x', replaces: 1, by: 'dora' });
     await declare(document(fleet(1, 3)), 'alice');
     await declare(document(fleet(1, 2)), 'inventory, approved by carol');
@@ -228,7 +228,7 @@ describe('a policy that wants another person', () => {
     expect(await approve('alice')).toBe('no error');
   });
 
-  test('reboots and repairs are not approved by who asked for them', async () => {
+  test('reboots and repairs can’t be approved by the person who requested them', async () => {
     const asked = { target: 'w-9', askedBy: 'bob' };
     const [reboot] = await askAbout({ ...asked, fingerprint: 'q-1', kind: 'reboot-node', risk: 'reboot' });
     await askAbout({ ...asked, fingerprint: 'q-2', kind: 'repair-machine', risk: 'repair' });
@@ -239,7 +239,7 @@ describe('a policy that wants another person', () => {
     }
   });
 
-  test('a deletion is approved by nobody as long as it is not known who deleted the definition', async () => {
+  test('nobody can approve a resource deletion while it is unknown who deleted the definition', async () => {
     const deletion = { kind: 'delete-resource', target: 'Namespace web', revision: 0, risk: 'data-loss' as const };
     await askAbout({ ...deletion, fingerprint: 'q-1' });
     expect(await approve('bob')).toContain('there is no record of who requested it');
@@ -265,7 +265,7 @@ describe('a policy that wants another person', () => {
     );
   });
 
-  test('a rotation that was rejected does not begin, and one that goes on asks nobody', async () => {
+  test('a rejected rotation does not begin, and a rotation in progress needs no approval', async () => {
     const rotation = { cluster, of: 'etcd-peer', to: 'root-1', by: 'bob' } as const;
     await missingForRotation(rotation);
     const fingerprint = (await store.approvals.list(cluster))[0]?.fingerprint ?? '';
@@ -279,7 +279,7 @@ describe('a policy that wants another person', () => {
     expect(await missingForRotation({ ...rotation, to: 'root-2' })).toBeUndefined();
   });
 
-  test('it is not changed by an operation that a newer one has overtaken', async () => {
+  test('the policy cannot be changed by an operation that a newer operation has superseded', async () => {
     const old = epoch;
     epoch = await store.epochs.acquire(cluster);
     expect(await refusal(store.approvals.putPolicy(cluster, policy, { epoch: old }))).toMatch(/^Fenced/);

@@ -11,7 +11,7 @@ import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
-/** One etcd is both: the cluster that is backed up, and the management etcd. */
+/** This etcd is both the etcd that is backed up and the management etcd. */
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
 let store: Store;
@@ -46,7 +46,7 @@ const backups = () => {
 
 const kept = async () => (await store.backups.get('demo')).kept;
 
-test('is a backup a whole database of the revision that is told, and are two of three left, the record included?', async () => {
+test('a backup is a complete database at the reported revision; the newest two of three stay on disk and in the record', async () => {
   const taken = [];
   for (let n = 0; n < 3; n += 1) taken.push(await backups().backUpEtcd({ cluster: 'demo' }));
   const [, second, third] = taken.map((outcome) => (outcome.outcome === 'kept' ? outcome.backup : undefined));
@@ -64,7 +64,7 @@ test('is a backup a whole database of the revision that is told, and are two of 
   expect(JSON.parse(status)).toMatchObject({ revision: Number(third?.revision) });
 });
 
-test('is a failure on record until one succeeds?', async () => {
+test('a failed backup stays on record until a backup succeeds', async () => {
   const lost = etcd.members[0];
   await backups().recordFailedBackup({ cluster: 'demo', because: 'etcd was away' });
   expect(await store.backups.get('demo')).toMatchObject({ failed: { because: 'etcd was away' } });

@@ -23,7 +23,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-three-'));
 const file = (program: string, name: string) => join(directory, program, name);
 let etcd: TestMember;
 
-/** Whether etcd answers somebody with a program's certificate. */
+/** Whether etcd accepts a client that presents this program's certificate. */
 function isServed(program: string): Promise<boolean> {
   const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((name) => readFileSync(file(program, name), 'utf8'));
   return new Promise((resolve) => {
@@ -39,7 +39,7 @@ beforeAll(async () => {
   const tools = await resolveTools(['etcd'], silentProgress());
   const authority = await createAuthority(directory);
   etcd = new TestMember({ name: 'manager-1', address: '127.0.53.1', directory, etcd: tools('etcd'), authority });
-  // The last one of two equal flags counts.
+  // If a flag is given twice, the last value wins.
   const flags = services.etcd.command.filter((flag) => flag.includes('/tls/'));
   await etcd.launch([
     ...flags.map((flag) => flag.replace('/tls/', `${file('etcd', '')}/`)),
@@ -53,12 +53,12 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('of the programs of three managers, the worker, Patroni and etcdctl get into the management etcd', async () => {
+test('with three managers, the management etcd accepts only the certificates of the worker, Patroni and etcdctl', async () => {
   const served = await Promise.all(programs.map(isServed));
   expect(programs.filter((_, index) => served[index])).toEqual(['etcd', 'postgres', 'manager']);
 });
 
-test('… and the worker and its own services into Temporal', async () => {
+test('with three managers, Temporal accepts only the certificates of the worker and of Temporal’s own services', async () => {
   const { TEMPORAL_TLS_SERVER_CA_CERT: own, TEMPORAL_TLS_CLIENT1_CA_CERT: others } = services.temporal.environment;
   for (const believed of [own, others]) {
     const verify = ['verify', '-partial_chain', '-trusted', believed.replace('/tls/', `${file('temporal', '')}/`)];

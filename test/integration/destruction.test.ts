@@ -4,12 +4,12 @@ import { codeOf } from '../fixtures/code-of.ts';
 import { newCluster, startTestStore } from '../fixtures/test-store.ts';
 
 const order = { by: 'alice', data: 'trash' as const };
-// Epochs are made from the time.
+// Epochs are derived from the current time.
 const now = new Date();
 const { store, down } = await startTestStore({ now: () => now });
 afterAll(down);
 
-/** A cluster with everything that is kept about one. */
+/** Creates a cluster with every kind of record that the store keeps. Returns its name. */
 async function standing(): Promise<string> {
   const cluster = newCluster();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
@@ -55,13 +55,13 @@ test('nothing but the destruction itself may change a cluster that is being dest
   });
 });
 
-test('do nodes obey the order where a restored backup knows an older number than they do?', async () => {
+test('a destruction takes its epoch from the clock, so nodes obey it even if a restored backup has an older epoch', async () => {
   const cluster = newCluster();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   expect((await store.destructions.begin(cluster, order)).epoch).toBe(Math.floor(now.getTime() / 1000));
 });
 
-test('what is kept of a destroyed cluster, and can its name be used again?', async () => {
+test('a destroyed cluster loses its records but keeps its host keys, and its name can be reused', async () => {
   const cluster = await standing();
   const { epoch } = await store.destructions.begin(cluster, order);
   await store.destructions.conclude(cluster, { left: [], epoch });
@@ -88,7 +88,7 @@ test('what is kept of a destroyed cluster, and can its name be used again?', asy
   expect(await store.declarations.clusters()).toContain(cluster);
 });
 
-test('does a node that was left stay on record until it is cleaned, or the name is used again?', async () => {
+test('a node that a destruction left behind stays on record until it is cleaned or the cluster name is reused', async () => {
   const cluster = await standing();
   const first = await store.destructions.begin(cluster, order);
   const left = [{ node: 'cp-1', because: 'no answer' }];

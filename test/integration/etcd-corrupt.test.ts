@@ -5,12 +5,12 @@ import { failureCause } from '../../cluster/etcd/removal.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';
 import { reachOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
-/** In etcd's protocol; the client's own list ends before it. */
+/** The CORRUPT alarm type in etcd's protocol. The client library's enum does not include it. */
 const corrupt: number = 2;
 
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
-// A second try begins with a healthy cluster, too.
+// Started for each attempt, so that a retry also begins with a healthy cluster.
 beforeEach(async () => {
   etcd = await startTestEtcd(3);
   clusters = createEtcdClusters({ timeoutMs: 1_500 });
@@ -26,7 +26,7 @@ async function members(): Promise<EtcdMember[]> {
   return seen.members;
 }
 
-test('a member that etcd calls corrupt: the others are in sync, it goes for that, and writes go on once the alarm is taken back', async () => {
+test('only a corrupt member counts as out of sync; it is removed as corrupt, and writes resume once the alarm is cleared', async () => {
   await expect
     .poll(async () => (await members()).map(({ sync }) => sync), { timeout: 20_000 })
     .not.toContain('unknown');
@@ -43,7 +43,7 @@ test('a member that etcd calls corrupt: the others are in sync, it goes for that
   const removal = { ...reachOf(etcd), memberId: id, failedSeconds: 20, graceSeconds: 10 };
   await expect(clusters.removeFailedVoter({ ...removal, cause: 'not-declared' })).rejects.toThrow('are corrupt');
   const remove = () => clusters.removeFailedVoter({ ...removal, cause: failureCause({ alarms }, 'not-declared') });
-  // etcd itself takes no change before its members have been connected for five seconds.
+  // etcd refuses membership changes until its members have been connected for five seconds.
   await expect.poll(() => remove().then(() => 'removed', String), { timeout: 15_000, interval: 1_000 }).toBe('removed');
   expect((await members()).map(({ sync }) => sync)).toEqual(['synced', 'synced']);
 

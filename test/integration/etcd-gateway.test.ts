@@ -11,7 +11,7 @@ import { serveEtcdGateway } from '../../worker/etcd-gateway.ts';
 import { createAuthority, type TestAuthority } from '../fixtures/etcd-certificates.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
-// As deploy/three has it: the authentication of etcd is off, and the certificates of people are of a CA of their own.
+// The setup matches deploy/three: etcd authentication is off, and a separate CA issues the certificates for people.
 
 const cluster = 'production';
 const directory = mkdtempSync(join(tmpdir(), 'cke-people-'));
@@ -20,7 +20,7 @@ const paused = { by: 'x', because: 'a test' };
 let etcd: TestEtcd;
 let people: TestAuthority;
 let gateway: ClientPort;
-/** Of the manager itself. */
+/** The manager's own store, which connects directly to etcd. */
 let store: Store;
 const open: Pick<Store, 'close'>[] = [];
 
@@ -48,7 +48,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** The management etcd as a person has it. `at`: the gateway unless told. */
+/** Opens the store with a person's certificate. `at` is the endpoint, and defaults to the gateway. */
 async function storeOf(name: string, role: PersonRole, { user = name, at = `https://127.0.0.1:${gateway.port}` } = {}) {
   await people.issue({ name, commonName: user, addresses: [] });
   const credentials = { ...people.credentials(name), ca: etcd.credentials.ca };
@@ -61,7 +61,7 @@ async function admitted(name: string, role: PersonRole): Promise<Store> {
   return storeOf(name, role, { user: await store.access.admit(name, role, [cluster]) });
 }
 
-test('a viewer reads, and changes nothing', async () => {
+test('a viewer can read but cannot change anything', async () => {
   const own = await admitted('vera', 'viewer');
   expect(await own.declarations.clusters()).toEqual([cluster]);
   expect((await own.declarations.get(cluster, 'latest'))?.text).toBe('a: 1');
@@ -69,7 +69,7 @@ test('a viewer reads, and changes nothing', async () => {
   await expect(own.access.end('vera')).rejects.toThrow();
 });
 
-test('an operator pauses clusters that exist, and writes no declaration', async () => {
+test('an operator can pause existing clusters but cannot write a declaration', async () => {
   const own = await admitted('otto', 'operator');
   await own.pauses.set(cluster, paused);
   expect(await store.pauses.get(cluster)).toMatchObject(paused);
@@ -82,7 +82,7 @@ test('an operator pauses clusters that exist, and writes no declaration', async 
   await expect(own.declarations.put(cluster, 'a: 2', declared)).rejects.toThrow(refused);
 });
 
-test('who was never admitted or has been ended reads nothing', async () => {
+test('a person who was never admitted, or whose access was revoked, cannot read anything', async () => {
   await expect((await storeOf('eve', 'viewer')).declarations.clusters()).rejects.toThrow('does not know eve');
   const own = await admitted('lea', 'operator');
   await own.declarations.clusters();
@@ -90,7 +90,7 @@ test('who was never admitted or has been ended reads nothing', async () => {
   await expect(own.declarations.clusters()).rejects.toThrow('does not know lea');
 });
 
-test('a person gets to no member of etcd, and a program of the manager not to the gateway', async () => {
+test('a person cannot connect directly to an etcd member, and the manager’s programs cannot connect to the gateway', async () => {
   const around = await storeOf('ada', 'administrator', { at: etcd.member('m1').clientUrl });
   await expect(around.declarations.clusters()).rejects.toThrow('does not answer');
   const program = createStore({ endpoints: [`https://127.0.0.1:${gateway.port}`], credentials: etcd.credentials });
@@ -98,10 +98,10 @@ test('a person gets to no member of etcd, and a program of the manager not to th
   await expect(program.declarations.clusters()).rejects.toThrow('does not answer');
 });
 
-test('the gateway goes on when a member of etcd dies', async () => {
+test('the gateway keeps working when an etcd member dies', async () => {
   const own = await admitted('anna', 'operator');
   await etcd.member('m1').end('SIGKILL');
-  // The others may have to elect a leader first.
+  // The other members may have to elect a leader first.
   const soon = { timeout: 30_000 };
   await expect.poll(() => own.declarations.clusters().catch(String), soon).toEqual([cluster]);
   await expect.poll(() => own.pauses.set(cluster, paused).catch(String), soon).toMatchObject(paused);

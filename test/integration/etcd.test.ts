@@ -17,7 +17,7 @@ const syncs = (seen: EtcdObservation) =>
   membersOf(seen)
     .map(({ node, sync }) => `${node} ${sync}`)
     .toSorted();
-/** The machine may be busy. */
+/** A long timeout, because the machine may be busy. */
 const patiently = { timeout: 60_000 };
 const allSynced = async () =>
   expect.poll(async () => syncs(await observe()), patiently).toEqual(['m1 synced', 'm2 synced', 'm3 synced']);
@@ -31,14 +31,14 @@ afterAll(async () => {
   await etcd?.down();
 });
 
-describe('looking at a cluster', () => {
+describe('observing an etcd cluster', () => {
   afterEach(async () => {
     for (const member of etcd.members) member.thaw();
     await Promise.all(etcd.members.filter(({ running }) => !running).map((member) => member.start()));
     await allSynced();
   });
 
-  test('what does a healthy one look like, and is the second look quick?', async () => {
+  test('a healthy cluster has three synced voters and one leader, and repeated observations are fast', async () => {
     const seen = await observe();
     expect(seen).toMatchObject({ state: 'observed', authentication: 'disabled' });
     expect(membersOf(seen)).toHaveLength(3);
@@ -58,17 +58,17 @@ describe('looking at a cluster', () => {
     expect(each).toBeLessThan(2_000);
   });
 
-  test('which etcd can read the data of each member?', async () => {
+  test('each member reports the etcd version that can read its data', async () => {
     const minor = present.etcd.replace(/\d+$/u, '0');
     const versions = async () =>
       membersOf(await clusters.withDataVersions(reachOf(etcd), await observe())).map(({ dataVersion }) => dataVersion);
-    // They agree on it some seconds after the first start.
+    // The members agree on the data version a few seconds after they first start.
     await expect.poll(versions, { timeout: 20_000 }).toEqual([minor, minor, minor]);
   });
 
-  test('is a member that was stopped seen as not in sync, with what is the matter?', async () => {
+  test('a stopped member is reported as out of sync, with the reason', async () => {
     await etcd.member('m2').end('SIGTERM');
-    // If it was the leader, the others elect one first.
+    // If m2 was the leader, the other members first elect a new leader.
     await expect.poll(async () => syncs(await observe()), patiently).toEqual(['m1 synced', 'm2 unsynced', 'm3 synced']);
     expect(memberOn(await observe(), 'm2')).toMatchObject({
       sync: 'unsynced',
@@ -76,7 +76,7 @@ describe('looking at a cluster', () => {
     });
   });
 
-  test('is a frozen member unknown, and the look over in time?', async () => {
+  test('a frozen member is reported as unknown, and the observation finishes in time', async () => {
     const frozen = membersOf(await observe()).find(({ leader }) => leader === 'follower')?.node ?? '';
     etcd.member(frozen).freeze();
     const begun = performance.now();
@@ -86,7 +86,7 @@ describe('looking at a cluster', () => {
     expect(syncs(seen).filter((line) => line.endsWith(' synced'))).toHaveLength(2);
   });
 
-  test('does a look while the leader is frozen end in time, and the next ones see the new leader?', async () => {
+  test('an observation finishes in time while the leader is frozen, and later observations show the new leader', async () => {
     const frozen = membersOf(await observe()).find(({ leader }) => leader === 'leader')?.node ?? '';
     etcd.member(frozen).freeze();
     const begun = performance.now();
@@ -97,7 +97,7 @@ describe('looking at a cluster', () => {
     expect(memberOn(await observe(), frozen)).toMatchObject({ sync: 'unknown' });
   });
 
-  test('is a cluster without a quorum unobservable, node by node?', async () => {
+  test('a cluster without a quorum is unobservable, with a reason for each node', async () => {
     await etcd.member('m1').end('SIGKILL');
     await etcd.member('m2').end('SIGKILL');
     const seen = await observe();
@@ -114,7 +114,7 @@ const kindOf = async (call: Promise<unknown>) =>
     (error: unknown) => (error instanceof EtcdCallError ? error.failure.kind : String(error)),
   );
 
-test('is a failed call put into the right class by the words of the real server?', async () => {
+test('a failed call is classified correctly from the real server’s error message', async () => {
   const gateway = openEtcdGateway({
     endpoint: etcd.member('m1').clientUrl,
     credentials: etcd.credentials,
@@ -137,7 +137,7 @@ test('is a failed call put into the right class by the words of the real server?
   gateway.close();
 });
 
-test('does leadership move where it is told to, and stay when it is there?', async () => {
+test('leadership moves to the requested member, and repeating the request is harmless', async () => {
   const to = membersOf(await observe()).find(({ leader }) => leader === 'follower')?.id ?? '';
   await clusters.moveLeader({ ...reachOf(etcd), to });
   expect(membersOf(await observe()).find(({ leader }) => leader === 'leader')?.id).toBe(to);
@@ -146,7 +146,7 @@ test('does leadership move where it is told to, and stay when it is there?', asy
 });
 
 describe('a member that lost its disk and was started with no initial flags', () => {
-  test('is it seen as another cluster, in both directions?', async () => {
+  test('is reported as another cluster, whether the other members are running or not', async () => {
     const known = membersOf(await observe()).map(({ id }) => id);
     await etcd.member('m2').end('SIGTERM');
     etcd.member('m2').wipe();
@@ -166,7 +166,7 @@ describe('a member that lost its disk and was started with no initial flags', ()
     etcd.member('m2').wipe();
   });
 
-  test('is the failed member removed, a new one added as a learner, promoted, and each call harmless when repeated?', async () => {
+  test('is removed, added again as a learner and promoted; each call is harmless when repeated', async () => {
     const reach = reachOf(etcd);
     const m2 = etcd.member('m2');
     await expect.poll(async () => (await observe()).state, { timeout: 15_000 }).toBe('observed');
@@ -198,7 +198,7 @@ describe('a member that lost its disk and was started with no initial flags', ()
   });
 });
 
-test('is a healthy voter of three kept, and one of four let go once it does not lead?', async () => {
+test('a healthy voter is not removed from three voters, but is removed from four once it is not the leader', async () => {
   const reach = reachOf(etcd);
   const surplus = etcd.another();
   const follower = membersOf(await observe()).find(({ leader }) => leader === 'follower');
@@ -237,7 +237,7 @@ const withUser = async (name: string) => {
 };
 
 describe('authentication', () => {
-  test('is it set up from a half done state, twice without harm, and seen?', async () => {
+  test('is enabled from a half-finished setup, can be enabled twice, and is observed as enabled', async () => {
     const root = await withUser('root');
     await root.auth((auth) => auth.userAdd({ name: 'kube-apiserver', options: { no_password: true } }));
     await root.auth((auth) => auth.roleAdd({ name: 'kube-apiserver' }));
@@ -250,7 +250,7 @@ describe('authentication', () => {
     root.close();
   });
 
-  test('does an application’s user reach its own keys and no others, also when it was left half made?', async () => {
+  test('an application’s user can access only its own keys, even if its creation was interrupted earlier', async () => {
     const root = await withUser('root');
     await root.auth((auth) => auth.roleAdd({ name: 'app' }));
     root.close();
@@ -271,7 +271,7 @@ describe('authentication', () => {
     await expect(clusters.ensureUser({ ...reachOf(etcd), wanted: all })).rejects.toThrow('keys of Kubernetes');
   });
 
-  test('is a certificate with another name refused, as that?', async () => {
+  test('a certificate with an unknown user name is rejected, and the failure is classified as refused', async () => {
     const stranger = await withUser('stranger');
     await expect(stranger.auth((auth) => auth.userList())).rejects.toThrow('user name not found');
     expect(await kindOf(stranger.auth((auth) => auth.userList()))).toBe('refused');

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startHollowNodes } from '../fleet/hollow-nodes.ts';
 import { planFleet, reachFleet } from '../fleet/look-at-fleet.ts';
 
-test('a worker starts among 100 nodes: the first look sees all that are up, beside the watch, and logs in to each once', async () => {
+test('with 100 nodes, a new worker observes every reachable node while its watch starts, and logs in to each only once', async () => {
   const plan = planFleet({ nodes: 100, latency: 50, seed: 7, silent: 5, closed: 5 });
   const hollow = await startHollowNodes(plan.fleet);
   const worker = reachFleet(plan, hollow.port);
@@ -21,7 +21,7 @@ test('a worker starts among 100 nodes: the first look sees all that are up, besi
   }
 });
 
-test('between full looks only control planes are asked, and nodes that have sent an event', async () => {
+test('between full observations, only control planes and nodes that have sent an event are queried', async () => {
   const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
   const worker = reachFleet(plan, hollow.port);
@@ -45,7 +45,7 @@ test('between full looks only control planes are asked, and nodes that have sent
   await expect.poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, patience).toBe('unreachable');
 });
 
-test('nodes that another worker has just found unchanged are not asked by the worker that decides', async () => {
+test('nodes that another worker has just found unchanged are not queried again by the worker that decides', async () => {
   const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
   const [deciding, other] = [reachFleet(plan, hollow.port), reachFleet(plan, hollow.port)];

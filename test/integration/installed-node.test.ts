@@ -3,12 +3,12 @@ import { openLab } from '../../lab/lab.ts';
 
 const lab = openLab({ name: 'installed' });
 
-/** As its operator, who logs in as cke and has sudo. */
+/** Runs a command as the node's operator, who logs in as cke and has sudo. */
 const asOperator = (command: string) => lab.node('cp-1').exec(['su', '-l', 'cke', '-c', command]);
 
 const criState = () => asOperator('sudo ctr plugins ls | awk \'$2 == "cri" { print $4 }\'');
 
-describe('a server as Docker’s installation pages leave it', () => {
+describe('a server that was set up by following Docker’s installation guide', () => {
   beforeAll(() => lab.up({ controlPlanes: 1, workers: 0, setup: 'as-installed' }));
   afterAll(() => lab.down());
 
@@ -18,7 +18,7 @@ describe('a server as Docker’s installation pages leave it', () => {
     expect((await lab.node('cp-1').attempt(['ls', '/opt/cni/bin'])).code).not.toBe(0);
   });
 
-  test('gets packages from apt and new settings by systemctl, as any server', async () => {
+  test('can install packages with apt and apply new settings with systemctl, like any server', async () => {
     await asOperator('sudo apt-get update -qq && sudo apt-get install -y -qq containernetworking-plugins');
     expect(await asOperator('ls /usr/lib/cni')).toContain('loopback');
     await asOperator(

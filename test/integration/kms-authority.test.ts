@@ -21,7 +21,7 @@ const of = pluginAuthority;
 const at = '2026-01-01T00:00:00Z';
 const known = new Map<string, AppRoleCredentials>();
 let server: TestVault;
-/** With the worker's own AppRole: what it may not do fails here. */
+/** Uses the worker's own AppRole, so any call that the worker is not allowed to make fails in these tests. */
 let vault: Vault;
 
 const connection = () => ({ addresses: [server.address], caFile: server.caFile });
@@ -44,7 +44,7 @@ afterAll(() => server?.stop());
 
 const places = (cluster: string) => ({ cluster, vault, address: server.address, caFile: server.caFile });
 
-/** What a campaign has and does in one cluster, without its nodes. */
+/** The state and actions of a CA rotation in one cluster, leaving out the work on nodes. */
 function campaign(cluster: string) {
   const state: { trust?: AuthorityTrust } = {};
   const rotation = (): Rotation => {
@@ -66,18 +66,18 @@ function campaign(cluster: string) {
       const said = { by: 'ann@bastion', startedAt: at, since: at, pods: 'ask' } as const;
       state.trust = { ...said, stage: 'trust-both', from, to, direction: 'forward', without: [] };
     },
-    /** What Vault answers to plugins whose certificates these issuers have signed. */
+    /** For each issuer, the HTTP status that Vault returns when a plugin logs in with a certificate from that issuer. */
     logins: async (...issuers: string[]): Promise<(number | undefined)[]> => {
       const pairs = await Promise.all(issuers.map(issue));
       return Promise.all(pairs.map((pair) => loginByCertificate(server, { cluster, pair })));
     },
-    /** A plugin with the certificate of this stage. */
+    /** Creates a plugin with the certificate for the current stage of the rotation. */
     plugin: () => makePlugin({ ...places(cluster), trust: { [of]: rotation() } }),
     signer: () => signingIssuer({ [of]: rotation() }, of),
   };
 }
 
-/** Everything about the login but the CAs. */
+/** All settings of the plugin's Vault login, except for the trusted CAs. */
 async function termsOf(cluster: string): Promise<Record<string, unknown>> {
   const path = `auth/cke/${cluster}/vault-kms/certs/vault-kms`;
   const shape = z.object({ data: z.record(z.string(), z.unknown()) });
@@ -88,11 +88,11 @@ async function termsOf(cluster: string): Promise<Record<string, unknown>> {
 
 const issuersOf = (cluster: string): Promise<string> => vault.authorityBundle({ cluster, authority: of });
 
-describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
+describe('the CA of the KMS plugins is rotated with the worker’s own AppRole', () => {
   const { begin, missing, settle, advance, logins, plugin, signer, rotation } = campaign('alpha');
   let terms: Record<string, unknown>;
 
-  test('before Vault has learned the new CA a certificate of it is refused, and that is what is missing', async () => {
+  test('until Vault trusts the new CA, its certificates are refused and the missing trust is reported', async () => {
     terms = await termsOf('alpha');
     expect(terms).toMatchObject({ allowed_common_names: ['vault-kms'], token_policies: ['cke-alpha.vault-kms'] });
     await begin('root-2');
@@ -100,7 +100,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
     expect(await missing()).toEqual(["Vault's login of vault-kms does not trust the CA root-2 yet"]);
   });
 
-  test('trust-both: both are let in, on the same terms as before, and the old CA signs', async () => {
+  test('trust-both: certificates from both CAs can log in, the login settings are unchanged, and the old CA signs', async () => {
     await settle();
     await settle();
     expect(await missing()).toEqual([]);
@@ -109,7 +109,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
     expect(signer()).toBe('root-1');
   });
 
-  test('reissue: a plugin comes up with the new certificate, one that has the old one goes on', async () => {
+  test('reissue: a plugin starts with a new certificate, and old certificates can still log in', async () => {
     const old = await plugin();
     await old.start();
     advance();
@@ -120,12 +120,12 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
     await Promise.all([old, fresh].map((one) => one.remove()));
   });
 
-  test('an init in the middle changes nothing', async () => {
+  test('an init during the rotation changes nothing', async () => {
     expect((await initialise('alpha')).changes).toEqual([]);
     expect(await missing()).toEqual([]);
   });
 
-  test('drop-old: the old certificate is refused, the new one let in', async () => {
+  test('drop-old: the old certificate is refused, and the new certificate is accepted', async () => {
     const old = await makePlugin({ ...places('alpha'), trust: { [of]: { stage: 'settled', issuer: 'root-1' } } });
     advance();
     expect(await missing()).toEqual(["Vault's login of vault-kms trusts 1 CA that it should not"]);
@@ -138,7 +138,7 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
     await Promise.all([old, fresh].map((one) => one.remove()));
   });
 
-  test('an init before the old CA is gone has it believed again: that is missing, and settled', async () => {
+  test('an init before the old CA is retired makes Vault trust that CA again; this is reported and corrected', async () => {
     expect((await initialise('alpha')).changes).toEqual(['allowed vault-kms to log in from 127.0.0.1/32']);
     expect(await missing()).toHaveLength(1);
     await settle();
@@ -157,10 +157,10 @@ describe('the CA of plugins is rotated with the worker’s own AppRole', () => {
   });
 });
 
-describe('it is turned around', () => {
+describe('the CA rotation is reversed', () => {
   const { begin, missing, settle, advance, turnBack, logins, rotation } = campaign('beta');
 
-  test('while certificates are reissued: both are let in until they are all back, then the new CA is refused', async () => {
+  test('during reissue: both CAs are accepted until all certificates are from the old CA again, then the new CA is refused', async () => {
     await begin('root-2');
     await settle();
     advance();

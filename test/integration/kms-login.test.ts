@@ -54,17 +54,17 @@ async function complaintOf(call: Promise<unknown>): Promise<CkeError['complaint'
 }
 
 describe('init', () => {
-  test('a second one changes nothing, with the networks or without', async () => {
+  test('a second init changes nothing, whether or not the allowed networks are given', async () => {
     expect((await initialise('alpha', ['127.0.0.1/32', '10.0.0.0/24'])).changes).toEqual([]);
     expect((await initialise('alpha')).changes).toEqual([]);
   });
 
-  test('other networks replace those that were there', async () => {
+  test('newly given networks replace the previously allowed networks', async () => {
     const { changes } = await initialise('alpha', ['127.0.0.0/8']);
     expect(changes).toEqual(['allowed vault-kms to log in from 127.0.0.0/8']);
   });
 
-  test('without networks nothing is prepared, and what is missing is said with its cure', async () => {
+  test('without allowed networks KMS is not set up, and the error says how to fix that', async () => {
     const missing = { code: 'NotInitialised', fix: expect.stringContaining('init beta --kms-from') };
     expect(await complaintOf(vault.transitKey({ cluster: 'beta' }))).toMatchObject(missing);
     expect(await complaintOf(pluginOf('beta'))).toMatchObject(missing);
@@ -72,7 +72,7 @@ describe('init', () => {
 });
 
 describe('the transit key', () => {
-  test('begins with one version, is given another once, and gives up the older one', async () => {
+  test('starts with one version; adding a second version and dropping the first are both idempotent', async () => {
     expect(await vault.transitKey({ cluster: 'alpha' })).toEqual({ latest: 1, oldest: 1 });
     expect(await vault.ensureTransitVersionAfter({ cluster: 'alpha', than: 1 })).toBe(2);
     expect(await vault.ensureTransitVersionAfter({ cluster: 'alpha', than: 1 })).toBe(2);
@@ -81,7 +81,7 @@ describe('the transit key', () => {
   });
 });
 
-test('a transit key that somebody has made to sign, not to wrap, is said to be of the wrong type', async () => {
+test('a transit key that was created for signing instead of wrapping is reported as having the wrong type', async () => {
   const mount = { path: 'sys/mounts/cke/delta/transit', body: { type: 'transit' } };
   const key = { path: 'cke/delta/transit/keys/secrets', body: { type: 'ed25519' } };
   for (const call of [mount, key]) await server.operator.write({ ...call, token: server.rootToken, shape: anything });
@@ -94,20 +94,20 @@ test('a transit key that somebody has made to sign, not to wrap, is said to be o
 });
 
 describe('the plugin', () => {
-  test('logs in by its certificate; its arguments and variables hold no secret', async () => {
+  test('logs in with its certificate; its arguments and environment variables hold no secret', async () => {
     const plugin = await pluginOf('alpha');
     await plugin.start();
     expect(plugin.given.filter((text) => /token|secret-id|PRIVATE|hvs\./i.test(text))).toEqual([]);
     await plugin.remove();
   });
 
-  test('from another network it is not let in, whoever issued its certificate', async () => {
+  test('cannot log in from a network that is not allowed, even with a valid certificate', async () => {
     const plugin = await pluginOf('gamma');
     expect(await plugin.fail()).toMatch(/permission denied/i);
     await plugin.remove();
   });
 
-  test('while Vault is sealed it ends and says why', async () => {
+  test('exits with the reason if it starts while Vault is sealed', async () => {
     const plugin = await pluginOf('alpha');
     await server.seal();
     expect(await plugin.fail()).toMatch(/sealed/i);
@@ -116,7 +116,7 @@ describe('the plugin', () => {
     await plugin.remove();
   });
 
-  test('one that is logged in counts as healthy while Vault is sealed: API servers need not wait', async () => {
+  test('counts as healthy while Vault is sealed if it is already logged in, so API servers need not wait', async () => {
     const plugin = await pluginOf('alpha');
     await plugin.start();
     await server.seal();

@@ -21,7 +21,7 @@ import { startVault, type TestVault } from './vault-server.ts';
 const cluster = 'alpha';
 const kubernetes = createKubernetes();
 const pool = createServerPool();
-/** Each of them with a plugin of its own, as on nodes. */
+/** Each API server has its own plugin, as on real nodes. */
 const servers: TestApiServer[] = [];
 const plugins: TestPlugin[] = [];
 let vaultServer: TestVault;
@@ -70,7 +70,7 @@ const write = (server: TestApiServer | undefined, name: string, bytes = 20) =>
 const read = (server: TestApiServer | undefined, name: string) =>
   pool.call(at(server), 'reading a Secret', (from) => readCore(from, 'secrets', { namespace: 'default', name }));
 
-/** Names of the Secrets that another cipher has written. */
+/** The names of the Secrets that are not encrypted with `cipher`. */
 async function notWrittenWith(cipher: Cipher): Promise<string[]> {
   const gateway = openEtcdGateway({
     endpoint: etcd.members[0]?.clientUrl ?? '',
@@ -86,7 +86,7 @@ async function notWrittenWith(cipher: Cipher): Promise<string[]> {
     .map(({ key }) => key.slice('/registry/secrets/default/'.length));
 }
 
-/** Why the version is not known everywhere. */
+/** Explains why not every API server knows this key version yet. Returns undefined if they all do. */
 function unnoticed(version: number): Promise<string | undefined> {
   const base = accepted(document());
   const [first] = base.nodes;
@@ -107,18 +107,18 @@ describe('Secrets whose data keys Vault wraps', () => {
     expect(await unnoticed(1)).toBeUndefined();
   });
 
-  test('while Vault is sealed API servers go on, and count as ready', async () => {
+  test('can be read and written while Vault is sealed, and the API servers count as ready', async () => {
     await vaultServer.seal();
     expect((await read(servers[1], 'small')).data).toHaveProperty('value');
     await write(servers[0], 'written-meanwhile');
     expect((await read(servers[1], 'written-meanwhile')).data).toHaveProperty('value');
-    // Longer than an API server trusts the last good answer of its plugin.
+    // Wait longer than an API server caches its plugin's last healthy response.
     await sleep(25_000);
     for (const { address } of servers)
       expect(await kubernetes.probe({ cluster, address, credentials })).toEqual({ state: 'healthy' });
   });
 
-  test('one that starts meanwhile waits, says what for, and serves when Vault is back', async () => {
+  test('an API server that starts while Vault is sealed reports why it waits, and serves requests once Vault is unsealed', async () => {
     const [plugin] = plugins;
     if (plugin === undefined) throw new Error('no plugin');
     const address = loopbackAddress();
@@ -133,7 +133,7 @@ describe('Secrets whose data keys Vault wraps', () => {
     expect((await read(servers.at(-1), 'written-meanwhile')).data).toHaveProperty('value');
   });
 
-  test('a new version of the key is noticed within a minute or so, and not claimed before', async () => {
+  test('API servers notice a new key version within about a minute, and it is not reported as noticed before then', async () => {
     expect(await vault.ensureTransitVersionAfter({ cluster, than: 1 })).toBe(2);
     expect(await unnoticed(2)).toMatch(/^the API server on cp-\d does not know of kms v2 yet/);
     for (let second = 0; second < 150 && (await unnoticed(2)) !== undefined; second += 1) await sleep(1000);
@@ -141,7 +141,7 @@ describe('Secrets whose data keys Vault wraps', () => {
     expect(await notWrittenWith('kms v2')).toEqual(['large', 'small', 'written-meanwhile']);
   });
 
-  test('rewritten, nothing in etcd needs the old version, and Vault may give it up', async () => {
+  test('once the Secrets are rewritten, nothing in etcd needs the old key version, and Vault can drop it', async () => {
     for (const [index, name] of ['large', 'small', 'written-meanwhile'].entries())
       await kubernetes.rewriteSecret({ ...at(servers[index % 2]), namespace: 'default', name });
     expect(await notWrittenWith('kms v2')).toEqual([]);

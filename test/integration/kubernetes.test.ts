@@ -51,17 +51,17 @@ async function complaintOf(call: Promise<unknown>): Promise<CkeError> {
   throw new Error(`no complaint, but ${String(error)}`);
 }
 
-describe('is an API server ready?', () => {
-  test('one that serves', async () => {
+describe('the readiness probe of an API server', () => {
+  test('a running server is healthy', async () => {
     expect(await kubernetes.probe({ ...servers(), address: first.address })).toEqual({ state: 'healthy' });
   });
 
-  test('a closed port says no', async () => {
+  test('a closed port counts as unhealthy', async () => {
     const health = await kubernetes.probe({ ...servers(), address: nothingThere });
     expect(health).toEqual({ state: 'unhealthy', because: 'nothing listens on port 6443 yet' });
   });
 
-  test('silence is no answer', async () => {
+  test('a server that does not respond counts as unknown', async () => {
     second.signal('SIGSTOP');
     const health = await kubernetes.probe({ ...servers(), address: second.address });
     second.signal('SIGCONT');
@@ -73,7 +73,7 @@ describe('is an API server ready?', () => {
     ['/livez', 200],
     ['/version', 401],
     ['/api/v1/nodes', 401],
-  ])('who has no certificate asks %s and gets %i', async (path, status) => {
+  ])('a client without a certificate requests %s and gets %i', async (path, status) => {
     const answer = await new Promise((resolve, reject) => {
       const options = { ca: credentials.ca, agent: false };
       get(`https://${first.address}:6443${path}`, options, (response) => resolve(response.resume().statusCode)).on(
@@ -92,7 +92,7 @@ const sliceNamed = (namespace: string, name: string) =>
 describe('built-in objects', () => {
   const wanted = builtInObjects({ declaration, upstreams: declaration.dns_servers });
 
-  test('missing, and applied', async () => {
+  test('are reported as missing until they are applied', async () => {
     expect((await observed()).outdatedObjects).toEqual(
       wanted.map((object) => ({ key: objectKey(object), because: 'it is missing' })),
     );
@@ -100,7 +100,7 @@ describe('built-in objects', () => {
     expect((await observed()).outdatedObjects).toEqual([]);
   });
 
-  test('pods of DNS that are refused: what the API server says is told', async () => {
+  test('if DNS pods are refused, the API server’s message is reported', async () => {
     const message = 'admission webhook "pods.example.com" denied the request';
     const involvedObject = { kind: 'ReplicaSet', namespace: 'kube-system', name: 'cluster-dns-5d9' };
     await createServerPool().call(servers(), 'an event', ({ send }) =>
@@ -115,7 +115,7 @@ describe('built-in objects', () => {
     expect(dns?.nodes, 'no node is Ready').not.toHaveProperty('idle');
   });
 
-  test('applied with fewer entries, in an older release', async () => {
+  test('an object that an older release applied with fewer entries is outdated until it is applied again', async () => {
     const [role] = wanted;
     if (role === undefined) throw new Error('no role');
     const rules = [{ apiGroups: [''], resources: ['nodes/log'], verbs: ['get'] }];
@@ -126,7 +126,7 @@ describe('built-in objects', () => {
     expect((await observed()).outdatedObjects).toEqual([]);
   });
 
-  test('a field of ours that somebody edits is seen, with the name of who did it; theirs are left alone', async () => {
+  test('an edit to a field that we own is reported with the editor’s name; fields owned by others are left alone', async () => {
     const deployment = wanted.find(({ kind }) => kind === 'Deployment');
     if (deployment === undefined) throw new Error('no Deployment');
     const edit = (labels: Record<string, string>, spec: Json) =>
@@ -155,7 +155,7 @@ describe('built-in objects', () => {
     expect(live).toMatchObject({ metadata: { labels: { theirs: 'yes' } }, spec: { replicas: 1 } });
   });
 
-  test('an object that the API refuses', async () => {
+  test('an object that the API refuses causes an error that is not retried', async () => {
     const object: KubernetesObject = {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -168,7 +168,7 @@ describe('built-in objects', () => {
 });
 
 describe('endpoints of the API', () => {
-  test('are what was set', async () => {
+  test('are observed as they were set', async () => {
     await kubernetes.setApiEndpoints({ ...servers(), ready: ['10.0.0.12', '10.0.0.11'], notReady: ['10.0.0.13'] });
     expect((await observed()).apiEndpoints).toEqual({ ready: ['10.0.0.11', '10.0.0.12'], notReady: ['10.0.0.13'] });
     const draining = { ready: ['10.0.0.11'], notReady: ['10.0.0.12'], draining: ['10.0.0.12'] };
@@ -178,7 +178,7 @@ describe('endpoints of the API', () => {
     expect((await observed()).apiEndpoints).toEqual({ ready: ['10.0.0.11'], notReady: [] });
   });
 
-  test('one that stands in the slice only is not ready', async () => {
+  test('an address that appears only in the EndpointSlice counts as not ready', async () => {
     await createServerPool().call(servers(), 'a change by hand', ({ send }) =>
       send({
         method: 'PATCH',
@@ -193,7 +193,7 @@ describe('endpoints of the API', () => {
 });
 
 describe('endpoints of etcd', () => {
-  test('there are none at first, and then what was set; an edit by hand is seen', async () => {
+  test('are empty at first and then observed as they were set; a manual change is detected', async () => {
     expect((await observed()).etcdEndpoints).toEqual({ ready: [], notReady: [] });
     const wanted = { ready: ['10.0.0.11', '10.0.0.12'], notReady: ['10.0.0.13'] };
     await kubernetes.setEtcdEndpoints({ ...servers(), ...wanted });
@@ -229,7 +229,7 @@ describe('attributes of a node', () => {
     ),
   );
 
-  test('ours come and go, others’ stay, and the claim is made before the change', async () => {
+  test('our attributes are added and removed, other attributes stay, and ownership is recorded before the change', async () => {
     const wanted = node({
       labels: { ours: '1' },
       annotations: { note: 'x' },
@@ -257,7 +257,7 @@ describe('attributes of a node', () => {
     expect((await live())?.taints.map(({ key }) => key)).not.toContain('gpu');
   });
 
-  test('somebody who writes in between loses nothing', async () => {
+  test('concurrent changes by somebody else are not lost', async () => {
     let writes = 0;
     const pool = createServerPool();
     const claim = async () => {
@@ -288,7 +288,7 @@ describe('attributes of a node', () => {
     });
   });
 
-  test('a node that is not registered', async () => {
+  test('updating an unregistered node causes an error that can be retried', async () => {
     const absent = node({ name: 'worker-10', labels: { a: '1' } });
     const call = kubernetes.updateNodeAttributes({
       ...servers(),
@@ -301,13 +301,13 @@ describe('attributes of a node', () => {
   });
 });
 
-describe('which API server is asked', () => {
-  test('the next one, when one does not answer', async () => {
+describe('choosing an API server', () => {
+  test('the next server is used if the first does not answer', async () => {
     const addresses = [nothingThere, second.address];
     expect((await kubernetes.observe({ declaration, addresses, credentials })).state).toBe('observed');
   });
 
-  test('none that shows a certificate of another CA', async () => {
+  test('a server that presents a certificate from another CA is not used', async () => {
     const { credentials: foreign } = await foreignCredentials();
     const seen = await kubernetes.observe({
       declaration: { ...declaration, name: 'other' },
@@ -317,7 +317,7 @@ describe('which API server is asked', () => {
     expect(seen.state === 'unobservable' && seen.because).toMatch(/certificate/i);
   });
 
-  test('without any, the complaint says so and shows no secret', async () => {
+  test('if no server is available, the error says so and contains no secret', async () => {
     const [object] = builtInObjects({ declaration, upstreams: [] });
     if (object === undefined) throw new Error('no object');
     const error = await complaintOf(kubernetes.apply({ ...servers([nothingThere]), object }));

@@ -9,7 +9,7 @@ import { attempt } from '../../lab/command.ts';
 import { managerCertificateGauge } from '../../worker/certificate-gauges.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
-// The certificates of the test's etcd end after two days.
+// The certificates of the test's etcd expire after two days.
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-manager-certificates-'));
 const config = join(directory, 'cke.yaml');
@@ -31,7 +31,7 @@ afterAll(async () => {
   await etcd?.down();
 });
 
-test('doctor warns before a certificate of the manager ends', async () => {
+test('doctor warns before a certificate of the manager expires', async () => {
   const main = new URL('../../client/main.ts', import.meta.url).pathname;
   const { stdout } = await attempt(execPath, [main, 'doctor', '--config', config], { env });
   expect(stdout).toMatch(
@@ -39,7 +39,7 @@ test('doctor warns before a certificate of the manager ends', async () => {
   );
 });
 
-test('a metric says when the certificates of the worker and of the management etcd end', async () => {
+test('a metric reports when the certificates of the worker and of the management etcd expire', async () => {
   const registry = new Registry();
   managerCertificateGauge(registry, loadSettings(config));
   const text = await registry.metrics();

@@ -15,7 +15,7 @@ import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startGreetingTemporal } from '../fixtures/greeting-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
 
-/** What docs/client.md promises. */
+/** The time limit for a command that docs/client.md promises. */
 const limitMs = 120_000;
 
 const file = new URL('../../examples/production.yaml', import.meta.url).pathname;
@@ -25,7 +25,7 @@ const template = new URL('../../examples/inventory/sabakan.yaml', import.meta.ur
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-mute-'));
 
-/** Each command as somebody would call it for the cluster of that file. */
+/** Typical arguments for each command, for the cluster in examples/production.yaml. */
 const calls: Record<string, string[]> = {
   init: ['production'],
   validate: [file],
@@ -141,15 +141,18 @@ function settingsFor({ store, temporal }: { store: string; temporal: string }): 
   return path;
 }
 
-test('the table has all commands', () => {
+test('the table of calls covers every command', () => {
   expect(new Set(Object.keys(calls))).toEqual(new Set(allCommands(program()).filter(runs).map(pathOf)));
 });
 
 describe.each([
   ['the management etcd', () => ({ store: `https://${silent.address}`, temporal: silent.address })],
   ['Temporal and Vault', () => ({ store: etcd.member('m1').clientUrl, temporal: silent.address })],
-  ['Temporal, once it is connected,', () => ({ store: etcd.member('m1').clientUrl, temporal: greeting.address })],
-])('%s says nothing', (_who, servers) => {
+  [
+    'Temporal after it has accepted the connection',
+    () => ({ store: etcd.member('m1').clientUrl, temporal: greeting.address }),
+  ],
+])('no response from %s', (_who, servers) => {
   const ended = new Map<string, string>();
 
   beforeAll(async () => {
@@ -169,12 +172,12 @@ describe.each([
     process.exitCode = 0;
   }, limitMs + 60_000);
 
-  test.each(Object.keys(calls))('%s: does it end within two minutes, without a word of a bug?', (command) => {
+  test.each(Object.keys(calls))('%s exits within two minutes, without reporting an unexpected error', (command) => {
     expect(ended.get(command) ?? 'it still runs').not.toMatch(/still runs|unexpected:/u);
   });
 });
 
-test('a connection that a silent server keeps open does not keep the process', async () => {
+test('the client exits even if an unresponsive server keeps the connection open', async () => {
   const config = settingsFor({ store: `https://${silent.address}`, temporal: silent.address });
   const main = new URL('../../client/main.ts', import.meta.url).pathname;
   const argv = [main, 'status', '--config', config, '--cluster', 'production'];

@@ -15,12 +15,12 @@ beforeAll(async () => {
 beforeEach(() => inNode('docker rm -f rivers etcd kubelet 2>/dev/null || true'));
 afterAll(() => it?.stop());
 
-/** The machine that carries the lab may be busy. */
+/** A long timeout, because the machine that hosts the lab may be busy. */
 const patiently = { timeout: 60_000 };
 
 const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
 
-/** A container that lives until it is stopped. */
+/** A container that runs until it is stopped. */
 const spec: ContainerSpec = {
   image: 'cke.lab/busybox:1',
   command: ['sh', '-c', 'trap "exit 3" TERM; echo "hello from $WHO"; echo second >&2; while :; do sleep 0.1; done'],
@@ -41,7 +41,7 @@ async function run(name = 'rivers', other: Partial<ContainerSpec> = {}): Promise
 }
 
 describe('a container', () => {
-  test('is created, started, listed, looked at, stopped and removed', async () => {
+  test('is created, started, listed, inspected, stopped and removed', async () => {
     const created = await docker.create({ name: 'rivers', spec, labels });
     expect(created.outcome).toBe('created');
     expect(await docker.start(created.id)).toBe('started');
@@ -53,7 +53,7 @@ describe('a container', () => {
       restarts: 0,
       exitCode: 0,
     });
-    // Docker reads the two streams side by side: which comes first is chance.
+    // Docker reads stdout and stderr concurrently, so the order of the lines is random.
     const logged = async () => (await docker.logs(created.id, 5)).toSorted();
     await expect.poll(logged, patiently).toEqual(['hello from rivers', 'second']);
     expect(await docker.stop(created.id, 5)).toBe('stopped');
@@ -62,7 +62,7 @@ describe('a container', () => {
     expect(await docker.list()).toEqual([]);
   });
 
-  test('has the host’s network and name, a read-only root, a rotated log, and nobody’s key in sight', async () => {
+  test('has the host’s network and hostname, a read-only root, a rotated log, and the requested mounts', async () => {
     const id = await run('kubelet', {
       privilege: 'privileged',
       pid: 'host',
@@ -96,7 +96,7 @@ describe('a container', () => {
     });
   });
 
-  test('whose required directory is missing is refused, and the directory is not made', async () => {
+  test('whose required directory is missing is refused, and the directory is not created', async () => {
     const mounts = [{ source: '/var/lib/gone', destination: '/d', access: 'rw', source_kind: 'required' } as const];
     const said = await complaintOf(docker.create({ name: 'etcd', spec: { ...spec, mounts }, labels }));
     expect(said).toMatchObject({
@@ -118,32 +118,32 @@ describe('a container', () => {
     expect((await docker.inspect(id))?.state).toBe('exited');
   });
 
-  test('whose program is missing says so', async () => {
+  test('whose program is missing fails to start, with an error that names the program', async () => {
     const { id } = await docker.create({ name: 'rivers', spec: { ...spec, command: ['no-such-program'] }, labels });
     expect((await complaintOf(docker.start(id))).got).toContain('no-such-program');
   });
 
-  test('that dies again and again is seen to', async () => {
+  test('that keeps crashing shows its restart count and its log', async () => {
     const id = await run('rivers', { command: ['sh', '-c', 'echo dying; exit 7'], restart: 'always' });
     await expect.poll(async () => (await docker.inspect(id))?.restarts, patiently).toBeGreaterThan(1);
     expect(await docker.logs(id, 1)).toEqual(['dying']);
   });
 });
 
-describe('a call that comes late', () => {
-  test('finds the name taken: nothing is created, and it learns by whom', async () => {
+describe('a delayed Docker call', () => {
+  test('creates nothing if the name is taken, and returns the id of the existing container', async () => {
     const id = await run();
     expect(await docker.create({ name: 'rivers', spec, labels })).toEqual({ outcome: 'exists', id });
   });
 
-  test('starts and stops what is started and stopped already', async () => {
+  test('does no harm by starting a running container or stopping a stopped container', async () => {
     const id = await run();
     expect(await docker.start(id)).toBe('already-running');
     await docker.stop(id, 1);
     expect(await docker.stop(id, 1)).toBe('already-stopped');
   });
 
-  test('finds its container gone, and leaves the one that has its name now alone', async () => {
+  test('reports that its container is gone, and leaves a newer container of the same name alone', async () => {
     const old = await run();
     await docker.stop(old, 1);
     await docker.remove(old);
@@ -166,14 +166,14 @@ describe('a call that comes late', () => {
 });
 
 describe('images', () => {
-  test('are there or not', async () => {
+  test('are reported as present or absent', async () => {
     expect(await docker.hasImage('haproxy:3.0.25')).toBe(true);
     expect(await docker.hasImage('haproxy:9.9.9')).toBe(false);
     const references = (await docker.images()).flatMap((image) => image.references);
     expect(references).toContain(`registry.k8s.io/kube-apiserver:v${present.kubernetes}`);
   });
 
-  test('are removed by name; what a container is made from stays', async () => {
+  test('are removed by name, but an image that a container uses is kept', async () => {
     const [kept, old] = ['cke.lab/busybox:1', 'cke.lab/old:1'];
     await inNode(`docker tag ${kept} ${old}`);
     await run('etcd', { image: old });
@@ -184,7 +184,7 @@ describe('images', () => {
     expect(await docker.hasImage(kept)).toBe(true);
   });
 
-  test('that no registry gives are named in the error, at create and at pull', async () => {
+  test('that no registry provides cause ImageMissing on create and on pull, and the pull error names the image', async () => {
     const image = '127.0.0.1:5999/nobody/nothing:1';
     const said = await complaintOf(docker.pull(image));
     expect(said).toMatchObject({ code: 'ImageMissing', message: expect.stringContaining(image) });
@@ -194,7 +194,7 @@ describe('images', () => {
 });
 
 describe('events', () => {
-  test('tell of our containers, and of no others, until nobody listens any more', async () => {
+  test('are reported for our containers only, until the listener aborts', async () => {
     const listening = new AbortController();
     const seen: ContainerEvent[] = [];
     const open = Promise.withResolvers<void>();
@@ -212,7 +212,7 @@ describe('events', () => {
     await following;
   });
 
-  test('end with an error when Docker goes away', async () => {
+  test('end with an error when Docker stops', async () => {
     const open = Promise.withResolvers<void>();
     const following = complaintOf(
       docker.events({ signal: AbortSignal.timeout(60_000), onEvent: () => undefined, onOpen: () => open.resolve() }),
@@ -237,7 +237,7 @@ describe('events', () => {
   });
 });
 
-test('Docker tells what preflight wants to know', async () => {
+test('Docker reports the facts that preflight needs', async () => {
   const facts = await docker.facts();
   expect(facts).toMatchObject({
     cgroupDriver: 'cgroupfs',
@@ -247,18 +247,18 @@ test('Docker tells what preflight wants to know', async () => {
   expect(Math.abs(facts.clockOffset.milliseconds) - facts.clockOffset.uncertainty).toBeLessThan(100);
 });
 
-/** What the node lacks; the machine that carries the lab may swap, and have cgroup version 1. */
+/** The problems that preflight finds on the node. Ignores swap and cgroup version 1, which the lab's host may have. */
 async function lacking(): Promise<string[]> {
   const found = await it.open().preflight(it.declaration, it.node, (image) => docker.pull(image));
   return found.filter((sentence) => !/^swap|^it has cgroup version 1/u.test(sentence));
 }
 
-describe('before a node is first touched', () => {
-  test('nothing is lacking on a good one', async () => {
+describe('the preflight check before a node is first changed', () => {
+  test('finds no problem on a correctly prepared node', async () => {
     expect(await lacking()).toEqual([]);
   });
 
-  test('everything that is lacking is said at once, and nothing is left behind', async () => {
+  test('reports all problems at once, and leaves no container behind', async () => {
     await inNode('sysctl -qw net.ipv4.ip_forward=0; mv /run/containerd/containerd.sock /run/containerd/other.sock');
     const server = '$s = IO::Socket::INET->new(LocalPort => 6443, Listen => 1) or die; sleep 600';
     await inNode(`setsid perl -MIO::Socket::INET -e '${server}' >/dev/null 2>&1 & echo $! >/tmp/server.pid`);

@@ -14,14 +14,14 @@ beforeAll(async () => {
 });
 afterAll(() => it?.stop());
 
-/** The machine that carries the lab may be busy. */
+/** A long timeout, because the machine that hosts the lab may be busy. */
 const patiently = { timeout: 60_000 };
 
 const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
 
 const operation = (epoch: number, cluster = 'demo') => ({ cluster, epoch });
 
-/** A certificate and its key, as far as a reader can tell: both have the same content. */
+/** A fake certificate and key. Both files have the same content, so a reader can check that they belong together. */
 function pair(component: string, content: string): FileSet {
   const file = (name: string, mode: '0600' | '0644') => ({
     path: `/etc/kubernetes/pki/${component}.${name}`,
@@ -52,7 +52,7 @@ async function installFour(worker: NodeFiles, side: string): Promise<void> {
 }
 
 describe('a set of files', () => {
-  test('stands where its readers look, with modes, owners and manifest', async () => {
+  test('is installed at the paths that its readers use, with the right modes, owners and manifest', async () => {
     const { generation } = await files.installFileSet(pair('apiserver', 'one'));
     const listing = await inNode(
       'cd /etc/kubernetes/pki && stat -L -c "%n %a %U %G" * && cat apiserver.key && readlink apiserver.crt',
@@ -73,7 +73,7 @@ describe('a set of files', () => {
     expect(await files.readManifest({ component: 'nobody', root: '/etc/kubernetes' })).toBeUndefined();
   });
 
-  test('is switched as a whole: no reader ever sees a key beside another certificate', async () => {
+  test('is switched atomically: no reader ever sees a key with the wrong certificate', async () => {
     await files.installFileSet(pair('proxy', 'start'));
     await inNode('rm -f /tmp/reading /tmp/enough');
     const reader = it.host.exec(['sh', '-c', readPairs]);
@@ -100,7 +100,7 @@ describe('a set of files', () => {
     expect(different).toBeGreaterThan(3);
   });
 
-  test('keeps the generation before it and no older one; files that are gone lose their public path', async () => {
+  test('keeps the previous generation but none older; files dropped from the set lose their public path', async () => {
     const set = pair('scheduler', 'a');
     await files.installFileSet(set);
     await files.installFileSet(pair('scheduler', 'b'));
@@ -113,7 +113,7 @@ describe('a set of files', () => {
     expect(await inNode('ls /etc/kubernetes/pki/scheduler.*')).toBe('/etc/kubernetes/pki/scheduler.crt\n');
   });
 
-  test('whose upload was cut off, or came to harm, is never published', async () => {
+  test('whose upload was interrupted or damaged is never published', async () => {
     await files.installFileSet(pair('kubelet', 'good'));
     await inNode(
       `cd /etc/kubernetes/.sets/kubelet && cp -a "$(readlink ..data)" ..gen-harmed && : >..gen-harmed/pki/kubelet.key && echo ..gen-harmed >..pending`,
@@ -126,7 +126,7 @@ describe('a set of files', () => {
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('better');
   });
 
-  test('heals a public path that somebody removed or replaced', async () => {
+  test('restores a public path that somebody removed or replaced', async () => {
     await inNode(
       'rm /etc/kubernetes/pki/apiserver.crt; rm /etc/kubernetes/pki/apiserver.key; echo mine >/etc/kubernetes/pki/apiserver.key',
     );
@@ -134,20 +134,20 @@ describe('a set of files', () => {
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key')).toBe('twotwo');
   });
 
-  test('of the CNI directory is copied, and taken away again', async () => {
+  test('for the CNI directory is copied there, and its outdated files are removed', async () => {
     await files.installFileSet(cniSet('10-first.conflist'));
     expect(await inNode('find /etc/cni/net.d -maxdepth 1 -type f')).toBe('/etc/cni/net.d/10-first.conflist\n');
     await files.installFileSet(cniSet('20-second.conflist'));
     expect(await inNode('find /etc/cni/net.d -maxdepth 1 -type f')).toBe('/etc/cni/net.d/20-second.conflist\n');
   });
 
-  test('may come from two workers at once', async () => {
+  test('can be installed while another worker installs a different set', async () => {
     const second = it.open().files(it.declaration, it.node);
     await Promise.all([installFour(files, 'left'), installFour(second, 'right'), installFour(files, 'middle')]);
     expect(await inNode('cat /etc/kubernetes/pki/left.key /etc/kubernetes/pki/right.crt')).toBe('left-3right-3');
   });
 
-  test('leaves no secret in what Docker tells about its container', async () => {
+  test('leaves no secret in Docker’s inspect, logs or diff output for the file container', async () => {
     const secret = randomBytes(16).toString('hex');
     await files.installFileSet(pair('secret', secret));
     const told = await inNode('docker inspect cke-files; docker logs cke-files 2>&1; docker diff cke-files');
@@ -163,7 +163,7 @@ describe('a set of files', () => {
     }
   });
 
-  test('of a newer operation is neither replaced nor withdrawn by an older one; another cluster’s count is its own', async () => {
+  test('from a newer operation is neither replaced nor removed by an older operation; each cluster has its own epochs', async () => {
     const content = () => inNode('cat /etc/kubernetes/pki/fenced.key');
     await files.installFileSet({ ...pair('fenced', 'newer'), by: operation(9) });
     expect((await complaintOf(files.installFileSet({ ...pair('fenced', 'late'), by: operation(8) }))).code).toBe(
@@ -179,14 +179,14 @@ describe('a set of files', () => {
     expect(await inNode('find /etc/kubernetes /etc/cni/net.d -type f -o -type l')).toBe('');
   });
 
-  test('the container that somebody removed is made again', async () => {
+  test('is installed even if somebody removed the file container, which is recreated', async () => {
     await inNode('docker rm -f cke-files');
     await files.installFileSet(pair('apiserver', 'three'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.key')).toBe('three');
   });
 });
 
-/** Reads certificate and key of whatever generation is current, again and again, until it is told to stop. */
+/** A script that reads the certificate and key of the current generation in a loop, until /tmp/enough exists. */
 const readPairs = `cd /etc/kubernetes/.sets/proxy; : >/tmp/reading; read=0 different=0 last=
 while [ ! -e /tmp/enough ]; do
   generation=$(readlink ..data) || { echo torn: no generation; continue; }
@@ -200,7 +200,7 @@ echo "read $read"; echo "different $different"`;
 describe('the data directory of etcd', () => {
   const base = '/var/lib/etcd-cke';
 
-  test('is made, looked at, renamed and removed', async () => {
+  test('is created, inspected, renamed and removed', async () => {
     const [old, trash] = [`${base}/m-1`, `${base}/trash/m-1`];
     expect(await files.directoryState(old)).toBe('absent');
     await files.makeDirectories([{ path: old, mode: '0700' }]);
@@ -218,7 +218,7 @@ describe('the data directory of etcd', () => {
     expect(await files.renamePath({ from: old, to: trash })).toBe('absent');
   });
 
-  test('is never renamed onto another one', async () => {
+  test('is never renamed onto an existing directory', async () => {
     await files.makeDirectories([
       { path: `${base}/m-2`, mode: '0700' },
       { path: `${base}/m-3`, mode: '0700' },
@@ -227,20 +227,20 @@ describe('the data directory of etcd', () => {
   });
 
   test.each(['/etc/passwd', '/var/lib/etcd-cke', '/var/lib/etcd-cke/../docker', '/etc/kubernetes/a\tb'])(
-    '%s is not ours to remove',
+    'a request to remove %s is refused',
     async (path) => {
       expect((await complaintOf(files.removeTree(path))).code).toBe('InvalidRequest');
     },
   );
 
-  test('cannot be looked at without the file container: unknown, not absent', async () => {
+  test('cannot be inspected without the file container: the call fails instead of reporting the directory as absent', async () => {
     await inNode('docker rm -f cke-files');
     expect((await complaintOf(files.directoryState(`${base}/m-2`))).code).toBe('DockerFailed');
   });
 });
 
-describe('what a node decides', () => {
-  test('its resolvers are listed by systemd-resolved where /etc/resolv.conf names nobody else', async () => {
+describe('settings that depend on the node', () => {
+  test('the resolver list of systemd-resolved is used if /etc/resolv.conf names only its stub resolver', async () => {
     const write = (text: string) => inNode(`printf '${text}' >/etc/resolv.conf`);
     const before = await inNode('cat /etc/resolv.conf');
     await write('nameserver 127.0.0.53\\noptions edns0\\n');
@@ -250,7 +250,7 @@ describe('what a node decides', () => {
     await write(before.replaceAll('\n', '\\n'));
   });
 
-  test('CNI programs that it lacks come from the image, those of a network plug-in stay', async () => {
+  test('missing CNI programs are installed from the image, and a network plug-in’s programs are kept', async () => {
     await inNode('rm -rf /opt/cni/bin && mkdir /opt/cni/bin && echo mine >/opt/cni/bin/bridge');
     expect((await files.stat('/opt/cni/bin/loopback')).state).toBe('absent');
     await files.installCniPrograms(it.declaration.images['cni-plugins'] ?? '');

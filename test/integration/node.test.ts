@@ -17,12 +17,12 @@ beforeAll(async () => {
 });
 afterAll(() => it?.stop());
 
-/** The machine that carries the lab may be busy. */
+/** A long timeout, because the machine that hosts the lab may be busy. */
 const patiently = { timeout: 60_000 };
 
 const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
 
-/** Starts sshd anew with other lines at the top of its configuration, and ends the standing connections. */
+/** Runs `then` with `lines` added at the top of sshd's configuration. Restarts sshd before and after, which closes open connections. */
 async function withSshd(lines: string, then: () => Promise<void>): Promise<void> {
   await inNode(
     `cp /etc/ssh/sshd_config /tmp/sshd_config; { echo '${lines}'; cat /tmp/sshd_config; } >/etc/ssh/sshd_config`,
@@ -38,7 +38,7 @@ async function withSshd(lines: string, then: () => Promise<void>): Promise<void>
 
 async function restartSshd(): Promise<void> {
   await it.host.stopService('sshd');
-  // The old one would be taken for the new one as long as it listens.
+  // Wait for the old sshd to exit: while it still listens, it would be mistaken for the new sshd.
   await until(async () => (await it.host.attempt(['pkill', '-x', 'sshd'])).code !== 0);
   await it.host.startService('sshd');
   await until(async () => (await it.host.attempt(['sh', '-c', 'ss -Hltn sport = :22 | grep -q .'])).code === 0);
@@ -60,8 +60,8 @@ const untilUsed = (docker: NodeDocker) =>
     ),
   );
 
-describe('why can I not use this node?', () => {
-  test('nobody answers at its address', async () => {
+describe('the error explains why a node cannot be used', () => {
+  test('nothing answers at the node’s address', async () => {
     const target = { ...it.target, address: '10.255.255.1' };
     const said = await complaintOf(
       it
@@ -96,7 +96,7 @@ describe('why can I not use this node?', () => {
     expect(JSON.stringify(said)).not.toContain(other.slice(40, 80));
   });
 
-  test('what Vault has is no key', async () => {
+  test('the value in Vault is not a private key', async () => {
     const said = await complaintOf(
       it
         .open({ privateKey: () => Promise.resolve('hello') })
@@ -106,7 +106,7 @@ describe('why can I not use this node?', () => {
     expect(said.code).toBe('NodeAuthentication');
   });
 
-  test('its host key is another one, declared or pinned', async () => {
+  test('the host key differs from the declared or pinned key', async () => {
     const target = { ...it.target, user: 'stranger' };
     const declared = { ...target, hostKey: `SHA256:${'A'.repeat(43)}` };
     const said = await complaintOf(it.open().docker(declared).list());
@@ -152,14 +152,14 @@ describe('why can I not use this node?', () => {
     }
   });
 
-  test('sshd forwards nothing', async () => {
+  test('sshd has socket forwarding disabled', async () => {
     await withSshd('AllowStreamLocalForwarding no', async () => {
       const said = await complaintOf(it.open().docker(it.target).list());
       expect(said).toMatchObject({ code: 'DockerForwardingOff', remedy: 'never' });
     });
   });
 
-  test('and now nothing is wrong any more', async () => {
+  test('there is no error once all faults are undone', async () => {
     expect(await it.open().docker(it.target).list()).toEqual([]);
   });
 });
@@ -170,7 +170,7 @@ async function logins(): Promise<number> {
 }
 
 describe('connections', () => {
-  test('an unknown host is pinned once, after the login, and needed again', async () => {
+  test('the key of an unknown host is pinned once, after the login, and reused for later connections', async () => {
     it.pinned.clear();
     await it.open().docker(it.target).list();
     expect([...it.pinned]).toEqual([[it.target.address, expect.stringMatching(/^ssh-ed25519 AAAA/)]]);
@@ -180,7 +180,7 @@ describe('connections', () => {
       .list();
   });
 
-  test('a declared fingerprint, of whatever type, is enough', async () => {
+  test('a declared host key fingerprint of any type is enough, without a pinned key', async () => {
     const printed = await inNode('ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
     const hostKey = printed.split(' ')[1];
     const hostKeys = {
@@ -191,7 +191,7 @@ describe('connections', () => {
     expect(await it.open({ hostKeys }).docker(target).list()).toEqual([]);
   });
 
-  test('many callers, one login; a hundred requests take little time', async () => {
+  test('many callers share one login, and a hundred requests take little time', async () => {
     const before = await logins();
     const docker = it.open().docker(it.target);
     await Promise.all(Array.from({ length: 20 }, () => docker.list()));
@@ -203,7 +203,7 @@ describe('connections', () => {
     expect((await logins()) - before).toBe(1);
   });
 
-  test('a private key that was replaced is used from then on', async () => {
+  test('after the private key is replaced, the new key is used', async () => {
     const privateKey = vi.fn(it.privateKey);
     const docker = it.open({ privateKey, deadlines: { ...defaultDeadlines, keyCheck: 0 } }).docker(it.target);
     await docker.list();
@@ -219,7 +219,7 @@ describe('connections', () => {
     expect(await docker.list()).toEqual([]);
   });
 
-  test('a node that goes silent: the call ends at its deadline, and the node is used again when it is back', async () => {
+  test('a call to a node that stops responding fails at its deadline, and the node is used again when it is back', async () => {
     const nodes = it.open({ deadlines: { ...defaultDeadlines, list: 1_000, channel: 1_000, connect: 1_000 } });
     const docker = nodes.docker(it.target);
     await docker.list();
@@ -234,7 +234,7 @@ describe('connections', () => {
     await untilUsed(docker);
   });
 
-  test('a Docker that hangs is not taken for a node that is gone', async () => {
+  test('a hanging Docker is not mistaken for an unreachable node', async () => {
     const docker = it.open({ deadlines: { ...defaultDeadlines, list: 1_000 } }).docker(it.target);
     await docker.list();
     await inNode('kill -STOP $(cat /run/lab/dockerd.pid)');
@@ -247,7 +247,7 @@ describe('connections', () => {
     await untilUsed(docker);
   });
 
-  test('a node that goes silent ends the stream of its events, though nothing tells us so', async () => {
+  test('the event stream fails when a node stops responding, even though the node never closes the connection', async () => {
     const open = Promise.withResolvers<void>();
     const docker = it.open().docker(it.target);
     const signal = AbortSignal.timeout(60_000);
@@ -264,7 +264,7 @@ describe('connections', () => {
     await untilUsed(docker);
   });
 
-  test('through a bastion', async () => {
+  test('a node can be reached through a bastion', async () => {
     const bastion = { address: it.target.address, port: it.target.port, user: it.target.user };
     const target = { ...it.target, name: 'inner', address: '127.0.0.1', bastion };
     expect(await it.open().docker(target).list()).toEqual([]);
