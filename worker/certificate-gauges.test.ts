@@ -6,7 +6,7 @@ import { certificateGauges } from './certificate-gauges.ts';
 const labels = 'cluster="test",node="cp-1",component="vault-kms",kind="vault-kms"';
 const seconds = (time: string) => Date.parse(time) / 1000;
 
-test('end, renewal and generation of each certificate are shown, and one that is gone is not', async () => {
+test('gauges show each certificate’s expiry, renewal time and generation, and disappear with the certificate', async () => {
   const registry = new Registry();
   const show = certificateGauges(registry);
   const facts = converged(declare({ encryption: byVault }));

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { converged, declare } from '../cluster/decide/testing/fleet.ts';
 import { drainGauges } from './drain-gauges.ts';
 
-test('a drain is shown with its age and refused pods, a reboot with its postponements; both go when they are over', async () => {
+test('gauges show a drain’s start and refused pods and a reboot’s postponements, and disappear afterwards', async () => {
   const registry = new Registry();
   const show = drainGauges(registry);
   const facts = converged(declare());

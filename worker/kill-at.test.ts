@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readKillAt, withKillAt } from './kill-at.ts';
 
-describe('a worker that is to die at a boundary, for a test', () => {
+describe('killing a worker before or after an activity, for tests', () => {
   test.each([
     ['addLearner:before:1', ['died']],
     ['addLearner:after:1', ['added', 'died']],
@@ -27,7 +27,7 @@ describe('a worker that is to die at a boundary, for a test', () => {
     expect(happened.includes('died')).toBe(wanted.includes('died'));
   });
 
-  test('a call that was refused has done nothing that could be left half told', async () => {
+  test('a failed call does not trigger an "after" kill, because it leaves no unreported effect', async () => {
     const happened: string[] = [];
     const addLearner = async () => {
       happened.push('called');
@@ -40,7 +40,7 @@ describe('a worker that is to die at a boundary, for a test', () => {
     expect(happened).toEqual(['called', 'called', 'died']);
   });
 
-  test('each boundary once: every worker of a series is killed at the next one that is not in the file', async () => {
+  test('each:FILE kills each successive worker at the next kill point that the file does not list yet', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'kill-at-'));
     const file = join(directory, 'deaths');
     writeFileSync(file, '');
@@ -78,7 +78,7 @@ describe('a worker that is to die at a boundary, for a test', () => {
   test.each([
     ['addLearner:before:1', 'SIGKILL'],
     ['addLearner:before:1:frozen', 'SIGSTOP'],
-  ])('%s: by %s', (text, signal) => {
+  ])('%s uses the signal %s', (text, signal) => {
     expect(readKillAt(text)).toMatchObject({ activity: 'addLearner', signal });
   });
 
@@ -89,7 +89,7 @@ describe('a worker that is to die at a boundary, for a test', () => {
     'addLearner:before:1:asleep',
     'addLearner:after:0',
     'a b:after:1',
-  ])('%s is no such place', (text) => {
+  ])('%s is not a valid kill point', (text) => {
     expect(() => readKillAt(text)).toThrow('must look like');
   });
 

@@ -5,11 +5,11 @@ test.each([
   ['debug', 'DEBUG'],
   ['WARN', 'WARN'],
   [undefined, 'WARN'],
-])('how much does a worker with CKE_LOG_LEVEL=%s say?', (text, level) => {
+])('CKE_LOG_LEVEL=%s selects the expected log level', (text, level) => {
   expect(logLevel(text)).toBe(level);
 });
 
-test.each(['', 'loud'])('a level %j that does not exist: does it say which do?', (text) => {
+test.each(['', 'loud'])('the unknown level %j is refused with a list of the valid levels', (text) => {
   expect(() => logLevel(text)).toThrow(
     expect.objectContaining({ complaint: expect.objectContaining({ want: 'error, warn, info, debug, trace' }) }),
   );

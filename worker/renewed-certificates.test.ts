@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-test('a process is told once that a certificate is a new one, and not while the file is being written', () => {
+test('a renewed certificate is reported once, and not while its file is still being written', () => {
   const end = vi.fn<(renewed: string) => void>();
   onRenewal([file('etcd.crt'), file('gateway.crt')], end);
   writeFileSync(file('etcd.crt'), 'old');

@@ -14,7 +14,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-worker-start-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each(['main.ts', 'logins.ts', 'gateways.ts'])(
-  '%s ends when it cannot read its certificates, so that it is started again',
+  '%s exits when it cannot read its certificates, so that it is restarted',
   async (program) => {
     const temporal = await startGreetingTemporal();
     const settings = join(directory, 'cke.yaml');
@@ -34,7 +34,7 @@ test.each(['main.ts', 'logins.ts', 'gateways.ts'])(
   300_000,
 );
 
-test('a missing certificate for Temporal is named, and not taken for a server that is down', async () => {
+test('a missing certificate for Temporal is reported as a settings error, not as a server outage', async () => {
   const settings = { address: '127.0.0.1:1', namespace: 'default', tls: { ca_file: 'missing.crt' } };
   await expect(connectTemporal(settings)).rejects.toMatchObject({
     complaint: { code: 'SettingsInvalid', fix: expect.stringContaining('temporal.tls.ca_file') },

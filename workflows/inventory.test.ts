@@ -28,7 +28,7 @@ vi.mock('./proxies.ts', () => ({
   lookingActivities: {},
 }));
 
-test('each repair that an inventory asks for gets a workflow of its own, unless one follows this machine already', async () => {
+test('each repair that an inventory requests gets its own workflow, unless the machine already has a repair workflow', async () => {
   startChild.mockRejectedValueOnce(new WorkflowExecutionAlreadyStartedError('it runs', 'id', 'repairNode'));
   expect(await applyInventory({ cluster: 'prod' })).toEqual(run);
   expect(startChild.mock.calls.map(([, options]) => options)).toMatchObject([
@@ -37,7 +37,7 @@ test('each repair that an inventory asks for gets a workflow of its own, unless 
   ]);
 });
 
-test('what is recorded of an inventory that can’t be read names the reason', async () => {
+test('when an inventory can’t be read, the recorded failure includes the reason', async () => {
   const details = [{ code: 'InventoryFailed', remedy: 'retry', got: 'machine a1: address: want an IP address' }];
   follow.mockRejectedValueOnce(ApplicationFailure.create({ message: 'the answer can’t be used', details }));
   await expect(applyInventory({ cluster: 'prod' })).rejects.toThrow();

@@ -7,17 +7,17 @@ const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start 
 const other: Wait = { on: 'worker-1', because: 'pods are leaving' };
 
 test.each<[question: string, waits: Wait[], waited: number, pause: number | undefined]>([
-  ['nothing is waited for', [], 0, undefined],
-  ['a person is waited for', [approval], 0, undefined],
-  ['something else has just begun', [other, approval], 3, 1],
-  ['something else takes long', [other, approval], 25, undefined],
+  ['there is nothing to wait for', [], 0, undefined],
+  ['only an approval is pending', [approval], 0, undefined],
+  ['a wait for pods to leave has just begun', [other, approval], 3, 1],
+  ['a wait for pods to leave takes long', [other, approval], 25, undefined],
   ['an API server has just started', [starting], 3, 1],
   ['an API server needs minutes on a busy machine', [other, starting], 120, 5],
-  ['a component starts again and again', [starting], 600, undefined],
-])('when does an operation look again? %s', (_, waits, waited, pause) => {
+  ['a component keeps restarting', [starting], 600, undefined],
+])('the pause before an operation observes again: %s', (_, waits, waited, pause) => {
   expect(pauseBeforeLook(waits, waited)).toBe(pause);
 });
 
-test('a campaign checks less often where a check takes long', () => {
+test('a long-running workflow checks its progress less often if a check is slow', () => {
   expect([100, 1_500, 60_000].map(pauseAfterCheck)).toEqual([5, 15, 30]);
 });

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { argsOfSender, headersWithSender } from './sender.ts';
 
 test.each([
-  ['a name of somebody else', { cluster: 'a', by: 'bob' }, { cluster: 'a', by: 'alice' }],
+  ['somebody else’s name', { cluster: 'a', by: 'bob' }, { cluster: 'a', by: 'alice' }],
   ['no name at all', { cluster: 'a' }, { cluster: 'a', by: 'alice' }],
   [
-    'names in parts of it',
+    'names in nested fields',
     { requestedBy: 'bob', planned: { by: 'bob', identity: { observed: { by: 'a digest' } } }, nodes: ['by'] },
     {
       requestedBy: 'alice',
@@ -15,20 +15,20 @@ test.each([
     },
   ],
   [
-    'what only a run hands to its next run',
+    'state that only continue-as-new may carry over',
     { cluster: 'a', carried: { planned: { by: 'bob' } } },
     { cluster: 'a', by: 'alice' },
   ],
-])('an input with %s is in the name of its sender', (_, input, taken) => {
+])('an input with %s is attributed to its sender', (_, input, taken) => {
   expect(argsOfSender(headersWithSender({}, 'alice'), [input])).toEqual([taken]);
 });
 
-test('a sender that a client names is replaced', () => {
+test('a sender header set by the client is overwritten', () => {
   const headers = headersWithSender(headersWithSender({}, 'bob'), 'alice');
   expect(argsOfSender(headers, [{ by: 'bob' }])).toEqual([{ by: 'alice' }]);
 });
 
-test('without a gateway the client’s word counts', () => {
+test('without a gateway, the name that the client gives is trusted', () => {
   const input = { requestedBy: 'bob' };
   expect(argsOfSender({}, [input])[0]).toBe(input);
 });

@@ -7,7 +7,7 @@ test.each([
   ['signRequests', { names: ['alice', 'bob'] }, 'answer CertificateSigningRequests: alice, bob'],
   ['signRequests', { names: many }, /^answer .{193}$/u],
   ['somethingNew', { node: 'cp-1' }, 'something new on cp-1'],
-])('what does a person read of %s?', (activity, place, summary) => {
+])('the activity %s has a readable summary', (activity, place, summary) => {
   expect(summaryOf(activity, { cluster: 'prod', ...place })).toEqual(
     typeof summary === 'string' ? summary : expect.stringMatching(summary),
   );

@@ -25,7 +25,10 @@ import type { ClusterStatus, OperationProgress } from '../../workflows/contracts
 import { describeCluster, describeProgress, describeRotation } from '../../workflows/details.ts';
 import { summaryOf } from '../../workflows/summaries.ts';
 
-/** A colour, a link, a cleared screen, a turned direction, a half character; and names that stay as they are. */
+/**
+ * Hostile text: a colour code, links, a clear-screen code, a right-to-left override and a lone surrogate. The non-ASCII names at the
+ * end must stay unchanged.
+ */
 const foreign =
   '\u001b[31mred \u001b]8;;http://evil\u0007here\u001b]8;;\u0007 \u009b2J \u202egnp.exe \ud800 [click](http://evil) <http://evil> Müller 日本';
 const shown = String.raw`\x1b[31mred \x1b]8;;http://evil\x07here\x1b]8;;\x07 \x9b2J \u202egnp.exe \ud800 [click](http://evil) <http://evil> Müller 日本`;
@@ -106,14 +109,14 @@ const complaint = {
 const now = Date.parse('2026-01-01T00:10:00Z');
 const [node] = view.nodes;
 
-/** What a terminal gets, without the codes of our own colours. */
+/** Returns the text written to a terminal, without our own colour codes. */
 function onTerminal(say: (output: ReturnType<typeof outputTo>) => void): string {
   let written = '';
   say(outputTo({ write: (text) => (written += text), isTTY: true, columns: 4000 }));
   return written.replaceAll('\u001b', '␛').replaceAll(/␛\[(?:[12]|22|3[1239])m|\r␛\[2K|␛\[H␛\[2J/gu, '');
 }
 
-describe('text of others on a terminal', () => {
+describe('untrusted text is escaped on a terminal', () => {
   vi.stubEnv('NO_COLOR', '');
   vi.stubEnv('TERM', 'xterm');
 
@@ -169,23 +172,23 @@ describe('text of others on a terminal', () => {
     expect(written).not.toMatch(commanding);
   });
 
-  test('a screen that is drawn again', () => {
+  test('a redrawn screen', () => {
     const written = onTerminal((output) => output.replaceScreen(foreign));
     expect(written).toBe(shown);
   });
 
-  test('a second line of others is no line of ours', () => {
+  test('a second line of untrusted text is indented, so it can’t pass for our own output', () => {
     const waits = [{ on: 'add-on flannel', because: 'its container ended\nconverged: nothing had to be done' }];
     expect(reportText({ ...report, waits }, paint)).toContain('ended\n    converged: nothing had to be done');
   });
 
-  test('our colours are colours, and a code of others beside them is text', () => {
+  test('our own colour codes are kept, and an untrusted code between them is escaped', () => {
     let written = '';
     outputTo({ write: (text) => (written += text) }).write(paint.red('\u001b[32mok'));
     expect(written).toBe('\u001b[31m\\x1b[32mok\u001b[39m');
   });
 
-  test.each(['json', 'yaml'] as const)('%s holds the same data, and nothing that commands', (format) => {
+  test.each(['json', 'yaml'] as const)('%s output holds the same data, without raw control characters', (format) => {
     const data = { [foreign]: [foreign, `${foreign}\n${foreign}`, 'plain', 'two\nlines\n'], report };
     const text = rendered({ data, format, asText: () => '' });
     expect(text).not.toMatch(commanding);
@@ -193,8 +196,8 @@ describe('text of others on a terminal', () => {
   });
 });
 
-describe('text of others in the Web UI', () => {
-  /** A mark of Markdown without a backslash before it. */
+describe('untrusted text is escaped in the Web UI', () => {
+  /** Matches a Markdown link character that is not escaped with a backslash. */
   const link = /(?<!\\)(?:\\\\)*[[\]<>]/u;
 
   test.each([
@@ -227,11 +230,11 @@ describe('text of others in the Web UI', () => {
   });
 });
 
-describe('text of others in a notification', () => {
+describe('untrusted text in a notification', () => {
   const servers = [createServer()];
   afterEach(() => servers.forEach((server) => server.close()));
 
-  test('is text', async () => {
+  test('has its control characters escaped', async () => {
     const [server] = servers;
     let body = '';
     server!.on('request', (request, response) => {
@@ -250,12 +253,12 @@ describe('text of others in a notification', () => {
   });
 });
 
-test('newlines and tabs stay, and one line is one line', () => {
+test('visibleText keeps newlines and tabs; visibleLine returns one line of limited length', () => {
   expect(visibleText('a\n\tb\r')).toBe('a\n\tb\\x0d');
   expect(visibleLine(`a\n\tb ${'x'.repeat(300)}`)).toMatch(/^a b x{196}$/u);
 });
 
-/** The lines of source files below these folders, tests left out. */
+/** Returns the lines of all source files below these folders, except tests. */
 function linesOf(...rooms: string[]): { file: string; line: string }[] {
   return rooms
     .flatMap((room) => readdirSync(room, { recursive: true, encoding: 'utf8' }).map((file) => `${room}/${file}`))
@@ -267,18 +270,18 @@ function linesOf(...rooms: string[]): { file: string; line: string }[] {
     );
 }
 
-describe('a new output', () => {
+describe('no output bypasses the escaping', () => {
   const found = (pattern: RegExp, rooms: string[], except: string[]) =>
     linesOf(...rooms)
       .filter(({ file, line }) => pattern.test(line) && !except.includes(file))
       .map(({ file, line }) => `${file}: ${line.trim()}`);
 
-  test('of cke-client is written to by client/terminal.ts alone', () => {
+  test('cke-client writes to stdout and stderr only through client/terminal.ts', () => {
     const streams = /\bconsole\.\w+\(|process\.std(?:out|err)\.write|import .*\bstd(?:out|err)\b.*'node:process'/u;
     expect(found(streams, ['client'], ['client/terminal.ts', 'client/paint.ts'])).toEqual([]);
   });
 
-  test('of a worker is written to by its log', () => {
+  test('a worker writes to stdout and stderr only through its logger and a few known files', () => {
     const streams = /\bconsole\.\w+\(|\bstd(?:out|err)\.write/u;
     const known = [
       'worker/logger.ts',
@@ -293,7 +296,7 @@ describe('a new output', () => {
     expect(found(streams, ['worker', 'activities', 'workflows', 'cluster'], known)).toEqual([]);
   });
 
-  test('in the Web UI is Markdown of ours, or one line', () => {
+  test('text for the Web UI is either Markdown that we built or a single line', () => {
     const rooms = ['workflows', 'client'];
     expect(found(/setCurrentDetails/u, rooms, ['workflows/show-details.ts'])).toEqual([]);
     expect(found(/\bstatic(?:Summary|Details): (?!inMarkdown`|about\.|(?:plan\.)?details\b)/u, rooms, [])).toEqual([]);

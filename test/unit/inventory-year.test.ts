@@ -20,7 +20,7 @@ const begin = Date.parse('2026-01-01T00:00:00Z');
 const perRack = 20;
 const wanted = 7;
 
-/** With 1000 machines each of the two limits is reached on some days: the rate by 4 removals, the other one by 6. */
+/** With 1000 machines, both limits are reached on some days: `minimumWorkersRate` by 4 removals, `maximumRemovals` by 6. */
 const limits = { maximumRemovals: 5, minimumWorkersRate: 99 };
 const text = `name: prod
 service_subnet: 10.96.0.0/16
@@ -38,16 +38,19 @@ function fleetOf(template: string): FleetFacts['template'] {
 }
 const template = fleetOf(text);
 
-/** Seconds since the state of a machine became `retired` that keep it in the cluster. */
+/** Seconds in the state `retired`: few enough that the machine still stays in the cluster. */
 const justRetired = 100;
 
-/** Days between two whose declarations are judged as a whole, as those of a person are: that takes long. */
+/** Every this many days, the whole generated declaration is validated like a hand-written one. Doing so daily would be too slow. */
 const judgedEvery = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>
   nodes.flatMap(({ address, control_plane }) => (control_plane === true ? [address] : []));
 
-/** What happens to machines in a day: they fail, recover or die, racks lose their power, old ones retire; new ones take their places. */
+/**
+ * Returns a function that simulates one day: machines fail, recover, die or retire, racks lose power, and new machines replace the
+ * lost ones.
+ */
 function createYear() {
   const random = seeded(seed);
   let next = size;
@@ -71,17 +74,17 @@ function createYear() {
   };
 }
 
-/** Most entries stay as they are for months: each is looked at once. */
+/** Memoized, because most node entries do not change for months. */
 const textOf = memoByIdentity((node: NodeEntry) => JSON.stringify(node));
 const problemsOf = memoByIdentity((node: NodeEntry) => nodeSchema.safeParse(node).error?.issues ?? []);
 const declarationOf = memoByIdentity((nodes: readonly NodeEntry[]) => accepted(generatedText(text, nodes)));
 
-test(`a year of ${size} machines, seed ${seed}: each change is valid, within its limits, and leaves etcd its quorum`, () => {
+test(`a year of ${size} machines, seed ${seed}: each change is valid, within its limits, and keeps etcd’s quorum`, () => {
   const pass = createYear();
   let nodes: readonly NodeEntry[] = [];
   const seen = { changes: 0, withheld: 0, replaced: 0, judged: 0 };
 
-  /** One look at the inventory, checked. A person approves what is withheld. */
+  /** Applies the inventory once and checks the result. Withheld changes are treated as approved by a person. */
   const follow = (known: FleetFacts): 'changed' | 'unchanged' | 'refused' => {
     const before = controlPlanes(nodes);
     const first = nextNodes(known);

@@ -7,7 +7,7 @@ import { managerImages } from '../../lab/manager/images.ts';
 
 const compose = z.object({ services: z.record(z.string(), z.object({ image: z.string() })) });
 
-test('the lab can make each image that the compose files and their Dockerfiles name', () => {
+test('the lab can build every image named in the compose files and their Dockerfiles', () => {
   const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
   const services = ['docker-compose.yml', 'deploy/three/docker-compose.yml'].flatMap((file) =>
     Object.values(compose.parse(parse(read(file), { merge: true })).services),

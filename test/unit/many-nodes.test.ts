@@ -19,7 +19,7 @@ import { declareFleet, fleetYaml, withRecords } from '../fleet/declare-fleet.ts'
 const few = converged(declareFleet(625));
 const many = converged(declareFleet(5_000));
 
-/** Facts that may be changed. */
+/** Copies the facts so that a test can modify the observation. */
 const copyOf = ({ declaration, observation, setAside }: Facts): Facts => ({
   declaration,
   observation: structuredClone(observation),
@@ -28,7 +28,7 @@ const copyOf = ({ declaration, observation, setAside }: Facts): Facts => ({
 
 const workersOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(3).map(({ name }) => name);
 
-/** Least milliseconds of CPU of three runs; one before them compiles and fills caches. */
+/** Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. */
 function cpuOf(run: () => unknown): number {
   run();
   const spent = Array.from({ length: 3 }, () => {
@@ -40,13 +40,13 @@ function cpuOf(run: () => unknown): number {
   return Math.min(...spent);
 }
 
-/** How much longer eight times as many nodes take: 8 where time grows with the number of nodes, 64 where with its square. */
+/** Returns the factor by which CPU time grows for eight times as many nodes: 8 if growth is linear, 64 if it is quadratic. */
 function growth<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
   const [a, b] = [prepare(few), prepare(many)];
   return cpuOf(() => run(b)) / cpuOf(() => run(a));
 }
 
-/** A third can't be reached, and a step has failed on another third. */
+/** Makes a third of the workers unreachable, and records a failed step for another third. */
 function sick(facts: Facts): Facts {
   const workers = workersOf(facts);
   const third = Math.floor(workers.length / 3);
@@ -58,17 +58,17 @@ function sick(facts: Facts): Facts {
   return { ...unreachable(...workers.slice(0, third))(copyOf(facts)), setAside };
 }
 
-describe('time grows with the number of nodes, and not faster', () => {
-  test('of a decision', () => {
+describe('run time grows at most linearly with the number of nodes', () => {
+  test('making a decision', () => {
     expect(growth((facts) => facts, decide)).toBeLessThan(20);
     expect(growth(sick, decide)).toBeLessThan(20);
   });
 
-  test('of the rounds that a plan looks ahead: six for the few nodes, two for the many', () => {
+  test('forecasting a plan: six rounds for the small cluster, two for the large cluster', () => {
     expect(growth(bare, forecast)).toBeLessThan(15);
   });
 
-  test('of the search for nodes that have left', () => {
+  test('finding the nodes that have left the declaration', () => {
     const { declaration, observation } = withRecords(few);
     let reads = 0;
     const nodes = new Proxy(declaration.nodes, { get: (all, key) => (reads++, Reflect.get(all, key)) });
@@ -76,13 +76,13 @@ describe('time grows with the number of nodes, and not faster', () => {
     expect(reads).toBeLessThan(10 * declaration.nodes.length);
   });
 
-  test('of the table of nodes', () => {
+  test('rendering the table of nodes', () => {
     const view = (facts: Facts) => viewCluster({ ...facts, revision: 1 });
     expect(growth(view, (seen) => nodeTable(seen, plain))).toBeLessThan(20);
   });
 });
 
-/** Canaries of both components crash, and all other nodes are held back. */
+/** The canaries of kubelet and kube-proxy crash, so the rollout to all other nodes is held back. */
 function halted(facts: Facts): Facts {
   const [canary = '', ...workers] = workersOf(facts);
   const others = ['cp-1', 'cp-2', 'cp-3', ...workers];
@@ -90,14 +90,14 @@ function halted(facts: Facts): Facts {
   return dying('kube-proxy', canary)(dying('kubelet', canary)(rolled));
 }
 
-/** Components are to be started everywhere. */
+/** rivers, kube-proxy and kubelet are missing on every worker. */
 const bare = (facts: Facts): Facts =>
   gone(
     'rivers',
     ...workersOf(facts),
   )(gone('kube-proxy', ...workersOf(facts))(gone('kubelet', ...workersOf(facts))(copyOf(facts))));
 
-describe('5,000 nodes, at the worst', () => {
+describe('5,000 nodes in the worst case', () => {
   const key = { id: 'a', secret: Buffer.alloc(32, 'a') };
   const codec = createPayloadCodec({ current: async () => key, named: async () => key });
   const payloadOf = async (value: unknown): Promise<number> => {
@@ -108,9 +108,9 @@ describe('5,000 nodes, at the worst', () => {
 
   test.each([
     ['canaries crash', halted],
-    ['a third is unreachable, a step failed on another', sick],
+    ['a third of the workers is unreachable, and a step failed on another third', sick],
     ['components are missing everywhere', bare],
-  ])('%s: the plan fits into a payload, and its reasons into a record', async (_, change) => {
+  ])('%s: the plan fits into a Temporal payload, and its reasons fit into a stored record', async (_, change) => {
     const facts = change(many);
     const plan = decide(facts);
     expect(await payloadOf(plan)).toBeLessThan(most);
@@ -132,7 +132,7 @@ describe('5,000 nodes, at the worst', () => {
     expect(await payloadOf(text)).toBeLessThan(most);
   });
 
-  test('one blocker for each reason, with a number and names', () => {
+  test('there is one blocker per reason, with a count of the nodes and some of their names', () => {
     const { blockers } = decide(halted(many));
     expect(blockers.map(({ gate, component, node }) => `${gate} ${component} ${node}`).toSorted()).toEqual([
       'crash-loop kube-proxy worker-1',

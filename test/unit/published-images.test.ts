@@ -10,22 +10,22 @@ import { publishedImages, type PublishedImage } from '../../lab/published-images
 const facts: Partial<Record<string, PublishedImage>> = publishedImages;
 const declaration = accepted(document(withKms));
 
-test('each default image has a row that says how it is published', () => {
+test('each default image has an entry in publishedImages', () => {
   expect(Object.keys(publishedImages).sort()).toEqual([...imageNames].sort());
 });
 
-test.each(imageNames)('every lab has the default image %s, made from its row', (name) => {
+test.each(imageNames)('every lab has the default image %s, built from its entry in publishedImages', (name) => {
   const image = defaultImages(defaultKubernetesVersion)[name];
   const recipe = [...imageRecipes, ...moreImages['kms too']].find((one) => one.name === image);
   expect(recipe?.facts, `${image}: make lab/versions.ts and lab/images.ts follow`).toEqual(facts[name]);
 });
 
-test.each(Object.values(minors))('a lab of all versions has the images of $tested', ({ tested }) => {
+test.each(Object.values(minors))('a lab with all Kubernetes versions has the images for $tested', ({ tested }) => {
   const made = [...imageRecipes, ...moreImages['all older too'], ...moreImages['kms too']].map(({ name }) => name);
   expect(Object.values(defaultImages(tested)).filter((image) => !made.includes(image))).toEqual([]);
 });
 
-test.each(components)('%s is found where its image has it', (component) => {
+test.each(components)('the command of %s resolves to the path of the binary in its image', (component) => {
   const [node] = declaration.nodes;
   if (node === undefined) throw new Error('no node');
   const membership = { start: 'settled', directory: 'm-1' } as const;

@@ -3,7 +3,7 @@ import { importsIn, importsOf, loadedFrom, type Import } from '../../packages/im
 
 const rooms = ['cluster', 'workflows', 'activities', 'worker', 'client', 'lab', 'packages', 'test'];
 
-/** Which room may import which. Arrows point one way; tests may import anything. */
+/** The allowed imports of each room (a top-level folder). Dependencies point one way only. Tests may import anything. */
 const arrows: Record<string, { rooms: string[]; packages: RegExp }> = {
   cluster: { rooms: ['cluster'], packages: /^(zod|yaml|semver|ipaddr\.js)$/ },
   workflows: { rooms: ['workflows', 'cluster'], packages: /^@temporalio\/(workflow|common)$/ },
@@ -14,7 +14,7 @@ const arrows: Record<string, { rooms: string[]; packages: RegExp }> = {
   packages: { rooms: ['packages', 'package.json'], packages: /^node:/ },
 };
 
-/** The schema of cluster.yaml: read where text comes in, never in workflow code. */
+/** Holds the schema of cluster.yaml. The schema is used only to parse input text, never in workflow code. */
 const schemaFolder = 'cluster/declaration/';
 
 const imports = importsOf(rooms);
@@ -23,8 +23,8 @@ const shipped = imports.filter(({ from }) => !isTest(from));
 const roomOf = (file: string) => file.split('/')[0] ?? '';
 const say = ({ from, to, use }: Import) => `${from} → ${to} (${use})`;
 
-describe('which room may import which', () => {
-  test.each(Object.entries(arrows))('%s imports only from where its arrows point', (room, { rooms: allowed }) => {
+describe('which top-level folder may import which', () => {
+  test.each(Object.entries(arrows))('%s imports only from its allowed folders', (room, { rooms: allowed }) => {
     const wrong = shipped.filter(
       ({ from, to, kind }) => kind === 'file' && roomOf(from) === room && !allowed.includes(roomOf(to)),
     );
@@ -32,26 +32,26 @@ describe('which room may import which', () => {
     expect(mistakes.map(say)).toEqual([]);
   });
 
-  test.each(Object.entries(arrows))('%s uses only the packages that belong there', (room, { packages }) => {
+  test.each(Object.entries(arrows))('%s uses only its allowed packages', (room, { packages }) => {
     const wrong = shipped.filter(
       ({ from, to, kind }) => kind === 'package' && roomOf(from) === room && !packages.test(to),
     );
     expect(wrong.map(say)).toEqual([]);
   });
 
-  test('zod and yaml stay in the folder of the declaration, within the domain', () => {
+  test('within cluster/, only cluster/declaration/ imports zod and yaml', () => {
     const wrong = shipped.filter(
       ({ from, to }) => roomOf(from) === 'cluster' && /^(zod|yaml)$/.test(to) && !from.startsWith(schemaFolder),
     );
     expect(wrong.map(say)).toEqual([]);
   });
 
-  test('there are files in every room, or these tests would prove nothing', () => {
+  test('imports are found in every folder, or these tests would prove nothing', () => {
     expect(rooms.map((room) => imports.filter(({ from }) => roomOf(from) === room).length)).not.toContain(0);
   });
 });
 
-describe('what is loaded together', () => {
+describe('transitive imports', () => {
   test.each([
     [
       'workflows/index.ts',
@@ -59,14 +59,14 @@ describe('what is loaded together', () => {
     ],
     ['cluster/decide/decide.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
     ['cluster/steps/step.ts', /^(zod|yaml|node:.*|@temporalio\/.*)$/],
-  ])('%s brings along nothing that it must not', (entry, forbidden) => {
+  ])('%s loads no forbidden module', (entry, forbidden) => {
     const wrong = [...loadedFrom(entry, imports)].filter(([loaded]) => forbidden.test(loaded));
     expect(wrong.map(([, chain]) => chain.join(' → '))).toEqual([]);
   });
 });
 
-/** People type these all day, and some in the start of their shell: they don't wait for clients of servers. */
-describe('what cke-client loads before it does anything', () => {
+/** People run these commands all day, some at shell startup, so the commands must not spend time loading client libraries for servers. */
+describe('the packages that cke-client loads at startup', () => {
   const atOnce = imports.filter(({ use }) => use !== 'later');
 
   test.each([
@@ -81,7 +81,7 @@ describe('what cke-client loads before it does anything', () => {
   });
 });
 
-/** Workflow code, and the steps that it runs, know activities by their types alone. */
+/** Workflow code and the steps that it runs may import only types from activities/. */
 function isTypeOfActivities({ from, to, use }: Import): boolean {
   return /^(workflows|cluster\/steps)\//.test(from) && roomOf(to) === 'activities' && use === 'type';
 }

@@ -11,7 +11,7 @@ const rules = [...page.matchAll(/^\| ([A-Z]-?\d+) +\|/gm)].flatMap(([, id]) => i
 const rooms = 'cluster,workflows,activities,worker,client,lab,packages,test';
 const sources = globSync(['README.md', 'docs/*.md', `{${rooms}}/**/*.ts`], { cwd: root });
 
-test('every rule that is cited stands in docs/rules.md', () => {
+test('every cited rule is listed in docs/rules.md', () => {
   const unknown = sources.flatMap((file) => {
     const cited = new Set(read(file).match(/\b(?:[ACDEISW]-\d{2}|P1?\d)\b/g));
     return [...cited].filter((id) => !rules.includes(id)).map((id) => `${file}: ${id}`);
@@ -19,12 +19,12 @@ test('every rule that is cited stands in docs/rules.md', () => {
   expect(unknown).toEqual([]);
 });
 
-test('docs/rules.md has each rule once', () => {
+test('docs/rules.md lists each rule only once', () => {
   expect(rules.length).toBeGreaterThan(60);
   expect(rules.filter((id, index) => rules.indexOf(id) !== index)).toEqual([]);
 });
 
-test('every file that docs/rules.md links is there', () => {
+test('every file linked from docs/rules.md exists', () => {
   const links = [...page.matchAll(/\]\(([^)#]+)[^)]*\)/g)].flatMap(([, link]) => link ?? []);
   expect(links.length).toBeGreaterThan(60);
   expect(links.filter((link) => !existsSync(new URL(link, new URL('docs/', root))))).toEqual([]);

@@ -14,24 +14,24 @@ const file = (status: string, tests: readonly string[], message = '') => ({
 
 const json = (...testResults: object[]): string => JSON.stringify({ testResults });
 
-describe('what counts as passed, and what as failed?', () => {
+describe('counting passed and failed tests', () => {
   test.each([
-    ['all pass', ended(0), json(file('passed', ['passed', 'passed'])), 2, 0],
-    ['one fails', ended(1), json(file('failed', ['passed', 'failed'])), 1, 1],
+    ['all tests pass', ended(0), json(file('passed', ['passed', 'passed'])), 2, 0],
+    ['one test fails', ended(1), json(file('failed', ['passed', 'failed'])), 1, 1],
     ['a file cannot be loaded', ended(1), json(file('failed', []), file('passed', ['passed'])), 1, 1],
-    ['a hook breaks and its tests are skipped', ended(1), json(file('failed', ['skipped', 'skipped'])), 0, 1],
-    ['skipped tests are neither', ended(0), json(file('passed', ['passed', 'pending'])), 1, 0],
+    ['a hook fails and its tests are skipped', ended(1), json(file('failed', ['skipped', 'skipped'])), 0, 1],
+    ['skipped tests count as neither passed nor failed', ended(0), json(file('passed', ['passed', 'pending'])), 1, 0],
     ['there are no tests', ended(0), json(), 0, 1],
-    ['the runner crashes before its report', ended(134), undefined, 0, 1],
+    ['the runner crashes before it writes its report', ended(134), undefined, 0, 1],
     ['the report is cut off', ended(1), '{"testResults": [', 0, 1],
-    ['the runner ends badly after its tests', ended(1), json(file('passed', ['passed'])), 1, 1],
-    ['it hangs', { kind: 'out of time', code: 128, milliseconds: 180_000 } as const, undefined, 0, 1],
-    ['a person ends it', { kind: 'cancelled', code: 128, milliseconds: 1000 } as const, undefined, 0, 1],
+    ['the runner exits with an error after its tests have passed', ended(1), json(file('passed', ['passed'])), 1, 1],
+    ['the runner hangs', { kind: 'out of time', code: 128, milliseconds: 180_000 } as const, undefined, 0, 1],
+    ['a person cancels the run', { kind: 'cancelled', code: 128, milliseconds: 1000 } as const, undefined, 0, 1],
   ])('%s', (_case, ending, report, passed, failed) => {
     expect(count({ suite: 'unit', ending, json: report })).toMatchObject({ passed, failed });
   });
 
-  test('what failed is named', () => {
+  test('failed tests and files are listed by name', () => {
     const report = json(file('failed', ['failed']), file('failed', [], 'SyntaxError: no\n  at x'));
     expect(count({ suite: 'unit', ending: ended(1), json: report }).failures).toEqual([
       'test 0',
@@ -40,7 +40,7 @@ describe('what counts as passed, and what as failed?', () => {
   });
 });
 
-test('is the last line the sum over all parts?', () => {
+test('the last line shows the totals of all suites', () => {
   const parts = [
     count({ suite: 'unit', ending: ended(0), json: json(file('passed', ['passed', 'passed'])) }),
     count({ suite: 'e2e', ending: ended(1), json: json(file('failed', ['passed', 'failed'])) }),

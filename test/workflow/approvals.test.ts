@@ -41,7 +41,7 @@ const refusal = (call: Promise<unknown>) =>
   );
 
 describe('a step that waits for approval', () => {
-  test('ends the operation as waiting: the lock is free, the question is in the report', async () => {
+  test('ends the operation as waiting: the lock is released, and the report lists the pending approval', async () => {
     const performance = perform({ look: () => asking });
     await onStage('asks', performance, async (stage) => {
       const began = Date.now();
@@ -55,7 +55,7 @@ describe('a step that waits for approval', () => {
     });
   });
 
-  test('what does not need one is done meanwhile', async () => {
+  test('does not hold up steps that need no approval', async () => {
     const performance = perform({
       look: (look) => ({ plan: { ...asking.plan, steps: look === 1 ? [attributes(['cp-1'])] : [] } }),
     });
@@ -66,7 +66,7 @@ describe('a step that waits for approval', () => {
     });
   });
 
-  test('is done once a person has approved it, at once; the answer goes on record first', async () => {
+  test('runs as soon as a person approves it, and the approval is recorded first', async () => {
     const answers: object[] = [];
     const performance = perform({
       look: () => (answers.length === 0 ? asking : performance.calls.length === 0 ? toDo(removal) : {}),
@@ -93,7 +93,7 @@ describe('a step that waits for approval', () => {
     });
   });
 
-  test('a no goes on record with its reason', async () => {
+  test('can be rejected, and the rejection is recorded with its reason', async () => {
     const answers: object[] = [];
     const performance = perform({
       look: () => asking,
@@ -108,8 +108,8 @@ describe('a step that waits for approval', () => {
   });
 });
 
-describe('an answer that does not count is refused, with the check that failed', () => {
-  test('another fingerprint, an expired question, one that somebody else has answered', async () => {
+describe('an invalid answer to an approval request is refused, and the error names the failed check', () => {
+  test('a wrong fingerprint, an expired request, or a request that somebody else has answered', async () => {
     let expiresAt = question.expiresAt;
     const taken = () =>
       new CkeError({
@@ -140,7 +140,7 @@ describe('an answer that does not count is refused, with the check that failed',
 });
 
 describe('an approval that was used', () => {
-  test('is reported to the next look, so that it allows nothing twice', async () => {
+  test('is reported to the next observation, so that it cannot be used twice', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
     const performance = perform({ look: (look) => (look === 1 ? toDo(remove) : {}) });
     await onStage('spent', performance, async (stage) => {
@@ -164,7 +164,7 @@ describe('an approval that was used', () => {
   });
 });
 
-test('a paused operation says what it would have done next', async () => {
+test('a paused operation reports the step that it would have run next', async () => {
   const paused = { by: 'alice', because: 'a move' };
   const performance = perform({ look: () => ({ ...toDo(attributes(['cp-1'])), paused }) });
   await onStage('paused-next', performance, async (stage) => {

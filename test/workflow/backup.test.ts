@@ -6,7 +6,7 @@ import { onStage } from './stage.ts';
 
 const backup = { at: '2026-01-01T00:00:00.000Z', clusterId: 'c', revision: '10', bytes: 10, place: 'm:/a.db' };
 
-test('a copy to the bucket that fails is tried again with the same snapshot: no other one is taken', async () => {
+test('a failed copy to the bucket is retried with the same snapshot, and no new snapshot is taken', async () => {
   const calls: string[] = [];
   const performance = perform({
     others: {

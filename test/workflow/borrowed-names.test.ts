@@ -29,8 +29,8 @@ import { startGateway, type TestGateway } from './gateway.ts';
 import { nothingToDo, perform } from './script.ts';
 import { onStage } from './stage.ts';
 
-// The manager's servers as people with logins reach them: an etcd with users, and Temporal behind its gateway. The cluster is called like the
-// task queue that cke-client uses.
+// These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
+// The cluster is named after the task queue that cke-client uses.
 
 let etcd: TestEtcd;
 let store: Store;
@@ -97,7 +97,7 @@ test('an operator can’t have a change approved in the name of somebody else', 
     const text = document({ name: `name: ${cluster}` });
     const put = { kubernetesVersion: '1.37.3', defaults: 1, by: 'anna' };
 
-    // Straight into the management etcd, and through the worker with another name.
+    // Otto tries to write as Anna: first directly to the management etcd, then through the worker.
     await expect(otto.direct.declarations.put(cluster, text, put)).rejects.toThrow('does not let otto change this');
     expect(await otto.store.declarations.put(cluster, text, { ...put, expectedRevision: 0 })).toBe(1);
     const order = { write: 'declaration', cluster, text: `${text}\n# again`, baseRevision: 1, by: 'anna' } as const;
@@ -139,7 +139,7 @@ test('an operator can’t have a change approved in the name of somebody else', 
   });
 });
 
-test('the schedule of an inventory orders nothing in the name of who has made it', async () => {
+test('a scheduled inventory run is not attributed to the person who created the schedule', async () => {
   const orders: unknown[] = [];
   const run: InventoryRun = { at: '2026-01-01T00:00:00Z', outcome: 'unchanged', machines: 1, reasons: [] };
   const applyInventory: Activities['applyInventory'] = async (order) => {

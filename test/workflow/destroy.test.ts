@@ -12,7 +12,7 @@ interface Concluded {
   left: { node: string; because: string }[];
 }
 
-/** Activities for the destruction of a cluster; `step` is called for each one on its nodes. */
+/** Scripted activities for destroying a cluster. `step` is called for each activity that acts on a node. */
 function act({ step, others }: Pick<Script, 'step' | 'others'> = {}): Performance & { concluded: Concluded[] } {
   const concluded: Concluded[] = [];
   const performance = perform({
@@ -36,8 +36,8 @@ async function destroy({ client, cluster, taskQueue }: Stage) {
 
 const stateOf = async ({ client }: Stage, id: string) => (await client.workflow.getHandle(id).describe()).status.name;
 
-describe('a cluster that a person gives up', () => {
-  test('has no entity and no watch any more, and its workers are clean before its control planes', async () => {
+describe('destroying a cluster', () => {
+  test('cancels the cluster workflow and the watch, and cleans the workers before the control planes', async () => {
     const performance = act();
     await onStage('given-up', performance, async (stage) => {
       await stage.done(await stage.request());
@@ -57,7 +57,7 @@ describe('a cluster that a person gives up', () => {
     });
   });
 
-  test('a node that does not answer is named, and holds up no other', async () => {
+  test('an unreachable node is reported and does not hold up the other nodes', async () => {
     const performance = act({
       step: async ({ node }) => {
         if (node !== 'w-1') return;
@@ -71,7 +71,7 @@ describe('a cluster that a person gives up', () => {
     });
   });
 
-  test('whoever asks for it meanwhile gets an entity that ends by itself', async () => {
+  test('a reconcile request during the destruction starts a cluster workflow that ends automatically', async () => {
     const done = gate();
     const observeAndDecide = async () => {
       throw new CkeError({ code: 'ClusterDestroyed', message: 'it is being destroyed', remedy: 'never' });

@@ -4,7 +4,7 @@ import { NativeConnection } from '@temporalio/worker';
 import { createWorker } from '../../worker/temporal.ts';
 import { attributes, perform, toDo } from './script.ts';
 
-/** A worker that begins a step and never ends it: killed by the test that starts it. Arguments: address, task queue, bundle. */
+/** A worker that starts a step and never finishes it, so that the test can kill it mid-step. Arguments: address, task queue, bundle. */
 const [, , address = '', taskQueue = '', bundle = ''] = argv;
 const { activities } = perform({
   look: () => toDo(attributes(['cp-1'])),

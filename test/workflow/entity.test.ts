@@ -6,18 +6,18 @@ import { gate, onStage, until, type Stage } from './stage.ts';
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 
-/** How many looks there were, once `count` were reached: the entity's own doing is awaited by it. */
+/** Waits until there have been `count` observations. Tests use this to wait for operations that the cluster workflow starts on its own. */
 const looked = (performance: Performance, count: number) =>
   until(`${count} looks`, async () => (performance.looks.length >= count ? count : undefined));
 
-/** Long enough for an operation that should not be there to show up. */
+/** Waits long enough for an unexpected operation to show up. */
 const quiet = () => new Promise((resolve) => setTimeout(resolve, 700));
 
 const wakeUp = ({ client, cluster }: Stage, because: string) =>
   client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because });
 
-describe('the entity of a cluster', () => {
-  test('one operation at a time, and requests that come while it runs become one more', async () => {
+describe('the long-running workflow of a cluster (the entity)', () => {
+  test('runs one operation at a time, and merges requests that arrive meanwhile into one more operation', async () => {
     const [first, under] = [gate(), { way: 0, most: 0 }];
     const performance = perform({
       look: (look) => (look % 2 === 1 ? toDo(attributes([`cp-${look}`])) : {}),
@@ -48,7 +48,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('a wake after the last look is followed by another operation', async () => {
+  test('a wake signal after an operation’s last observation starts another operation', async () => {
     const woken = gate();
     const performance = perform({
       look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
@@ -67,7 +67,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('a wake that a later look has covered is not followed by another operation', async () => {
+  test('a wake signal before an operation’s last observation starts no further operation', async () => {
     const woken = gate();
     const performance = perform({
       look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
@@ -84,7 +84,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('a wake at rest starts an operation, and says why', async () => {
+  test('a wake signal while idle starts an operation, and the status shows the reason', async () => {
     const performance = perform({});
     await onStage('wake-at-rest', performance, async (stage) => {
       await stage.done(await stage.request());
@@ -94,7 +94,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('it looks by itself when the interval of the declaration has passed', async () => {
+  test('observes the cluster automatically when the declared interval has passed', async () => {
     const performance = perform({ look: () => ({ intervalSeconds: 1 }) });
     await onStage('interval', performance, async (stage) => {
       const began = Date.now();
@@ -127,7 +127,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('an operation that did not converge is tried again soon, not at the next interval', async () => {
+  test('an operation that did not converge is retried soon, without waiting for the next interval', async () => {
     const blocker = { gate: 'I-01', code: 'QuorumAtRisk' as const, because: 'one more failure would stop writes' };
     const blocked = { plan: { phase: 'waiting' as const, steps: [], blockers: [blocker], waits: [] } };
     const performance = perform({ look: (look) => (look === 1 ? blocked : {}) });
@@ -141,7 +141,7 @@ describe('the entity of a cluster', () => {
     });
   });
 
-  test('continues as new with its tickets when its history is long', async () => {
+  test('continues as new when its history is long, and keeps its ticket numbers', async () => {
     const performance = perform({});
     await onStage('long-lived', performance, async (stage) => {
       const handle = stage.client.workflow.getHandle(clusterWorkflowId(stage.cluster));

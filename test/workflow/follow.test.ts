@@ -4,7 +4,7 @@ import { clusterWorkflowId, operationWorkflowId } from '../../workflows/contract
 import { attributes, perform, toDo } from './script.ts';
 import { gate, onStage, until } from './stage.ts';
 
-test('a person who follows hears of each operation, and asks the entity once for each', async () => {
+test('following a request reports the steps of every operation, and does not keep querying the cluster workflow', async () => {
   const gates = { 'cp-1': gate(), 'cp-2': gate() };
   const performance = perform({
     look: (look) => (look % 2 === 1 ? toDo(attributes([look === 1 ? 'cp-1' : 'cp-2'])) : {}),

@@ -9,12 +9,15 @@ import type { TestAuthority } from '../fixtures/etcd-certificates.ts';
 
 export interface TestGateway {
   address: string;
-  /** With a certificate for this name. */
+  /** Connects with a client certificate issued for this name. */
   clientOf(person: string): Promise<Client>;
   close(): Promise<void>;
 }
 
-/** The gateway in front of the test's Temporal, which lets in only clients with a certificate, as docker-compose.yml has it. */
+/**
+ * Starts the gateway in front of the test's Temporal server. As in docker-compose.yml, Temporal accepts only clients with a
+ * certificate.
+ */
 export async function startGateway(authority: TestAuthority, roleOf: GatewayOptions['roleOf']): Promise<TestGateway> {
   await authority.issue({ name: 'temporal', commonName: 'temporal', addresses: ['127.0.0.1'] });
   await authority.issue({ name: 'manager', commonName: 'manager', addresses: [] });

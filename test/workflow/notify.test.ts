@@ -18,7 +18,7 @@ const blocked: Plan = {
 };
 const listeners = webhooks.map(({ name, events }) => ({ name, events: [...events] }));
 
-test('people are told once what holds a cluster up and once that it is over; a receiver that is away holds up nothing', async () => {
+test('a blocker and its end are each notified once, and a failing webhook does not hold up the cluster', async () => {
   const told: TellWebhook[] = [];
   let attempts = 0;
   const performance = perform({
@@ -50,7 +50,7 @@ test('people are told once what holds a cluster up and once that it is over; a r
   });
 });
 
-test('nobody wants to hear: no child is started', async () => {
+test('without webhooks, no notification workflow is started', async () => {
   const performance = perform({ look: () => ({ plan: blocked }) });
   await onStage('tells-nobody', performance, async (stage) => {
     await stage.done(await stage.request());

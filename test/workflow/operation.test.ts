@@ -25,7 +25,7 @@ describe('an operation', () => {
     });
   });
 
-  test('sets aside the unit that failed, and only that', async () => {
+  test('sets aside only the node on which a step failed', async () => {
     const performance = perform({
       look: (look) => (look === 1 ? toDo(attributes(['cp-1', 'cp-2', 'cp-3'])) : {}),
       step: async ({ node }) => {
@@ -42,7 +42,7 @@ describe('an operation', () => {
     });
   });
 
-  test('that meets a sealed Vault tries again, fails with that code, and is repeated by the entity', async () => {
+  test('that finds Vault sealed retries, fails with VaultSealed, and is repeated by the cluster workflow', async () => {
     const performance = perform({
       look: (look) => (look === 1 || look === 3 ? toDo(attributes(['cp-1'])) : {}),
       step: async () => {
@@ -64,7 +64,7 @@ describe('an operation', () => {
     });
   });
 
-  test('gives up a unit that is done again and again without effect', async () => {
+  test('gives up on a step that repeatedly has no effect on its node', async () => {
     const performance = perform({
       look: (_look, { setAside }) => (setAside.length === 0 ? toDo(attributes(['cp-1'])) : {}),
     });
@@ -76,7 +76,7 @@ describe('an operation', () => {
     });
   });
 
-  test('looks again while it only waits, for a while', async () => {
+  test('keeps observing for a while when it only has to wait', async () => {
     const waits = [{ on: 'kubelet on cp-1', because: 'it has just started' }];
     const performance = perform({ look: (look) => (look < 4 ? { plan: { ...nothingToDo, waits } } : {}) });
     await onStage('waiting', performance, async (stage) => {
@@ -97,7 +97,7 @@ describe('an operation', () => {
     });
   });
 
-  test('that does nothing leaves the work of the one before in the status', async () => {
+  test('that has nothing to do leaves the previous operation’s work in the status', async () => {
     const performance = perform({ look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}) });
     await onStage('last-work', performance, async (stage) => {
       await stage.done(await stage.request());
@@ -106,7 +106,7 @@ describe('an operation', () => {
     });
   });
 
-  test('carries everything over continue-as-new', async () => {
+  test('keeps all its state across continue-as-new', async () => {
     const performance = perform({
       look: (look) => (look <= 45 ? toDo(attributes(look === 1 ? ['cp-1', 'cp-2'] : ['cp-1'], `reason ${look}`)) : {}),
       step: async ({ node }) => {
@@ -133,12 +133,12 @@ describe('an operation', () => {
   });
 });
 
-describe('a step of many nodes', () => {
+describe('a step on many nodes', () => {
   test.each([
     [50, 0],
     [51, 2],
     [1000, 20],
-  ])('%i nodes: %i children', async (count, children) => {
+  ])('%i nodes: %i child workflows', async (count, children) => {
     const performance = perform({
       look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(count)))) }),
     });
@@ -162,7 +162,7 @@ describe('a step of many nodes', () => {
     });
   });
 
-  test('batches together keep to the lanes of the operation', async () => {
+  test('all batches together stay within the operation’s concurrency limit (lanes)', async () => {
     let [running, most] = [0, 0];
     const performance = perform({
       look: (look) => ({ lanes: 2, ...(look === 1 && toDo(attributes(nodes(160)))) }),
@@ -181,7 +181,7 @@ describe('a step of many nodes', () => {
     });
   });
 
-  test('a batch that ends as a whole sets aside its own nodes', async () => {
+  test('when a whole batch is terminated, only the nodes of that batch are set aside', async () => {
     let cancel = async (): Promise<unknown> => undefined;
     const performance = perform({
       look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(120)))) }),
@@ -200,7 +200,7 @@ describe('a step of many nodes', () => {
     });
   });
 
-  test('a failure in one batch sets aside its node alone', async () => {
+  test('a failure on one node of a batch sets aside only that node', async () => {
     const performance = perform({
       look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(120)))) }),
       step: async ({ node }) => {

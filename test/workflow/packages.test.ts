@@ -24,7 +24,10 @@ const modulesOf = (name: string) => join(directory, name, 'node_modules');
 const manifestOf = (name: string) => JSON.parse(readFileSync(join(modulesOf(name), name, 'package.json'), 'utf8'));
 const commandOf = (name: string, command: string) => join(modulesOf(name), name, manifestOf(name).bin[command]);
 
-/** As npm does it: below node_modules, where Node strips no types. Beside it are the dependencies that it names, and no others. */
+/**
+ * Unpacks a package as npm does: below node_modules, where Node does not strip types. Only the package's declared dependencies are
+ * linked beside it.
+ */
 async function unpack(name: string): Promise<void> {
   const modules = modulesOf(name);
   mkdirSync(join(modules, name), { recursive: true });
@@ -44,13 +47,13 @@ test.each(['cke-client', 'cke-temporal'])('%s: cke-client runs', async (name) =>
   expect(await client(name, 'versions')).toMatchObject({ code: 0, stderr: '' });
 });
 
-test('cke-client comes without what only the worker needs', () => {
+test('cke-client does not depend on packages that only the worker needs', () => {
   const { dependencies } = manifestOf('cke-client');
   expect(Object.keys(dependencies)).not.toContain('@temporalio/worker');
   expect(program.dependencies).toMatchObject(dependencies);
 });
 
-test('cke-temporal: cke-worker polls, with workflow code that it need not bundle first', async () => {
+test('cke-temporal: cke-worker starts polling with prebundled workflow code', async () => {
   const authority = await createAuthority(directory);
   await authority.issue({ name: 'client', commonName: 'cke', addresses: [] });
   const settings = join(directory, 'cke.yaml');
@@ -79,7 +82,7 @@ test('cke-temporal: cke-worker polls, with workflow code that it need not bundle
   expect(await said, await complaints).toContain('worker: polling');
 });
 
-test('on an older Node than its package names, cke-client says so', async () => {
+test('cke-client reports an error if Node is older than its package requires', async () => {
   const manifest = { ...manifestOf('cke-client'), engines: { node: '>=99' } };
   writeFileSync(join(modulesOf('cke-client'), 'cke-client', 'package.json'), JSON.stringify(manifest));
   const said = await client('cke-client', 'versions');

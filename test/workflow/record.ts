@@ -9,10 +9,10 @@ export const historiesDirectory = fileURLToPath(new URL('../histories/', import.
 
 interface Recorded {
   type: 'clusterWorkflow' | 'reconcile' | 'batch' | 'replaceNode' | 'rotateAuthority';
-  /** File name without its ending. */
+  /** File name without the extension. */
   name: string;
   workflowId: string;
-  /** The latest run without it. */
+  /** Defaults to the latest run. */
   runId?: string;
 }
 
@@ -31,7 +31,7 @@ export async function record({ type, name, workflowId, runId }: Recorded): Promi
   );
 }
 
-/** What names the machine stays out of the repository. */
+/** Keeps values that identify the recording machine out of the repository. */
 function withoutMachine(key: string, value: unknown): unknown {
   if (key === 'name' && typeof value === 'string' && value.includes('@')) return 'sticky';
   return ['identity', 'stackTrace'].includes(key) ? undefined : value;

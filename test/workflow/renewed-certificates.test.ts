@@ -14,10 +14,10 @@ import { createAuthority } from '../fixtures/etcd-certificates.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-renewed-worker-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Of this test alone: its worker must not take the tasks of others. */
+/** This test has its own namespace, so that its worker does not take the tasks of other tests. */
 const namespace = 'renewed';
 
-test('a worker whose certificate is renewed ends as one that has failed, so that it is started again', async () => {
+test('a worker exits with code 1 when its certificate is renewed, so that it is restarted', async () => {
   const authority = await createAuthority(directory);
   const own = { name: 'worker', commonName: 'worker', addresses: [] };
   await authority.issue(own);

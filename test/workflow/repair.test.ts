@@ -14,7 +14,7 @@ import type { repairNode } from '../../workflows/index.ts';
 import { perform } from './script.ts';
 import { onStage, until, type Stage } from './stage.ts';
 
-/** `cke-client repair add worker-1 …`, as the client starts it. */
+/** Starts the workflow the way `cke-client repair add worker-1 …` does. */
 const repair = ({ client, cluster, taskQueue }: Stage) =>
   client.workflow.start<(input: RepairOrder) => ReturnType<typeof repairNode>>('repairNode', {
     workflowId: repairWorkflowId(cluster, 'worker-1'),
@@ -22,7 +22,7 @@ const repair = ({ client, cluster, taskQueue }: Stage) =>
     args: [{ cluster, machine: 'worker-1', operation: 'reset', machineType: 'a', by: 'alice' }],
   });
 
-test('a repair is put on record once, has the cluster reconciled, and is looked at until it is over', async () => {
+test('a repair is recorded once, triggers a reconcile, and is polled until it is over', async () => {
   const asked: string[] = [];
   const stages: RepairLook['stage'][] = ['repairing', 'failed'];
   const performance = perform({
@@ -59,7 +59,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
   });
 });
 
-test('what is asked for again before the last campaign has seen its end is put on record again', async () => {
+test('a reboot or repair that is requested again while its previous workflow still runs is recorded again', async () => {
   const asked: string[] = [];
   const waits = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
   const performance = perform({

@@ -9,7 +9,7 @@ import { onStage, until, type Stage } from './stage.ts';
 
 const goingOn = async () => ({ state: 'going on' as const, because: 'cp-2 is a member yet' });
 
-/** `cke-client replace cp-2 --with …`, as the client starts it. */
+/** Starts the workflow the way `cke-client replace cp-2 --with …` does. */
 async function replace({ client, cluster, taskQueue }: Stage) {
   return client.workflow.start<(input: ReplaceNode) => ReturnType<typeof replaceNode>>('replaceNode', {
     workflowId: replaceWorkflowId(cluster, 'cp-2'),
@@ -27,7 +27,7 @@ async function cancelled(handle: WorkflowHandle): Promise<void> {
 }
 
 describe('a replacement that a person cancels', () => {
-  test('before the declaration is accepted: nothing is accepted afterwards, and nobody reconciles', async () => {
+  test('before the declaration is accepted: nothing is accepted afterwards, and no reconcile is triggered', async () => {
     let asked = 0;
     const acceptDeclaration = async () => {
       asked += 1;
@@ -46,7 +46,7 @@ describe('a replacement that a person cancels', () => {
     });
   });
 
-  test('after that only its waiting ends: what was accepted is carried out', async () => {
+  test('after the declaration is accepted: the workflow stops waiting, but the change is still carried out', async () => {
     const acceptDeclaration = async () => ({ revision: 2 });
     const performance = perform({ others: { acceptDeclaration, lookAtReplacement: goingOn } });
     await onStage('cancelled-late', performance, async (stage) => {
@@ -66,7 +66,7 @@ describe('a replacement that a person cancels', () => {
   });
 });
 
-test('a replacement looks again until it is done', async () => {
+test('a replacement polls its progress until it is done', async () => {
   let looks = 0;
   const lookAtReplacement = async () => {
     looks += 1;

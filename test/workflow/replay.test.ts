@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, inject, test } from 'vitest';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { historiesDirectory } from './record.ts';
 
-/** Runs that began with this code or an older one must go on with the current one: `<type>/<case>.json`. */
+/** Recorded runs, as `<type>/<case>.json`. A run started by this or an older version must be able to continue with the current code. */
 const histories = readdirSync(historiesDirectory, { recursive: true, encoding: 'utf8' }).filter((file) =>
   file.endsWith('.json'),
 );
@@ -17,11 +17,11 @@ async function replay(file: string, code: string): Promise<void> {
 }
 
 describe('recorded histories', () => {
-  test('there are some of each type that lives long', () => {
+  test('exist for every long-running workflow type', () => {
     expect(new Set(histories.map((file) => file.split('/')[0]))).toEqual(new Set(types));
   });
 
-  test.each(histories)('%s goes on with the current workflow code', async (file) => {
+  test.each(histories)('%s replays with the current workflow code', async (file) => {
     await replay(file, readFileSync(inject('workflowBundle'), 'utf8'));
   });
 });

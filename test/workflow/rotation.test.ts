@@ -18,10 +18,10 @@ import { onStage, until, type Stage } from './stage.ts';
 const at = '2026-01-01T00:00:00Z';
 const peers = 'etcd-peer';
 
-/** The record and the outside world of one rotation: `missing` says what keeps the stage from being complete. */
+/** Fakes the stored record and the cluster for one rotation. `missing` returns the reasons why a stage is not yet complete. */
 function campaign(missing: (stage: string, look: number) => string[]) {
   const stages: string[] = [];
-  /** Stages in which those were told that reconcile does not reach. */
+  /** The stages in which `settleHolders` was called. That activity updates the CA's users that reconcile does not reach, such as Vault. */
   const told: string[] = [];
   let trust: AuthorityTrust | undefined;
   let looks = 0;
@@ -71,7 +71,7 @@ async function begin({ client, cluster, taskQueue }: Stage, of: Rotatable = peer
 }
 
 describe('the rotation of a CA', () => {
-  test('enters each stage when the one before is complete, and no sooner', async () => {
+  test('enters each stage only when the previous stage is complete', async () => {
     const { performance, stages } = campaign((stage, look) => (stage === 'trust-both' && look === 1 ? ['cp-2'] : []));
     await onStage('rotation-stages', performance, async (stage) => {
       const handle = await begin(stage);
@@ -83,7 +83,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('begins once another person has approved it, where the declaration wants that', async () => {
+  test('begins only after another person has approved it, if the declaration requires approval', async () => {
     let missing: string | undefined = 'the approval of another person';
     const asked: object[] = [];
     const { performance, stages } = campaign(() => []);
@@ -106,7 +106,7 @@ describe('the rotation of a CA', () => {
     );
   });
 
-  test('a sealed Vault in the middle is said, and waited for', async () => {
+  test('reports that Vault was sealed midway, and waits until it is unsealed', async () => {
     let sealed = true;
     const { performance, stages } = campaign((stage) => {
       if (stage === 'reissue' && sealed)
@@ -124,7 +124,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('of the CA of plugins Vault is told before a stage can be complete, of another one only when it is', async () => {
+  test('updates Vault before a stage is complete for the KMS plugins’ CA, but only afterwards for another CA', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],
@@ -146,7 +146,7 @@ describe('the rotation of a CA', () => {
     }
   });
 
-  test('turned around it ends where it began', async () => {
+  test('ends with the original CA when it is rolled back', async () => {
     let held = 'reissue';
     const { performance, stages } = campaign((stage) => (stage === held ? ['worker-1'] : []));
     await onStage('rotation-back', performance, async (stage) => {
@@ -169,7 +169,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('where it is too late to turn it around, that is said and it goes on', async () => {
+  test('refuses a rollback that comes too late, and continues', async () => {
     let held = 'drop-old';
     const { performance } = campaign((stage) => (stage === held ? ['worker-1'] : []));
     await onStage('rotation-late', performance, async (stage) => {

@@ -16,7 +16,7 @@ const planned = (cluster: string): PlannedChange => ({
 });
 
 describe('a saved plan', () => {
-  test('is for the first look of the next operation; a second one is refused while it waits', async () => {
+  test('applies to the first observation of the next operation; a second plan is refused while the first is queued', async () => {
     const first = gate();
     const performance = perform({
       look: (look) => (look === 1 || look === 3 ? toDo(attributes(['cp-1'])) : {}),
@@ -35,7 +35,7 @@ describe('a saved plan', () => {
     });
   });
 
-  test('that would be another one by now ends its operation; the next one goes without it', async () => {
+  test('that has become stale fails its operation; the next operation runs without the plan', async () => {
     const stale = () => new CkeError({ code: 'StalePlan', message: 'cp-1 is not as it was', remedy: 'never' });
     const performance = perform({
       look: (_look, round) => {

@@ -6,40 +6,40 @@ import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { UpdateNodeAttributes } from '../../cluster/steps/node-steps.ts';
 
 export interface Script {
-  /** What the look number `look` (1, 2, …) finds; without a plan there is nothing to do. */
+  /** Returns the result of observation number `look` (1, 2, …). A result without a plan means that there is nothing to do. */
   look?: (look: number, round: Round) => Partial<Decision>;
-  /** What a step's activity does: without it, nothing. */
+  /** Runs as the activity of every step. By default, steps do nothing. */
   step?: (at: { node: string }) => Promise<void>;
-  /** In place of those of operations and of watch. */
+  /** Further activities. They override the default activities of operations and of the watch. */
   others?: Partial<Activities>;
 }
 
-/** Activities that follow a script, and the record of what was called. */
+/** Activities that follow a script, and a record of their calls. */
 export interface Performance {
   activities: Partial<Activities>;
   looks: Round[];
-  /** Name, and node where there is one, e.g. `updateNodeAttributes cp-1`, in the order in which they began. */
+  /** Each call's activity name and node (if any), e.g. `updateNodeAttributes cp-1`, in the order in which the calls began. */
   calls: string[];
   finished: OperationReport[];
-  /** Lets the activity of the watch come to its end. */
+  /** Makes the `watchCluster` activity return. */
   end: () => void;
 }
 
 export const nothingToDo: Plan = { phase: 'converged', steps: [], blockers: [], waits: [] };
 
-/** A step of one activity per node. */
+/** Builds a step that runs one activity per node. */
 export function attributes(nodes: string[], because = 'a label is missing'): UpdateNodeAttributes {
   return { kind: 'update-node-attributes', disruption: 'none', targets: nodes.map((node) => ({ node, because })) };
 }
 
-/** What a look found, with one step to do. */
+/** Builds an observation result whose plan has the given steps. */
 export function toDo(...steps: Plan['steps']): Partial<Decision> {
   return { plan: { ...nothingToDo, phase: 'node-attributes', steps } };
 }
 
 /**
- * The one place of the project with stand-ins for activities: what is tested here is when they are called. They beat and fail as
- * the real ones do.
+ * Builds fake activities. Only the workflow tests use fakes, because they check when activities are called. The fakes send
+ * heartbeats and report failures like the real activities.
  */
 export function perform({ look, step, others }: Script): Performance {
   const shown: Pick<Performance, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };
@@ -56,7 +56,7 @@ export function perform({ look, step, others }: Script): Performance {
     finishOperation: async ({ report }: { report: OperationReport }) => void shown.finished.push(report),
     watchCluster: async () => over.promise,
     ...others,
-    /** Stands for every activity that has no other: those of the steps. */
+    /** Handles every activity that is not defined above, which means the activities of steps. */
     default: async ({ node = '' }: { node?: string }) => {
       shown.calls.push(`${Context.current().info.activityType} ${node}`.trim());
       await step?.({ node });

@@ -18,8 +18,8 @@ declare module 'vitest' {
 }
 
 /**
- * A Temporal server and the workflow bundle, once for all files of the project. An entity's history counts as long after few
- * events, so that a test sees continue-as-new.
+ * Settings for the Temporal server that, like the workflow bundle, is shared by all workflow tests. A cluster workflow's history
+ * counts as long after only a few events, so that tests can see continue-as-new.
  */
 const serverSettings = [
   '--dynamic-config-value',

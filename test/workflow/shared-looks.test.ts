@@ -7,7 +7,7 @@ import { record } from './record.ts';
 import { perform } from './script.ts';
 import { onStage, until } from './stage.ts';
 
-/** A cluster of three shares, of which the second can't be looked at. */
+/** A cluster whose nodes are split into three shares for observation. Observing the second share fails. */
 function largeCluster() {
   const queues: string[] = [];
   const performance = perform({
@@ -22,7 +22,7 @@ function largeCluster() {
   return { performance, queues };
 }
 
-test('all workers look at the shares of a large cluster, and the one that watches it decides', async () => {
+test('all Temporal workers observe shares of a large cluster’s nodes, and the worker that watches the cluster decides', async () => {
   const { performance, queues } = largeCluster();
   await onStage('shared', performance, async (stage) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });
@@ -49,7 +49,7 @@ test('all workers look at the shares of a large cluster, and the one that watche
   });
 });
 
-test('any worker decides for a large cluster that nobody watches', async () => {
+test('any Temporal worker may decide for a large cluster that no worker watches', async () => {
   const { performance, queues } = largeCluster();
   await onStage('unwatched', performance, async (stage) => {
     await stage.done(await stage.request());

@@ -19,26 +19,29 @@ import { createWorker } from '../../worker/temporal.ts';
 import { markUnencrypted } from '../../worker/unencrypted.ts';
 import type { Performance } from './script.ts';
 
-/** A worker of its own for one cluster, with the real workflow code and given activities. */
+/** A test's handle on one cluster, which has a dedicated worker with the real workflow code and the given activities. */
 export interface Stage {
   cluster: string;
   client: Client;
   taskQueue: string;
-  /** Asks for a reconcile and returns its ticket; starts the entity where there is none. */
+  /** Requests a reconcile and returns its ticket. Starts the cluster workflow if it is not running. */
   request(because?: string, more?: Pick<ReconcileRequest, 'planned'>): Promise<number>;
   status(): Promise<ClusterStatus>;
-  /** Waits until the ticket is done, and returns the status then. */
+  /** Waits until the ticket is completed, and returns the status at that time. */
   done(ticket: number): Promise<ClusterStatus>;
 }
 
-/** A client of the test's server, for a cluster whose worker runs elsewhere. */
+/** Connects to the test's Temporal server, for a cluster whose worker runs elsewhere. */
 export async function connectStage(cluster: string, codec?: PayloadCodec): Promise<Stage & { close(): Promise<void> }> {
   const connection = await Connection.connect({ address: inject('temporalAddress') });
   const client = new Client({ connection, ...(codec && { dataConverter: { payloadCodecs: [codec] } }) });
   return { ...stageOf(client, cluster), close: () => connection.close() };
 }
 
-/** Runs `play` with a worker that polls, and ends everything of the cluster after it. With a codec both encrypt, as in production. */
+/**
+ * Runs `play` while a worker polls, then terminates the cluster's workflows. With a codec, client and worker both encrypt payloads,
+ * as in production.
+ */
 export async function onStage(
   cluster: string,
   { activities, end }: Performance,
@@ -77,7 +80,7 @@ function installRuntime(): void {
       telemetryOptions: { logging: { filter: 'ERROR', forward: {} } },
     });
   } catch {
-    // It is there already: once per process is enough.
+    // The runtime is already installed; once per process is enough.
   }
 }
 
@@ -121,7 +124,7 @@ async function endAll(client: Client, cluster: string): Promise<void> {
       .catch(() => undefined);
 }
 
-/** Asks every 30 ms until there is an answer; fails after 110 s: machines that build things meanwhile are slow. */
+/** Calls `ask` every 30 ms until it returns a value. Fails only after 110 s, because a machine that is also running builds is slow. */
 export async function until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + 110_000;
   while (Date.now() < deadline) {
@@ -132,7 +135,7 @@ export async function until<T>(what: string, ask: () => Promise<T | undefined>):
   throw new Error(`not in time: ${what}`);
 }
 
-/** A promise that a test resolves by hand. */
+/** A promise that the test resolves by calling `open`. */
 export interface Gate {
   opened: Promise<void>;
   readonly open: () => void;

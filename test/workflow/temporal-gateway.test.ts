@@ -31,7 +31,7 @@ afterAll(async () => {
 
 const clientOf = (person: string): Promise<Client> => gateway.clientOf(person);
 
-/** What a person gets who starts a workflow: `started` or the refusal. */
+/** Tries to start a workflow, and returns `started` or the refusal message. */
 async function start(client: Client, type: string, workflowId: string): Promise<string> {
   try {
     const handle = await client.workflow.start(type, { workflowId, taskQueue: 'nobody', args: [{}] });
@@ -46,7 +46,7 @@ async function start(client: Client, type: string, workflowId: string): Promise<
 const refused = (person: string) =>
   expect.stringContaining(`${person} has the role ${people[person]}, which does not allow this`);
 
-test('a viewer looks at a cluster and starts nothing else', async () => {
+test('a viewer may observe a cluster and plan from its inventory, but may start nothing else', async () => {
   const client = await clientOf('vera');
   expect(await start(client, 'observeWorkflow', 'cluster/gate/observe/0123abcd')).toBe('started');
   expect(await start(client, 'replaceNode', 'cluster/gate/replace/worker-1')).toEqual(refused('vera'));
@@ -63,7 +63,7 @@ test('a viewer looks at a cluster and starts nothing else', async () => {
   expect(await approving.catch(explainFailure)).toEqual(refused('vera'));
 });
 
-test('an approver answers questions', async () => {
+test('an approver may answer approval requests, but may not replace a node', async () => {
   const client = await clientOf('anna');
   const approving = client.workflow
     .getHandle('cluster/gate')
@@ -72,7 +72,7 @@ test('an approver answers questions', async () => {
   expect(await start(client, 'replaceNode', 'cluster/gate/replace/worker-1')).toEqual(refused('anna'));
 });
 
-test('an operator changes a cluster, and only an administrator destroys it', async () => {
+test('an operator may change a cluster, but only an administrator may destroy it', async () => {
   const client = await clientOf('otto');
   expect(await start(client, 'replaceNode', 'cluster/gate/replace/worker-1')).toBe('started');
   expect(await start(client, 'planFromTemplate', 'cluster/gate/inventory/plan/0123abce')).toBe('started');
@@ -84,7 +84,7 @@ test('an operator changes a cluster, and only an administrator destroys it', asy
   expect(await start(await clientOf('ada'), 'destroyCluster', 'cluster/gate/destroy')).toBe('started');
 });
 
-test('a request that can’t be read is refused, and the next one is answered', async () => {
+test('a malformed request is refused, and the next request is still answered', async () => {
   const client = await clientOf('vera');
   const { ca, certificate, privateKey } = authority.credentials('vera');
   const secure = credentials.createSsl(...[ca, privateKey, certificate].map((text) => Buffer.from(text)));
@@ -99,7 +99,7 @@ test('a request that can’t be read is refused, and the next one is answered', 
   expect(await start(client, 'observeWorkflow', 'cluster/gate/observe/0123abce')).toBe('started');
 });
 
-test('whose login was ended gets no answer, and who has no certificate no connection', async () => {
+test('a person whose login was revoked is refused, and a client without a certificate can’t connect', async () => {
   expect(await clientOf('eve').then(String, explainFailure)).toContain('the manager does not know eve');
   const without = { serverRootCACertificate: Buffer.from(authority.credentials('temporal').ca) };
   const { address } = gateway;

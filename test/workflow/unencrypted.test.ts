@@ -14,7 +14,7 @@ const codec = createPayloadCodec({ current: async () => key, named: async () => 
 
 const message = /is not encrypted with a key of this manager: nothing was done.*\n +fix .*cke-client/su;
 
-test('who reaches Temporal without the key starts nothing, and moves nothing that runs', async () => {
+test('a client without the encryption key can neither start work nor affect a running workflow', async () => {
   const accepted: string[] = [];
   const acceptDeclaration = async () => ({ revision: accepted.push('accepted') });
   const performance = perform({ others: { acceptDeclaration } });
@@ -26,7 +26,7 @@ test('who reaches Temporal without the key starts nothing, and moves nothing tha
     const input = { cluster, old: 'cp-2', replacement: 'cp-7', text: 'evil', baseRevision: 1, by: 'alice' };
     const start = { workflowId: replaceWorkflowId(cluster, 'cp-2'), taskQueue };
     for (const args of [[input], [], ['cp-2']]) {
-      // The stranger can't read why, and the manager can.
+      // Only the manager can read why the workflow failed; the stranger can't.
       await workflow.start('replaceNode', { ...start, args });
       const ended = stage.client.workflow.getHandle(start.workflowId).result();
       expect(await ended.then(() => 'done', explainFailure)).toMatch(message);
@@ -49,7 +49,7 @@ test.each([
   'clusterWorkflow/wake-not-covered',
   'replaceNode/done',
   'rotateAuthority/stages',
-])('what began before anything was encrypted goes on: %s', async (name) => {
+])('a run that began before payloads were encrypted still replays: %s', async (name) => {
   const history: unknown = JSON.parse(readFileSync(`${historiesDirectory}${name}.json`, 'utf8'));
   const code = readFileSync(inject('workflowBundle'), 'utf8');
   const dataConverter = { payloadCodecs: [markUnencrypted(codec)] };

@@ -36,69 +36,83 @@ const readLog = (entries: string, at: [number, number]): Operation => ({
 
 const end: [number, number] = [1000, 1001];
 
-describe('a register that only changes from the value that was read', () => {
+describe('a register that is changed only by compare-and-swap', () => {
   test.each<[string, Operation[]]>([
     ['nothing but reads', [read('first', [0, 1]), read('first', end)]],
     ['one write after the other', [write('first', 'a', [0, 1]), write('a', 'b', [2, 3]), read('b', end)]],
     [
-      'two at the same time, one is refused',
+      'two concurrent writes, one of which is refused',
       [write('first', 'a', [0, 5]), write('first', 'b', [1, 4], 'failed'), read('a', end)],
     ],
-    ['no answer, and it was done', [write('first', 'a', [0, 1], 'unknown'), write('a', 'b', [2, 3]), read('b', end)]],
     [
-      'no answer, and it was done much later',
+      'an unanswered write that took effect',
+      [write('first', 'a', [0, 1], 'unknown'), write('a', 'b', [2, 3]), read('b', end)],
+    ],
+    [
+      'an unanswered write that took effect much later',
       [write('first', 'a', [0, 1], 'unknown'), read('first', [5, 6]), read('a', end)],
     ],
     [
-      'no answer, and it was not done',
+      'an unanswered write that never took effect',
       [write('first', 'a', [0, 1], 'unknown'), write('first', 'b', [2, 3]), read('b', end)],
     ],
     [
-      'a read beside a write sees either',
+      'a read concurrent with a write sees the old or the new value',
       [write('first', 'a', [0, 5]), read('a', [1, 2]), read('first', [0, 1]), read('a', end)],
     ],
-  ])('%s: nothing is wrong', (_, history) => {
+  ])('%s: no violation', (_, history) => {
     expect(checkHistory(history)).toEqual([]);
   });
 
   test.each<[string, Violation['kind'], Operation[]]>([
     ['an acknowledged write is gone', 'lost', [write('first', 'a', [0, 1]), read('first', end)]],
     [
-      'an acknowledged write was overwritten by one that had not seen it',
+      'an acknowledged write was overwritten by a write that had not seen it',
       'lost',
       [write('first', 'a', [0, 1]), write('first', 'b', [2, 3]), read('b', end)],
     ],
-    ['what was read is gone', 'lost', [write('first', 'a', [0, 1], 'unknown'), read('a', [2, 3]), read('first', end)]],
-    ['a refused write is there', 'thin-air', [write('first', 'a', [0, 1], 'failed'), read('a', end)]],
-    ['it holds what nobody wrote', 'thin-air', [write('first', 'a', [0, 1]), read('z', end)]],
-    ['a read saw what nobody wrote', 'thin-air', [write('first', 'a', [0, 1]), read('z', [2, 3]), read('a', end)]],
+    [
+      'a value that was read is gone',
+      'lost',
+      [write('first', 'a', [0, 1], 'unknown'), read('a', [2, 3]), read('first', end)],
+    ],
+    ['a refused write took effect', 'thin-air', [write('first', 'a', [0, 1], 'failed'), read('a', end)]],
+    ['the register holds a value that was never written', 'thin-air', [write('first', 'a', [0, 1]), read('z', end)]],
+    [
+      'a read saw a value that was never written',
+      'thin-air',
+      [write('first', 'a', [0, 1]), read('z', [2, 3]), read('a', end)],
+    ],
     [
       'a read misses an acknowledged write',
       'stale',
       [write('first', 'a', [0, 1]), read('first', [2, 3]), read('a', end)],
     ],
     [
-      'a read goes back behind another',
+      'a read sees an older state than an earlier read',
       'stale',
       [write('first', 'a', [0, 9]), read('a', [1, 2]), read('first', [3, 4]), read('a', end)],
     ],
     [
-      'a write takes effect before it was asked for',
+      'a write takes effect before it was requested',
       'stale',
       [write('first', 'a', [5, 6]), write('a', 'b', [0, 1]), read('b', end)],
     ],
-  ])('%s: found as %s', (_, kind, history) => {
+  ])('%s: reported as %s', (_, kind, history) => {
     expect(checkHistory(history).map((found) => found.kind)).toContain(kind);
   });
 });
 
-describe('a log to whose end things are added', () => {
+describe('an append-only log', () => {
   test.each<[string, Operation[]]>([
-    ['one after the other', [append('a', [0, 1]), append('b', [2, 3]), readLog('a', [2, 3]), readLog('ab', end)]],
-    ['no answer, and it is there', [append('a', [0, 1], 'unknown'), readLog('a', end)]],
-    ['no answer, and it is not there', [append('a', [0, 1], 'unknown'), readLog('', end)]],
-    ['two at once stand in any order', [append('a', [0, 5]), append('b', [1, 4]), readLog('ba', end)]],
-  ])('%s: nothing is wrong', (_, history) => {
+    [
+      'one append after the other',
+      [append('a', [0, 1]), append('b', [2, 3]), readLog('a', [2, 3]), readLog('ab', end)],
+    ],
+    ['an unanswered append that took effect', [append('a', [0, 1], 'unknown'), readLog('a', end)]],
+    ['an unanswered append that never took effect', [append('a', [0, 1], 'unknown'), readLog('', end)]],
+    ['two concurrent appends may appear in any order', [append('a', [0, 5]), append('b', [1, 4]), readLog('ba', end)]],
+  ])('%s: no violation', (_, history) => {
     expect(checkHistory(history)).toEqual([]);
   });
 
@@ -109,22 +123,26 @@ describe('a log to whose end things are added', () => {
       'lost',
       [append('a', [0, 1], 'unknown'), readLog('a', [2, 3]), readLog('', end)],
     ],
-    ['an entry is there twice', 'duplicate', [append('a', [0, 1]), readLog('aa', end)]],
-    ['nobody wrote an entry', 'thin-air', [append('a', [0, 1]), readLog('az', end)]],
-    ['a refused entry is there', 'thin-air', [append('a', [0, 1], 'failed'), readLog('a', end)]],
+    ['an entry appears twice', 'duplicate', [append('a', [0, 1]), readLog('aa', end)]],
+    ['the log holds an entry that was never written', 'thin-air', [append('a', [0, 1]), readLog('az', end)]],
+    ['a refused entry is in the log', 'thin-air', [append('a', [0, 1], 'failed'), readLog('a', end)]],
     ['a read misses an acknowledged entry', 'stale', [append('a', [0, 1]), readLog('', [2, 3]), readLog('a', end)]],
     [
-      'a read goes back behind another',
+      'a read sees an older state than an earlier read',
       'stale',
       [append('a', [0, 9]), readLog('a', [1, 2]), readLog('', [3, 4]), readLog('a', end)],
     ],
-    ['the order is not that of time', 'stale', [append('a', [0, 1]), append('b', [2, 3]), readLog('ba', end)]],
-  ])('%s: found as %s', (_, kind, history) => {
+    [
+      'entries are not in the order in which they were appended',
+      'stale',
+      [append('a', [0, 1]), append('b', [2, 3]), readLog('ba', end)],
+    ],
+  ])('%s: reported as %s', (_, kind, history) => {
     expect(checkHistory(history).map((found) => found.kind)).toContain(kind);
   });
 });
 
-test('how much was done, and the longest time without an acknowledged write', () => {
+test('the tally counts operations and finds the longest time without an acknowledged write', () => {
   const history = [
     write('first', 'a', [0, 10]),
     write('a', 'b', [0, 20], 'failed'),

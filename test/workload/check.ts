@@ -3,8 +3,8 @@ import { checkLog } from './logs.ts';
 import { checkRegister } from './registers.ts';
 
 /**
- * What the store did that no linearizable store does: acknowledged writes that are not there, contents that nobody wrote, reads that
- * go back in time, entries that are there twice. The history has to end with a read of each object, after all that was tried.
+ * Finds violations of linearizability: lost acknowledged writes, values that were never written, stale reads and duplicate entries.
+ * The history must end with a read of each object, after all attempted writes.
  */
 export function checkHistory(history: readonly Operation[]): Violation[] {
   const objects = [...new Set(history.map(({ object }) => object))];
@@ -20,7 +20,7 @@ export interface Tally {
   readonly longestGap: number;
 }
 
-/** For people: how much was done, so that a check of nothing is seen. */
+/** Counts the operations for the report, so that a reader notices if there was nothing to check. */
 export function tally(history: readonly Operation[]): Tally {
   const writes = history.filter((one) => one.kind === 'write' || one.kind === 'append');
   const count = (wanted: string) => writes.filter(({ outcome }) => outcome === wanted).length;

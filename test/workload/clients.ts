@@ -3,10 +3,10 @@ import type { Doors } from './doors.ts';
 import type { Held, Store } from './etcd-store.ts';
 import { firstValue, type Operation, type Outcome } from './history.ts';
 
-/** One client that works until it is told to stop: reads an object, then changes it on the ground of what it read. */
+/** A client that runs until it is stopped. It repeatedly reads an object, then changes the object based on the value read. */
 export interface Client {
   readonly name: string;
-  /** What it works on; one at random each time. */
+  /** The client picks one of these objects at random for each iteration. */
   readonly objects: readonly string[];
   readonly kind: 'register' | 'log';
   readonly doors: Doors<Store>;
@@ -15,7 +15,10 @@ export interface Client {
 
 const now = (): number => performance.now();
 
-/** Works until `stop` and notes each operation in `history`; a server that does not answer is left alone for a while. */
+/**
+ * Runs the client until `stop` is aborted, and records each operation in `history`. A server that does not answer is avoided for a
+ * while.
+ */
 export async function work(client: Client, history: Operation[], stop: AbortSignal): Promise<void> {
   const { name, objects, doors, pauseMilliseconds } = client;
   for (let count = 1; !stop.aborted; count++) {
@@ -37,7 +40,7 @@ interface Turn {
   readonly history: Operation[];
 }
 
-/** Reads and notes what was answered. Throws when nothing was. */
+/** Reads an object and records the answer. Throws if there is no answer. */
 export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Promise<Held | undefined> {
   const { object, store, history } = turn;
   const begin = now();
@@ -50,7 +53,7 @@ export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Prom
 
 const entriesOf = (held: Held | undefined): string[] => (held?.value ?? '').split(' ').filter((entry) => entry !== '');
 
-/** One change, noted with whatever became of it. Throws when it was not answered. */
+/** Attempts one change and records its outcome. Throws if there is no answer. */
 async function changeOnce({ kind }: Client, turn: Turn & { held: Held; mark: string }): Promise<void> {
   const { object, store, history, held, mark } = turn;
   const begin = now();
@@ -67,5 +70,5 @@ async function changeOnce({ kind }: Client, turn: Turn & { held: Held; mark: str
   }
 }
 
-/** What an object of that kind holds before the first change. */
+/** The initial value of an object of the given kind. */
 export const beginning = (kind: Client['kind']): string => (kind === 'log' ? '' : firstValue);

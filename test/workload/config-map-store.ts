@@ -4,7 +4,7 @@ import type { Store } from './etcd-store.ts';
 
 const namespace = 'default';
 
-/** ConfigMaps, each changed with the resourceVersion of what was read. */
+/** A store of ConfigMaps. Each update is guarded by the resourceVersion that was read. */
 export function configMapStore(send: SendRequest): Store {
   return {
     async read(object) {

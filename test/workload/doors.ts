@@ -1,6 +1,6 @@
-/** Servers that clients may ask, some of which may be away: who did not answer is left alone for a while. */
+/** The servers ("doors") that clients can use, some of which may be down. A server that did not answer is avoided for a while. */
 export interface Doors<T> {
-  /** One of those that may answer, at random. */
+  /** Picks a random server, preferring servers that have not failed recently. */
   pick(): T;
   shun(door: T): void;
 }

@@ -1,21 +1,21 @@
 import type { Etcd3 } from 'etcd3';
 import type { Outcome } from './history.ts';
 
-/** A value with what a change of it is guarded by. */
+/** A value, and the version that guards a change to it. */
 export interface Held {
   readonly value: string;
   readonly version: string;
 }
 
-/** Something that keeps values, asked through one server. What throws has no answer. */
+/** A key-value store, accessed through one server. A call that throws counts as unanswered. */
 export interface Store {
-  /** Linearizable; undefined for what is not there. */
+  /** A linearizable read. Returns undefined if the object does not exist. */
   read(object: string): Promise<Held | undefined>;
-  /** Refused when it was changed since it was read; `held` undefined creates it. */
+  /** Fails if the object has changed since `held` was read. Creates the object if `held` is undefined. */
   write(object: string, held: Held | undefined, value: string): Promise<Exclude<Outcome, 'unknown'>>;
 }
 
-/** Keys of etcd, each changed by a transaction that compares its revision. */
+/** A store of etcd keys. Each write is a transaction that compares the key's revision. */
 export function etcdStore(client: Etcd3): Store {
   const keyOf = (object: string) => `workload/${object}`;
   return {

@@ -1,13 +1,13 @@
-/** When an operation ran, in milliseconds of one clock that all clients share. */
+/** When an operation ran, in milliseconds on a clock that all clients share. */
 interface Interval {
   readonly begin: number;
   readonly end: number;
 }
 
-/** `unknown`: no answer, so it may have been done, or be done later. */
+/** `unknown` means that no answer came: the operation may have taken effect, or may still do so later. */
 export type Outcome = 'ok' | 'failed' | 'unknown';
 
-/** A change of a register from the value that was read before to one that nobody else writes; refused when it holds another one. */
+/** A compare-and-swap from the previously read value to a unique new value. It is refused if the register no longer holds `from`. */
 export interface Write extends Interval {
   readonly kind: 'write';
   readonly object: string;
@@ -16,14 +16,14 @@ export interface Write extends Interval {
   readonly outcome: Outcome;
 }
 
-/** A linearizable read of a register that was answered. */
+/** A successful linearizable read of a register. */
 export interface Read extends Interval {
   readonly kind: 'read';
   readonly object: string;
   readonly value: string;
 }
 
-/** One entry, unlike all others, put at the end of a log. */
+/** An append of one unique entry to a log. */
 export interface Append extends Interval {
   readonly kind: 'append';
   readonly object: string;
@@ -31,17 +31,17 @@ export interface Append extends Interval {
   readonly outcome: Outcome;
 }
 
-/** A linearizable read of a whole log that was answered. */
+/** A successful linearizable read of a whole log. */
 export interface LogRead extends Interval {
   readonly kind: 'log-read';
   readonly object: string;
   readonly entries: readonly string[];
 }
 
-/** What clients did, and what they were told. */
+/** A client's request, together with its result. */
 export type Operation = Write | Read | Append | LogRead;
 
-/** What every register holds before the first write. */
+/** The value of every register before the first write. */
 export const firstValue = 'first';
 
 /** Something that a linearizable store never does. */

@@ -1,7 +1,7 @@
 import type { Append, LogRead, Operation, Violation } from './history.ts';
 import { againstRealTime, type Placed } from './real-time.ts';
 
-/** Checks one log, to whose end alone things are added. The last read has to be one after all else. */
+/** Checks one append-only log. The last read must come after all other operations. */
 export function checkLog(object: string, history: readonly Operation[]): Violation[] {
   const appends = history.filter((one): one is Append => one.kind === 'append' && one.object === object);
   const reads = history.filter((one): one is LogRead => one.kind === 'log-read' && one.object === object);
@@ -30,7 +30,7 @@ function judgeEntries(object: string, entries: readonly string[], appends: reado
   });
 }
 
-/** Every read saw the beginning of what is there at last. */
+/** Checks that a read saw a prefix of the final log. */
 function judgeRead({ object, entries }: LogRead, last: readonly string[]): Violation[] {
   const index = entries.findIndex((entry, at) => last[at] !== entry);
   if (index === -1) return [];

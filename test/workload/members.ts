@@ -1,23 +1,26 @@
-/** What one look at etcd from outside showed. */
+/** One sample of the etcd cluster's state, taken from outside. */
 export interface MemberSample {
-  /** Milliseconds of any one clock. */
+  /** Milliseconds on any clock, as long as all samples use the same clock. */
   readonly at: number;
-  /** The member list as a quorum has it; absent when nobody could tell. */
+  /** The member list according to a quorum. Absent if no member could return the list. */
   readonly members?: readonly { readonly id: string; readonly address: string; readonly role: 'voter' | 'learner' }[];
-  /** Looked at before the list, by the engines' own words: when the member's process was started; absent for one that does not run. */
+  /** The start time of each running member's process, by address, as the container engine reports it. Read before the member list. */
   readonly runningSince: Readonly<Record<string, string>>;
   /** Addresses of the members that answered. */
   readonly answering: readonly string[];
-  /** Addresses of the members that somebody else has taken out: the story itself. */
+  /** Addresses of the members that the test scenario took out of service, rather than CKE. */
   readonly excused: readonly string[];
 }
 
-/** Looks in a row without an answer after which a running member counts as out: a busy machine makes anybody silent for a moment. */
+/**
+ * A running member counts as out of service after this many consecutive samples without an answer. Several are needed because any
+ * member on a busy machine can be briefly unresponsive.
+ */
 const silentLooks = 8;
 
 /**
- * Never is more than one voter out by our doing, and never does our doing take the quorum; no machine has two members. A voter is out
- * from the end of its process until it answers for the first time after its start.
+ * Checks that CKE never takes more than one voter out of service, that CKE never costs etcd its quorum, and that no machine has two
+ * members. A voter is out of service from the exit of its process until its first answer after the restart.
  */
 export function checkMembers(samples: readonly MemberSample[]): string[] {
   const heard = new Map(Object.entries(samples[0]?.runningSince ?? {}));

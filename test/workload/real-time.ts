@@ -1,18 +1,21 @@
 import type { Violation } from './history.ts';
 
-/** An operation with its place in the one order that the store's contents show. */
+/** An operation and its position in the total order that the store's final contents imply. */
 export interface Placed {
   readonly object: string;
   readonly begin: number;
-  /** Infinity for one without an answer: it may take effect at any time. */
+  /** Infinity for an unanswered operation, which may take effect at any later time. */
   readonly end: number;
-  /** Writes have places of their own; a read has the place of the write that it saw. */
+  /** Each write has its own position. A read has the position of the write that it saw. */
   readonly place: number;
   readonly effect: 'read' | 'write';
   readonly what: string;
 }
 
-/** What ended before another operation began stands before it (linearizability); a read may stand where the write is that it saw. */
+/**
+ * Checks linearizability: an operation that ended before another began must come first in the order. A read may share its position
+ * with the write that it saw.
+ */
 export function againstRealTime(operations: readonly Placed[]): Violation[] {
   const byEnd = operations.toSorted((a, b) => a.end - b.end);
   const violations: Violation[] = [];

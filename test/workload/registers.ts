@@ -2,8 +2,8 @@ import { firstValue, type Operation, type Read, type Violation, type Write } fro
 import { againstRealTime, type Placed } from './real-time.ts';
 
 /**
- * Checks one register. Every value is written once at most, and only over the value that was read before: so the value that it holds at
- * last tells, from write to write, all that it ever held, and in which order. The last read has to be one after all else.
+ * Checks one register. Each value is written at most once, and only over the value that was read before. So following the writes
+ * back from the final value yields every value that the register held, in order. The last read must come after all other operations.
  */
 export function checkRegister(object: string, history: readonly Operation[]): Violation[] {
   const writes = history.filter((one): one is Write => one.kind === 'write' && one.object === object);
@@ -20,7 +20,10 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
   ];
 }
 
-/** The values that it held, each with its place; undefined when the last one does not go back to the first. */
+/**
+ * Maps each value that the register held to its position. Returns undefined if no chain of writes leads from the first value to
+ * `value`.
+ */
 function placesUpTo(value: string, writes: readonly Write[]): Map<string, number> | undefined {
   const writeOf = new Map(writes.map((write) => [write.to, write]));
   const values = [value];

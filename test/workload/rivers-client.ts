@@ -7,9 +7,9 @@ import { fromJson } from '../e2e/json.ts';
 import type { Asked } from './rivers-clients.ts';
 
 /**
- * A program of its own, run inside a node's network: changes a ConfigMap through rivers and reads it back, again and again, as a
- * client does that tries a request once more when its connection broke. Prints a line of JSON for each request. Credentials come on
- * standard input, the ConfigMap's name is the argument.
+ * A standalone program that runs in a node's network namespace. It repeatedly changes a ConfigMap through rivers and reads it back.
+ * Like a real client, it retries a request if the connection breaks. It prints one line of JSON per request. The credentials come
+ * from standard input, and the argument is the ConfigMap's name.
  */
 const [name = ''] = argv.slice(2);
 const { ca, certificate: cert, privateKey: key } = fromJson<ClientCredentials>(await text(stdin));
@@ -43,7 +43,7 @@ function call({ method, path: where, body }: Call): Promise<Answer> {
   });
 }
 
-/** Asks until it is answered properly, and prints how that went. */
+/** Sends a request until `proper` accepts the answer, at most `mostAttempts` times, and prints the outcome. */
 async function ask(kind: Asked['kind'], one: Call, proper: (answer: Answer) => boolean): Promise<void> {
   const at = Date.now();
   const failures: string[] = [];
@@ -71,7 +71,7 @@ for (let count = 1; ; count += 1) {
   await sleep(pauseMilliseconds);
 }
 
-/** What was acknowledged is there: this client alone writes it. */
+/** Checks that the ConfigMap holds the acknowledged value. It must, because only this client writes to it. */
 function holds(said: string, value: string): boolean {
   return fromJson<{ data?: { value?: string } }>(said).data?.value === value;
 }

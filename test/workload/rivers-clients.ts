@@ -5,24 +5,24 @@ import type { ClientCredentials } from '../../activities/credentials.ts';
 import { fromJson } from '../e2e/json.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 
-/** One request of a client that tries again when its connection broke. */
+/** One request by a client that retries if its connection breaks. */
 export interface Asked {
   readonly kind: 'write' | 'read';
   /** Milliseconds since 1970. */
   readonly at: number;
   readonly milliseconds: number;
-  /** `failed`: no attempt was answered as it had to be. */
+  /** `failed` means that no attempt got the expected answer. */
   readonly outcome: 'ok' | 'failed';
-  /** Of the attempts before the one that was answered. */
+  /** The error of each failed attempt. */
   readonly failures: readonly string[];
 }
 
 export interface RiversClients {
-  /** Ends them, and tells every request of all. */
+  /** Kills the clients and returns all their requests. */
   stop(): Asked[];
 }
 
-/** One client on each of `nodes`, which writes and reads through that node's rivers. */
+/** Starts one client on each of `nodes`. Each client writes and reads through the rivers on its node. */
 export function startRiversClients(nodes: readonly LabNode[], credentials: ClientCredentials): RiversClients {
   const program = join(import.meta.dirname, 'rivers-client.ts');
   const lines: string[] = [];

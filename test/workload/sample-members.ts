@@ -6,16 +6,16 @@ import type { MemberSample } from './members.ts';
 
 export interface Machine {
   readonly address: string;
-  /** When its etcd was started, by its engine; undefined for one that does not run, or a machine without power. */
+  /** When the machine's etcd started, according to the container engine. Undefined if etcd is not running or the machine has no power. */
   etcdRunsSince(): Promise<string | undefined>;
-  /** Whether the story itself has taken it out. */
+  /** Whether the test scenario, rather than CKE, took this machine out of service. */
   isExcused(): boolean;
 }
 
 const everyMilliseconds = 1_000;
 const timeoutMs = 2_000;
 
-/** Looks at etcd once a second until it is stopped, from outside: the engines' own words first, then every member's. */
+/** Samples etcd from outside once a second until stopped. Each sample queries the container engines first, then every running member. */
 export function sampleMembers(machines: readonly Machine[], credentials: ClientCredentials) {
   const eyes = machines.map((machine) => ({
     machine,

@@ -14,21 +14,21 @@ export interface WorkloadPlace {
   readonly addresses: readonly string[];
   readonly etcd: ClientCredentials;
   readonly kubernetes: ClientCredentials;
-  /** Part of each object's name: what one workload left does not disturb the next. */
+  /** Part of each object's name, so that one workload's leftovers do not disturb the next workload. */
   readonly name: string;
-  /** How many times longer clients pause between two changes; 1 unless told. */
+  /** Multiplies the clients' pause between two changes. Defaults to 1. */
   readonly pace?: number;
 }
 
 export interface Workload {
-  /** Ends all clients and reads every object once more through everybody who answers. Throws when nobody does. */
+  /** Stops all clients and reads every object once more from every server that answers. Throws if no server answers. */
   stop(): Promise<Operation[]>;
 }
 
 const timeoutMs = 3_000;
 const patienceMilliseconds = 60_000;
 
-/** Registers and logs in etcd, and counters in ConfigMaps, that several clients change at the same time. */
+/** Starts several clients that concurrently change registers and logs in etcd, and counters in ConfigMaps. */
 export async function startWorkload({ addresses, etcd, kubernetes, name, pace = 1 }: WorkloadPlace): Promise<Workload> {
   const etcds = addresses.map((address) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials: etcd, timeoutMs }),
@@ -78,14 +78,14 @@ function configMapsAt(address: string, credentials: ClientCredentials): Store {
   return configMapStore(requestsTo(`https://${address}:6443`, credentials));
 }
 
-/** Makes an object through the first server that answers; one that is there already was made by an attempt without an answer. */
+/** Creates an object through the first server that answers. If the object already exists, an earlier unanswered attempt created it. */
 async function create(object: string, { kind, stores }: Part): Promise<void> {
   await anyOf(stores, async (store) => {
     if ((await store.read(object)) === undefined) await store.write(object, undefined, beginning(kind));
   });
 }
 
-/** The last word: every server that answers says what is there. */
+/** The final read: reads the object from every server that answers. */
 async function readEverywhere(object: string, { kind, stores }: Part, history: Operation[]): Promise<void> {
   await anyOf(stores, (store) => readOnce({ kind }, { object, store, history }));
   await Promise.allSettled(stores.map((store) => readOnce({ kind }, { object, store, history })));
