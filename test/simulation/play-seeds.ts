@@ -2,16 +2,16 @@ import { createMemory, type Memory } from './memory.ts';
 import { shrink } from './schedules.ts';
 import { subjects, type Subject } from './subjects.ts';
 
-/** Seeds of schedules, from the first one on. */
+/** A range of seeds, starting at `from`. Each seed yields one schedule. */
 export interface Seeds {
   from: number;
   count: number;
-  /** Entries of each schedule. */
+  /** The number of entries in each schedule. */
   length: number;
   about: Subject;
 }
 
-/** A schedule that breaks a property, and the command that plays its shortest part that still does. */
+/** A schedule that violates a property, with the command that replays the shortest failing version of it. */
 export interface Finding {
   seed: number;
   property: string;
@@ -19,7 +19,7 @@ export interface Finding {
   replay: string;
 }
 
-/** What became of one schedule; `seconds` are the model's. */
+/** The result of one schedule. `seconds` is simulated time. */
 export interface PlayedSeed {
   seconds: number;
   finding?: Finding;

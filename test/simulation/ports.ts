@@ -23,7 +23,7 @@ import { afterCreate, beforeStart, beforeStop } from './properties.ts';
 import type { Simulation } from './simulation.ts';
 import { keepsSkew } from './version-properties.ts';
 
-/** Where the real activities act: the model's hosts behind the interfaces of the real ones. */
+/** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
 export function modelPlaces(simulation: Simulation, run: Run): Places {
   const { world, memory } = simulation;
   const bare = (declaration: Declaration, node: NodeDeclaration, text: (component: Component) => string): BarePlace => {
@@ -55,7 +55,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
       ),
       pull: async () => undefined,
       openLocalPort: async () => 'nobody listens',
-      // No schedule has machines rebooted on purpose.
+      // No schedule requests a reboot.
       machine: { bootId: async () => 'b-1', reboot: async () => undefined },
       preflight: async () => [],
       wanted: async (component) => memory.specOf(wanted(component)),
@@ -96,7 +96,7 @@ interface DockerInput {
   text: (component: Component) => string;
 }
 
-/** Docker on one host: looking is answered at once, each effect waits for its turn in the schedule. */
+/** Docker on one host. Reads return immediately; each call that changes something waits for its turn in the schedule. */
 function modelDocker({ simulation, run, host, text }: DockerInput): Partial<NodeDocker> {
   const { world, watch, calls } = simulation;
   const find = (id: string) => findContainer(host, id);

@@ -11,19 +11,19 @@ import { hostOf, latest, violate, type Host, type ModelContainer, type World } f
 
 /** What the properties have to remember between events. */
 export interface Watch {
-  /** Hosts whose API server stopped serving by our own doing, until it serves again or the machine goes off. */
+  /** Hosts whose API server we took down. A host is removed once its API server is healthy again or the machine is powered off. */
   downBecauseOfUs: Set<string>;
-  /** Where we put a spec that crashes in place of a component that served, by component. */
+  /** For each component, the hosts on which we replaced a healthy container with a spec that crashes. */
   tried: Map<Component, Set<string>>;
-  /** Serving components that this operation has stopped to replace them, and not made again yet, as `host component`. */
+  /** Healthy components that this operation has stopped for replacement and not yet recreated, as `host component`. */
   disturbed: Set<string>;
-  /** Nodes that had a Node object at the last look. */
+  /** Nodes that had a Node object in the last observation. */
   registered: Set<string>;
-  /** Hosts whose etcd directory was intact when it was last looked at for a start. */
+  /** Hosts whose etcd directory was intact when it was last checked before a start. */
   seenIntact: Set<string>;
-  /** Whether a snapshot was taken since the members were changed. */
+  /** Whether a snapshot has been taken since the last membership change. */
   snapshot: 'none' | 'taken';
-  /** Hosts whose voter was in sync and was stopped by us, until it is in sync again. */
+  /** Hosts whose voter we stopped while it was in sync. A host is removed once its voter is in sync again. */
   votersDown: Set<string>;
 }
 
@@ -46,23 +46,24 @@ export interface Subject {
   container: ModelContainer;
 }
 
-/** Right before `run` stops a container. `wanted` is the text of the spec that it should have; undefined when it should not be there. */
+/** Checked just before `run` stops a container. `wanted` is the desired spec as text, or undefined if the container should not exist. */
 export function beforeStop(
   { world, watch, host, container, run }: Subject & { run: Pick<Run, 'state'> },
   wanted: string | undefined,
 ): void {
   const { component } = container;
   if (!serves(world, host, component)) return;
-  // Members of a first start that is not over yet have to be the same everywhere, and serve nobody.
+  // During an unfinished bootstrap all etcd members must have the same spec, and they have no clients yet.
   const isReplaced = wanted !== undefined && (component !== 'etcd' || world.records.etcd.state === 'done');
   if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') stopsVoter({ world, watch, host }, wanted);
   if (component === 'kube-apiserver') isWithdrawn(world, host);
-  // What a dead manager had sent for one that was down may meet it when it has just come back.
+  // A manager may have sent a stop for an API server that was down, and then died. The stop can arrive just after that server recovers.
   const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
   if (opensGap && wanted !== undefined) takesDown(world, watch, host);
-  // Without a Node object it has to register anew; one that died meanwhile has done so by itself, and nobody knew when it was decided.
+  // A kubelet without a Node object must be restarted to register again. A kubelet that crashed in the meantime has already re-registered,
+  // but the plan could not know that.
   const lost = !watch.registered.has(host.name) || world.now - container.startedAt < 10;
   if (
     container.spec === wanted &&
@@ -72,13 +73,16 @@ export function beforeStop(
     violate(world, 'P15', `${component} on ${host.name} was replaced although it was what is wanted, and served`);
 }
 
-/** An API server that came up beside the replacement of its etcd-rivers is not counted on yet. */
+/** An API server that came up while its etcd-rivers was being replaced does not count as available yet. */
 function hasServed(world: World, host: Host): boolean {
   const server = host.containers.get('kube-apiserver');
   return server !== undefined && world.now - server.startedAt > 10 && serves(world, host, 'kube-apiserver');
 }
 
-/** At most one voter is out by our own doing, it does not lead when it is stopped (I-08), and it has left the list if it is to go (W-08). */
+/**
+ * We take down at most one voter at a time. The voter must not be the leader when it is stopped (I-08). If it is leaving the
+ * cluster, it must already be removed from the member list (W-08).
+ */
 function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
   const all = voters(world);
   if (!all.some(({ node }) => node === host.name)) return;
@@ -93,14 +97,17 @@ function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: 
     violate(world, 'W-08', `the etcd member on ${host.name} was stopped, and is in the member list still`);
 }
 
-/** A-01: clients are sent elsewhere before an API server stops, where there is another. */
+/** A-01: before an API server is stopped, clients are directed to another API server, if there is one. */
 function isWithdrawn(world: World, host: Host): void {
   const { ready } = world.kubernetes.endpoints;
   if (ready.length > 1 && ready.includes(host.address))
     violate(world, 'A-01', `the API server on ${host.name} was stopped while clients were sent to it`);
 }
 
-/** P2, P3: our own step never takes the quorum away; where one or two voters make that impossible it is an outage by declaration. */
+/**
+ * P2, P3: our steps never cost etcd its quorum. With only one or two voters that is unavoidable, so the declaration implies the
+ * outage.
+ */
 function keepsQuorum(world: World, host: Host): void {
   const all = voters(world);
   if (all.length <= 2 || !all.some(({ node }) => node === host.name)) return;
@@ -113,7 +120,7 @@ function keepsQuorum(world: World, host: Host): void {
     );
 }
 
-/** P6. */
+/** P6: we never have more than one API server down at a time. */
 function takesDown(world: World, watch: Watch, host: Host): void {
   if (!isMaster(world, host.name)) return;
   watch.downBecauseOfUs.add(host.name);
@@ -125,7 +132,7 @@ function takesDown(world: World, watch: Watch, host: Host): void {
     );
 }
 
-/** Right after we made a container. */
+/** Checked just after we create a container. */
 export function afterCreate({ world, watch, host, container }: Subject): void {
   const { component } = container;
   const replaced = watch.disturbed.delete(`${host.name} ${component}`);
@@ -140,7 +147,7 @@ export function afterCreate({ world, watch, host, container }: Subject): void {
     );
 }
 
-/** W-04, W-05: right before we start an etcd container. What is emptied between our look and our call is not our doing. */
+/** W-04, W-05: checked just before we start an etcd container. A directory emptied between our check and the start is not our fault. */
 export function beforeStart({ world, watch, host, container }: Subject): void {
   if (container.component !== 'etcd' || world.records.etcd.state !== 'done') return;
   const member = memberOn(world, host.name);
@@ -151,7 +158,10 @@ export function beforeStart({ world, watch, host, container }: Subject): void {
     violate(world, 'W-05', `etcd on ${host.name} was started on a directory that is ${state}`);
 }
 
-/** At every look: what is out of sight, or declared no more, can't keep anyone from trying the same elsewhere. */
+/**
+ * Called after every observation. A crashing spec on an unreachable or undeclared node does not forbid trying that spec on another
+ * node.
+ */
 export function afterLook({ world, watch }: Pick<Subject, 'world' | 'watch'>, seen: string[]): void {
   watch.registered = new Set(world.kubernetes.nodes.keys());
   for (const nodes of watch.tried.values()) for (const name of nodes) if (!seen.includes(name)) nodes.delete(name);
@@ -161,7 +171,7 @@ export function afterLook({ world, watch }: Pick<Subject, 'world' | 'watch'>, se
 export function afterEvent(world: World, watch: Watch): void {
   for (const name of watch.downBecauseOfUs) {
     const host = hostOf(world, name);
-    // What loses its power is down because of that; one that a person leaves out may be down for ever.
+    // An API server on a powered-off machine is not down because of us. One on a node that an operator excluded may stay down forever.
     const isExcused = !isMaster(world, name) || host.power === 'off' || world.leftOut.has(name);
     if (isExcused || serves(world, host, 'kube-apiserver')) watch.downBecauseOfUs.delete(name);
   }

@@ -10,12 +10,12 @@ import { weatherOf } from './weathers.ts';
 export interface Played {
   violations: Violation[];
   trace: string[];
-  /** Events and rounds: a measure of how much happened. */
+  /** Simulated time: a measure of how much happened in events and rounds. */
   seconds: number;
 }
 
 interface Play {
-  /** Small numbers; the first one chooses the fleet and seeds what is left to chance. */
+  /** Small numbers. The first one chooses the fleet and seeds the random generator. */
   schedule: readonly number[];
   memory: Memory;
 }
@@ -28,7 +28,7 @@ export async function runSchedule({ schedule, memory }: Play): Promise<Played> {
   const world = birth({ shape, seed: first, memory });
   const simulation = createSimulation({ world, memory });
   const scene = { simulation, shape, weather: weatherOf(first) };
-  // Nothing in a schedule waits for the world outside: this is where the process has its turn.
+  // A schedule never waits for real I/O, so yield here to let the event loop run.
   await new Promise((resolve) => setImmediate(resolve));
   for (const entry of entries) {
     await playEvent(scene, entry);

@@ -1,18 +1,18 @@
 import { seeded } from './model/world.ts';
 
-/** How many different entries there are: a kind of event, and a choice for it. */
+/** The number of distinct entries. An entry encodes a kind of event and a choice within that kind. */
 export const entries = 24 * 4096;
 
-/** One of several, by a number of a schedule. */
+/** Picks an item using a number from a schedule. */
 export const pick = <T>(items: readonly T[], choice: number): T => items[choice % items.length] as T;
 
-/** The schedule of a seed: the same one everywhere. */
+/** Generates a seed's schedule, which is the same on every machine. */
 export function scheduleOf(seed: number, length: number): number[] {
   const random = seeded(seed);
   return [seed, ...Array.from({ length }, () => Math.floor(random() * entries))];
 }
 
-/** Deletes entries as long as what is left fails in the same way: first large parts, then single ones. */
+/** Deletes entries as long as the remaining schedule fails in the same way: large chunks first, then single entries. */
 export async function shrink(schedule: number[], fails: (shorter: number[]) => Promise<boolean>): Promise<number[]> {
   let [first = 0, ...rest] = schedule;
   for (let size = Math.ceil(rest.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {

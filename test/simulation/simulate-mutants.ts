@@ -5,7 +5,7 @@ import { judge, type Judgement } from './mutation/judge.ts';
 import { mutants } from './mutation/mutants.ts';
 import { failsWithout } from './mutation/named-test.ts';
 
-/** `npm run simulate:mutants [-- --only I-03] [--lanes CORES]`: takes away one guard after the other, and prints what noticed it. */
+/** `npm run simulate:mutants [-- --only I-03] [--lanes CORES]`: removes one guard at a time, and prints which check caught it. */
 const { values } = parseArgs({
   options: { only: { type: 'string' }, lanes: { type: 'string', default: String(availableParallelism()) } },
 });
@@ -29,7 +29,7 @@ function columns(judgement: Judgement): [by: string, after: string] {
   return judgement.kind === 'caught' ? [judgement.by.property, judgement.by.after] : ['NOTHING', judgement.kind];
 }
 
-/** A test that fails anyway would catch nothing. */
+/** A test that fails even without a mutation proves nothing about a mutant. */
 async function demandSoundTests(): Promise<void> {
   const tests = chosen.flatMap(({ hunt }) => (hunt.in === 'a test' ? [{ ...hunt.test, name: '' }] : []));
   const files = new Map(tests.map((test) => [test.file, test]));

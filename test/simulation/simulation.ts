@@ -24,24 +24,24 @@ export interface Simulation {
   memory: Memory;
   watch: Watch;
   calls: Calls;
-  /** For how long members have been as they are: forgotten when the manager dies. */
+  /** Tracks how long the etcd members have been unchanged. It is reset when the manager dies. */
   steadiness: Steadiness;
-  /** What the next look can't see. */
+  /** The parts of the cluster that the next observation will miss. */
   blurs: Blur[];
-  /** The operation that runs, if any. */
+  /** The running operation, if any. */
   run: Run | undefined;
   lastReport: (Report & { at: number }) | undefined;
-  /** What a schedule of its own kind adds. */
+  /** Hooks for special kinds of schedule, such as rotations. */
   more: Additions;
   decide(round: Round): { plan: Plan; decision: Decision };
   /** A new operation takes the next epoch. */
   takeOver(): number;
 }
 
-/** What an operation has learnt in the rounds before. */
+/** What an operation carries over from earlier rounds. */
 interface Round {
   setAside: SetAside[];
-  /** Approvals that have served their purpose. */
+  /** Approvals that have already been used. */
   spent: string[];
 }
 
@@ -51,9 +51,9 @@ export interface Additions {
   /** Properties that must hold after every event. */
   check?: () => void;
   approvals?: () => ApprovalFacts;
-  /** Told the input of each activity, as it would stand in a history. */
+  /** Called with the input of each activity, as it would appear in a workflow history. */
   asked?: (input: unknown) => void;
-  /** Told each plan. */
+  /** Called with each plan. */
   planned?: (plan: Plan) => void;
 }
 
@@ -116,8 +116,8 @@ function seenNodes({ nodes }: Observation): string[] {
 }
 
 /**
- * What a dead run had sent reaches its goal now or never: nothing is on its way for longer than a takeover lasts (E-04). Where the
- * answer arrives the activity was only frozen, and goes on as if nothing had happened.
+ * Calls that a dead run had sent arrive now or never: no call stays in flight longer than a takeover lasts (E-04). If the response
+ * arrives too, the activity was only frozen, and it continues as if nothing had happened.
  */
 function settleDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))
@@ -145,7 +145,7 @@ export function startOperation(simulation: Simulation): void {
   );
 }
 
-/** The manager dies: what it had asked for may happen yet. */
+/** Kills the manager. Calls that it has already sent may still take effect. */
 export function crash(simulation: Simulation): void {
   if (simulation.run === undefined) return;
   say(simulation.world, `the manager dies in operation ${simulation.run.epoch}`);
@@ -167,7 +167,10 @@ export function tick(simulation: Simulation, seconds = 1): void {
   }
 }
 
-/** Lets everything that follows from an event without further delay happen: a tick comes when no promise is left to be continued. */
+/**
+ * Runs all immediate consequences of an event. This works because the `nextTick` callback fires only once no promise is ready to
+ * continue.
+ */
 export async function settle({ world, watch, more }: Simulation): Promise<void> {
   await new Promise<void>((resolve) => process.nextTick(resolve));
   afterEvent(world, watch);

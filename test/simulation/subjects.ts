@@ -2,7 +2,7 @@ import { rotationScheduleOf, runRotationSchedule } from './rotations/run-rotatio
 import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';
 
-/** What schedules are about: the fleet and its members, or certificates and keys that are rotated on it. */
+/** What a schedule can be about: the fleet and its members, or the rotation of the fleet's certificates and keys. */
 export const subjects = {
   fleet: { scheduleOf, run: runSchedule, option: '' },
   rotations: { scheduleOf: rotationScheduleOf, run: runRotationSchedule, option: '--about rotations ' },

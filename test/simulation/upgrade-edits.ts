@@ -11,10 +11,10 @@ import { latest, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', '1.35.1'];
-/** The schema takes no 3.8 yet; the rules for a change must hold on the day that it takes the next one. */
+/** The schema does not accept 3.8 yet. It is listed because the rules for a change must still hold once the next minor is accepted. */
 const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
-/** Another version: mostly a later one, and one in four that may be a way back or skip a minor, which `apply` has to refuse. */
+/** Picks another version, usually a later one. One pick in four may be a downgrade or skip a minor, which `apply` must refuse. */
 export function kubernetesUpgrade({ kubernetes_version }: Declaration, rest: number): DeclarationEdit {
   return kubernetesAt(wishedAfter(parseVersion(kubernetes_version), kubernetesVersions, rest));
 }
@@ -33,7 +33,7 @@ function kubernetesAt(version: string): DeclarationEdit {
   };
 }
 
-/** What a person does who is told to declare a minor first: a version of it, where that is no downgrade of anything that runs. */
+/** Follows the advice to declare a certain minor first: picks a version of that minor, unless that would downgrade a running component. */
 export function asAdvised(world: World, advice: string): Declaration | undefined {
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));

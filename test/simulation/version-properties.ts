@@ -14,15 +14,15 @@ interface Starting {
 
 interface Neighbour {
   host: string;
-  /** A control plane that is not declared as one any more: nobody is sent to its API server. */
+  /** True if the node is no longer declared as a control plane. No clients are sent to its API server. */
   leaves: boolean;
   component: Component;
   version: Version;
 }
 
 /**
- * P7: right before we start something it must get along with all that runs, or would again without us. Machines that were off when
- * it was decided are not counted, nor those that nothing is known of: they come back as they are.
+ * P7: a container that we are about to start must be compatible with every container that is running or that Docker is restarting.
+ * Machines that were off when the plan was made, and machines that nothing is known about, do not count: they come back unchanged.
  */
 export function keepsSkew({ world, host, container, decision }: Starting): void {
   const version = versionOf(world, container);
@@ -42,7 +42,7 @@ function said({ host, container }: Pick<Starting, 'host' | 'container'>, version
   return `${who} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
 }
 
-/** S-01 and S-02 by arithmetic alone; S-05 for etcd. */
+/** Checks S-01 and S-02 by arithmetic alone, and S-05 for etcd. */
 function ruleBroken(component: Component, version: Version, other: Neighbour): string | undefined {
   if (component === 'etcd' || other.component === 'etcd') {
     const apart = component === other.component ? Math.abs(minorsAhead(version, other.version)) : 0;
@@ -63,13 +63,13 @@ const mostBehind: Partial<Record<Component, number>> = {
   'kube-proxy': 3,
 };
 
-/** `behind` is by how many minors it is older than an API server; negative where it is newer. */
+/** `behind` is the number of minors by which the component is older than an API server. It is negative if the component is newer. */
 function followsBadly(component: Component, behind: number): string | undefined {
   const most = mostBehind[component];
   return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
 }
 
-/** What runs on machines that leave counts as long as they can be seen: it writes to the same etcd. */
+/** Containers on departing machines count as long as those machines are reachable, because they write to the same etcd. */
 function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

@@ -19,7 +19,7 @@ export function waitingActivities(
 ): Waiting {
   const { world, calls } = simulation;
 
-  /** Returns why not when the time is over, and undefined when there is nothing to wait for any more. */
+  /** Polls `ask` until it returns undefined. On timeout, returns the last reason for waiting. */
   const until = async (ask: () => Promise<string | undefined>): Promise<string | undefined> => {
     const deadline = world.now + patienceSeconds;
     for (;;) {

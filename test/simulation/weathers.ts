@@ -6,7 +6,10 @@ import { pick } from './schedules.ts';
 
 export type EventKind = 'go on' | 'time' | 'break call' | 'crash' | 'edit' | 'blur' | 'heal' | 'harm' | 'answer';
 
-/** How often each kind of event comes, and which options people edit: a schedule stresses one side of things (swarm testing). */
+/**
+ * A weather sets how often each kind of event occurs and which options operators edit, so that each schedule stresses one area
+ * (swarm testing).
+ */
 export interface Weather {
   kinds: EventKind[];
   edited: readonly Editable[];
@@ -15,7 +18,7 @@ export interface Weather {
   people: People;
 }
 
-/** Whether somebody is there to answer what still waits when the faults are over. */
+/** Whether an operator answers the approval requests that are still pending when the faults end. */
 export type People = 'are silent' | 'say yes in the end';
 
 const usual: EditKind[] = [
@@ -65,7 +68,7 @@ const weathers = played({ isAccepted: keepingVoters, people: 'are silent' }, [
   },
 ]);
 
-/** Versions and roles change, people answer, and every change is judged as `apply` does. */
+/** In these weathers versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
 const upkeepWeathers = played({ isAccepted: asApply, people: 'say yes in the end' }, [
   {
     kinds: mix({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
@@ -94,7 +97,7 @@ const upkeepWeathers = played({ isAccepted: asApply, people: 'say yes in the end
   },
 ]);
 
-/** Weathers with the same people in them. */
+/** Gives several weathers the same operator behaviour. */
 function played(
   same: Pick<Weather, 'isAccepted' | 'people'>,
   different: Omit<Weather, 'isAccepted' | 'people'>[],
@@ -102,7 +105,7 @@ function played(
   return different.map((one) => ({ ...one, ...same }));
 }
 
-/** Shares of 24 altogether. */
+/** The shares add up to 24. */
 function mix(shares: Partial<Record<EventKind, number>>): EventKind[] {
   return (Object.entries(shares) as [EventKind, number][]).flatMap(([kind, share]) =>
     Array.from({ length: share }, () => kind),

@@ -5,16 +5,16 @@ import { clientCredentials } from '../e2e/servers.ts';
 import { lab } from '../e2e/story.ts';
 
 export interface EtcdLoad {
-  /** Requests that no retry saved, and what they met. */
+  /** Requests that failed on every retry, with their errors. */
   readonly failed: string[];
-  /** Ends it; returns how many values were written and read back. */
+  /** Stops the client and returns how many values were written and read back. */
   stop(): Promise<number>;
 }
 
-/** How often a request is tried before it counts as failed, half a second apart, each time at another member. */
+/** How many times a request is tried before it counts as failed. Tries are half a second apart, each on the next member. */
 const tries = 20;
 
-/** An application of etcd: writes a value, reads it at another member, and tries again where one does not answer. */
+/** Acts like an application that uses etcd: writes a value, reads it from another member, and retries if a member does not respond. */
 export async function retryingEtcdClient(names: readonly string[]): Promise<EtcdLoad> {
   const { etcd: credentials } = await clientCredentials();
   const clients = names.map((name) =>

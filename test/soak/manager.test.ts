@@ -22,7 +22,7 @@ import { figure, lab, seconds, until } from '../e2e/story.ts';
 import { checkHistory, tally } from '../workload/check.ts';
 import { startWorkload, type Workload } from '../workload/workload.ts';
 
-/** Twenty unless `CKE_SOAK_MINUTES` says otherwise. */
+/** 20 minutes, unless `CKE_SOAK_MINUTES` is set. */
 const minutes = Number(env['CKE_SOAK_MINUTES'] ?? 20);
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const machine = 'the whole machine';
@@ -45,11 +45,11 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test(`for ${minutes} minutes each container of the manager restarts in the middle of an operation, and so does its machine`, async () => {
+test(`for ${minutes} minutes operations survive restarts of each manager container and of the manager’s machine`, async () => {
   const begun = Date.now();
   const services = (await manager.type('docker compose ps --services')).trim().split('\n');
   const api = retryingApiClient(controlPlanes, identity);
-  // Every one has its turn, however few minutes there are.
+  // Every service, and the machine, is restarted at least once, however short the test is.
   for (let turn = 0; turn <= services.length || Date.now() < begun + minutes * 60_000; turn += 1) {
     const restarted = [...services, machine][turn % (services.length + 1)] ?? machine;
     const since = performance.now();
@@ -70,14 +70,14 @@ test(`for ${minutes} minutes each container of the manager restarts in the middl
   figure('requests to the API answered', await api.stop());
   expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
   const history = fromJson<HistoryEntry[]>(await manager.type('cke-client history --limit 1000 --output json'));
-  // One that is blocked goes on by itself: on a busy machine, etcd may not answer a look in time.
+  // Blocked operations are tolerated because they resume automatically. On a busy machine, etcd may not answer an observation in time.
   const failed = history.filter(({ at, report }) => Date.parse(at) > begun && report.outcome === 'failed');
   expect(failed.map(({ at, report }) => `${at}: ${report.failed.map(({ message }) => message).join(', ')}`)).toEqual(
     [],
   );
 });
 
-/** Has every API server replaced, one after the other. Returns the revision of the declaration. */
+/** Triggers a rolling replacement of all API servers. Returns the revision of the declaration. */
 async function change(turn: number): Promise<number> {
   await declare(manager, (document) =>
     document.setIn(['options', 'kube-api', 'extra_args'], [`--event-ttl=${60 + (turn % 2)}m`]),
@@ -104,7 +104,7 @@ async function isConverged(revision: number): Promise<true | undefined> {
 
 const identity = async () => identityOf(await manager.type('cke-client kubeconfig'));
 
-/** Clients of the API servers and of etcd, none of which may lose a write. Their logs grow: each turn begins new ones. */
+/** Starts clients of the API servers and of etcd; none may lose a write. Their logs keep growing, so each turn starts new logs. */
 async function startWriting(name: string): Promise<Workload> {
   const { ca, cert, key } = await identity();
   const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.type('cke-client etcd root-cert'));

@@ -10,7 +10,7 @@ const pauseMilliseconds = 2_000;
 
 const kubeletPort = 10_250;
 
-/** Every door with a certificate of its own, by component. */
+/** Every port that has its own certificate, by component. */
 const doors = [
   { component: 'etcd', port: ports.etcdClient },
   { component: 'etcd', port: ports.etcdPeer },
@@ -19,20 +19,20 @@ const doors = [
 ] as const;
 
 export interface CertificateSampler {
-  /** What was seen until now. */
+  /** The results so far. */
   readonly seen: Seen;
   stop(): Promise<Seen>;
 }
 
 interface Seen {
   samples: number;
-  /** Sentences. */
+  /** One message for each expired certificate that was seen. */
   readonly expired: Set<string>;
   /** Serial numbers by `node kind`. */
   readonly serials: Map<string, Set<string>>;
 }
 
-/** Looks at what programs serve with, and were started with, again and again, from below: handshakes and labels. */
+/** Repeatedly samples the certificates that components serve or were started with, directly from TLS handshakes and container labels. */
 export function sampleCertificates(): CertificateSampler {
   const seen: Seen = { samples: 0, expired: new Set(), serials: new Map() };
   const note = (place: string, serial: string, until: number) => {
@@ -49,7 +49,7 @@ export function sampleCertificates(): CertificateSampler {
 
 type Note = (place: string, serial: string, until: number) => void;
 
-/** A server that is being restarted has no certificate to show: that is no finding. */
+/** A server that is restarting presents no certificate. That is not a failure. */
 async function lookAtDoors(note: Note): Promise<void> {
   const asked = declaredNames.flatMap((name) =>
     doors
@@ -75,7 +75,7 @@ function shownAt(host: string, port: number): Promise<{ serial: string; until: n
   });
 }
 
-/** What takes certificates up at its start only works with those of its label. */
+/** A component that loads certificates only at startup uses the ones listed in its container label. */
 async function lookAtLabels(note: Note): Promise<void> {
   const containers = await allContainers(declaredNames.map((name) => lab.node(name)));
   for (const container of containers) {

@@ -8,20 +8,20 @@ import { apply, figure, history, seconds, untilConverged } from '../e2e/story.ts
 import { retryingEtcdClient } from './etcd-client.ts';
 import { sampleCertificates } from './served.ts';
 
-/** Twenty unless `CKE_SOAK_MINUTES` says otherwise; five at least, so that all is renewed twice. */
+/** 20 minutes, unless `CKE_SOAK_MINUTES` is set. The minimum is 5 minutes, so that every certificate is renewed twice. */
 const minutes = Math.max(5, Number(env['CKE_SOAK_MINUTES'] ?? 20));
 
 const lifetimeMinutes = 3;
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-/** Each certificate lives three minutes, and is renewed in the last half of that. */
+/** Each certificate is valid for three minutes, and is renewed in the second half of its lifetime. */
 function shortLived(): string {
   return writeDeclaration((document) =>
     document.set('certificates', { lifetime_hours: lifetimeMinutes / 60, renew_before_hours: lifetimeMinutes / 120 }),
   );
 }
 
-describe(`certificates that live ${lifetimeMinutes} minutes, for ${minutes} minutes`, () => {
+describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minutes} minutes`, () => {
   beforeAll(async () => {
     await standingCluster();
     const begun = performance.now();
@@ -32,7 +32,7 @@ describe(`certificates that live ${lifetimeMinutes} minutes, for ${minutes} minu
     await apply(writeDeclaration());
   });
 
-  test('no request is lost, nothing is ever seen expired, and every kind is renewed again and again', async () => {
+  test('no request is lost, no expired certificate is seen, and every kind of certificate is renewed repeatedly', async () => {
     const begun = new Date().toISOString();
     const [api, etcd] = [retryingApiClient(controlPlanes), await retryingEtcdClient(controlPlanes)];
     const sampler = sampleCertificates();

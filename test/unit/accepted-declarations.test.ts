@@ -7,15 +7,15 @@ import { openDeclaration, parseDeclaration } from '../../cluster/declaration/par
 import { corednsDeployment } from '../../cluster/resources/built-in/coredns-deployment.ts';
 
 /**
- * Declarations that release 0.1.0 accepted, each beside the Declaration that its code made of it, and `fields.json`: the fields and
- * choices of its schema. These files stay as they are; a later release adds files of its own.
+ * Holds declarations that release 0.1.0 accepted, each next to the Declaration that this release parsed it into. `fields.json` lists
+ * the fields and choices of that release's schema. Never change these files; a later release adds its own.
  */
 const directory = new URL('../fixtures/accepted-declarations/', import.meta.url);
 const files = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
 
 const read = (name: string): string => readFileSync(new URL(name, directory), 'utf8');
 
-/** Defaults that a later release has replaced: images follow the release, not the day on which a declaration was accepted. */
+/** Default images that a later release replaced. Defaults follow the running release, not the one that accepted the declaration. */
 const renewed = [
   ['ghcr.io/cybozu/unbound:1.25.1.1', 'ghcr.io/cybozu/unbound:1.25.2.1'],
   ['haproxy:3.0.10', 'haproxy:3.0.25'],
@@ -24,7 +24,7 @@ const renewed = [
 test.each(files)('%s means what it meant when it was accepted', (file) => {
   const then = read(file.replace(/yaml$/, 'json'));
   const now = renewed.reduce((text, [old, image]) => text.replaceAll(`"${old}"`, `"${image}"`), then);
-  // Fields that came later have their defaults beside the old ones.
+  // Only a partial match: fields added by later releases are present too, with their defaults.
   expect(openDeclaration({ text: read(file) })).toMatchObject({
     outcome: 'opened',
     declaration: JSON.parse(now) as unknown,
@@ -54,13 +54,13 @@ test('a cluster whose file names no version is not rebuilt for a newer default',
   expect(JSON.stringify(corednsDeployment({ declaration, upstreams: [] }))).toContain('coredns/coredns:v1.14.7');
 });
 
-test('each field and each choice of the schema that they were accepted by stands in one of them', () => {
+test('every field and choice of the old schema appears in at least one accepted declaration', () => {
   const fields = JSON.parse(read('fields.json')) as string[];
   const covered = new Set(files.flatMap((file) => fieldsIn(parse(read(file), { merge: true }))));
   expect(fields.filter((field) => !covered.has(field))).toEqual([]);
 });
 
-test('a rule that came after a declaration was accepted judges new ones only', () => {
+test('a rule added after a declaration was accepted applies only to new declarations', () => {
   const text = `${read('s3-backup.yaml')}\ncertificates: {lifetime_hours: 1000000}\n`;
   expect(parseDeclaration(text)).toMatchObject({ outcome: 'refused', problems: [{ code: 'out-of-range' }] });
   expect(openDeclaration({ text })).toMatchObject({
@@ -71,12 +71,12 @@ test('a rule that came after a declaration was accepted judges new ones only', (
 
 test.each([
   ['an unknown field', 'unknown_field: 1'],
-  ['another type', 'dns_exporter: [1]'],
-])('%s is no matter of rules: it can’t be read', (_, line) => {
+  ['a value of the wrong type', 'dns_exporter: [1]'],
+])('%s makes even an accepted declaration unreadable', (_, line) => {
   expect(openDeclaration({ text: `${read('s3-backup.yaml')}\n${line}\n` })).toMatchObject({ outcome: 'refused' });
 });
 
-/** `nodes[].address` for each field of a document, and `apiVersion=cke/v1` for each text in it. */
+/** Lists each field of a document, as in `nodes[].address`, and each string value, as in `apiVersion=cke/v1`. */
 function fieldsIn(value: unknown, path = ''): string[] {
   if (Array.isArray(value)) return value.flatMap((entry) => fieldsIn(entry, `${path}[]`));
   if (typeof value === 'string') return [`${path}=${value}`];

@@ -8,10 +8,10 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
   (file) => !file.endsWith('.test.ts'),
 );
 
-/** These speak about the program, and nobody types them. */
+/** In these phrases `cke-client` names the program. They are not commands to type. */
 const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
-/** Each `cke-client …` that the program tells people to type, up to where the sentence goes on for sure. */
+/** Each `cke-client …` command that the program recommends, cut off where the command has certainly ended. */
 const advice = sources
   .flatMap((file) => readFileSync(`${root}${file}`, 'utf8').split('\n'))
   .filter((line) => !/^\s*(\/?\*|\/\/)/u.test(line))
@@ -20,13 +20,13 @@ const advice = sources
   .map(([, text = '']) => text.replace(/\.$/u, '').trim())
   .filter((text) => !mentions.has(text));
 
-test('advice is found in the sources', () => {
+test('recommended commands are found in the sources', () => {
   expect(advice.length).toBeGreaterThan(100);
 });
 
-test.each([...new Set(advice)])('cke-client %s: can it be typed?', async (text) => {
+test.each([...new Set(advice)])('cke-client %s is a valid command', async (text) => {
   const words = text.match(/"[^"]*"|[^\s"]+/gu) ?? [];
-  // The sentence may go on after the command, but never within its flags.
+  // The text may include prose after the command, but the command extends at least to its last flag.
   const least = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);
   const lengths = Array.from({ length: words.length - least + 1 }, (_, index) => words.length - index);
   const outcomes = await Promise.all(lengths.map((length) => outcomeOf(words.slice(0, length))));

@@ -6,7 +6,7 @@ import { env } from 'node:process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { attempt } from '../../lab/command.ts';
 
-/** Stands for `docker`: writes down how it was called, and makes the files that are copied. */
+/** A fake `docker` that records how it was called and creates the files that it is asked to copy. */
 const docker = `#!/bin/sh
 here=$(dirname "$0")
 { echo "$*"; env; } >>"$here/calls"
@@ -23,13 +23,13 @@ beforeAll(() => {
   mkdirSync(at('deploy'));
   for (const script of ['deploy/backup.sh', 'deploy/backup-file.sh'])
     copyFileSync(new URL(`../../${script}`, import.meta.url), at(script));
-  // As in .env.example, and a line that somebody has added.
+  // The empty line from .env.example, followed by a line that an operator added.
   writeFileSync(at('.env'), 'BACKUP_PASSWORD=\nBACKUP_PASSWORD=two\n');
   writeFileSync(at('docker'), docker, { mode: 0o755 });
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
-test("backup.sh: the operator's token is in no command line and no environment of docker", async () => {
+test("backup.sh: the operator's token never appears in docker's arguments or environment", async () => {
   const variables = { ...env, PATH: `${home}:${env['PATH']}`, VAULT_TOKEN: 'hvs.planted' };
   const { code, stdout, stderr } = await attempt('sh', [at('deploy/backup.sh')], { env: variables });
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -40,8 +40,8 @@ test("backup.sh: the operator's token is in no command line and no environment o
 
 test.each([
   ['a password that was added below an empty one', 'two'],
-  ['the same, by version 0.1.0', '\ntwo'],
-])('a backup that was encrypted with %s opens', (_, password) => {
+  ['such a password as version 0.1.0 read it (with a leading newline)', '\ntwo'],
+])('a backup that was encrypted with %s can be decrypted', (_, password) => {
   const shell = (script: string) => execFileSync('sh', ['-euc', script], { cwd: home, env: { ...env, password } });
   rmSync(at('unpacked'), { recursive: true, force: true });
   shell('mkdir unpacked && tar -cz .env | openssl enc -aes-256-cbc -pbkdf2 -pass env:password -out backup');

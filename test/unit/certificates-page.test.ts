@@ -15,7 +15,7 @@ const declaration = declare({ encryption: byVault });
 const [node] = declaration.nodes;
 if (node === undefined) throw new Error('no node');
 
-/** Where the specs of a control plane put each kind, without the extension of the file. */
+/** The paths at which a control plane's specs put a kind of certificate, without file extensions. */
 function placesOf(kind: CertificateKind): string[] {
   const files = componentsOf(declaration, node!).flatMap((component) => {
     const membership = { start: 'settled' as const, directory: 'm-1' };
@@ -25,13 +25,13 @@ function placesOf(kind: CertificateKind): string[] {
   return [...new Set(ours.map(({ path }) => path.replace(/\.(crt|key)$/u, '')))].sort();
 }
 
-test.each(certificateKinds)('does a certificate of kind %s land where the catalogue says?', (kind) => {
+test.each(certificateKinds)('a certificate of kind %s is installed at the paths listed in the catalogue', (kind) => {
   const { holder, places } = holdings[kind];
   const isOnNodes = components.some((component) => component === holder);
   expect(placesOf(kind)).toEqual(isOnNodes ? [...places].sort() : []);
 });
 
-test('can nobody but root read a key or a kubeconfig?', () => {
+test('only root can read a private key or a kubeconfig', () => {
   for (const component of componentsOf(declaration, node)) {
     const membership = { start: 'settled' as const, directory: 'm-1' };
     const { files } = componentSpec({
@@ -68,7 +68,7 @@ function rowOf(kind: CertificateKind): string[] {
   ];
 }
 
-test('is the table in docs/certificates.md what the catalogue says?', () => {
+test('the table in docs/certificates.md matches the catalogue', () => {
   const text = readFileSync(new URL('../../docs/certificates.md', import.meta.url), 'utf8');
   const rows = text
     .split('\n')

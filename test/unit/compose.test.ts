@@ -38,15 +38,15 @@ function text(path: string): string {
 }
 
 describe('docker-compose.yml', () => {
-  test.each(services)('%s: is its image pinned to a version?', (_, { image }) => {
+  test.each(services)('%s: its image is pinned to a version', (_, { image }) => {
     expect(image).toMatch(/:v?\d+\.\d+/u);
   });
 
-  test.each(services)('%s: can it be reached from other machines?', (_, { ports }) => {
+  test.each(services)('%s: no port is published to other machines', (_, { ports }) => {
     expect(ports.filter((port) => !port.startsWith('127.0.0.1:'))).toEqual([]);
   });
 
-  test.each(services)('%s: is everything there that it mounts and waits for?', (_, { volumes, depends_on }) => {
+  test.each(services)('%s: everything that it mounts or depends on exists', (_, { volumes, depends_on }) => {
     for (const volume of volumes) {
       const [source = ''] = volume.startsWith('${') ? [] : volume.split(':');
       if (source.startsWith('./')) expect(existsSync(fileURLToPath(new URL(source, root))), source).toBe(true);
@@ -60,7 +60,7 @@ describe('docker-compose.yml', () => {
     }
   });
 
-  test.each(['worker', 'client'])('%s: not root, no capabilities, nothing to write to', (name) => {
+  test.each(['worker', 'client'])('%s: runs as non-root, without capabilities, on a read-only file system', (name) => {
     expect(compose.services[name]).toMatchObject({ read_only: true, cap_drop: ['ALL'] });
     expect(compose.services[name]?.user).toMatch(/^\$\{CKE_UID:-10001\}/u);
   });
@@ -71,7 +71,7 @@ describe('docker-compose.yml', () => {
     ['vault', ['worker', 'client', 'login-file']],
     ['etcd', ['logins', 'worker', 'client', 'login-file']],
     ['temporal', ['postgres', 'temporal-schema', 'temporal-namespace', 'temporal-ui', 'logins', 'worker', 'client']],
-  ])('%s: which containers reach it?', (name, neighbours) => {
+  ])('%s: only the expected containers can reach it', (name, neighbours) => {
     const own = compose.services[name]?.networks;
     const near = services.filter(
       ([other, { networks, network_mode }]) =>
@@ -80,7 +80,7 @@ describe('docker-compose.yml', () => {
     expect(near.map(([other]) => other)).toEqual(neighbours);
   });
 
-  test("Temporal lets in the manager's own programs only: whoever has a login file may have a shell here, too", () => {
+  test("Temporal admits only the manager's own programs, because a user with a login file may also have a shell on this machine", () => {
     expect(compose.services['temporal']?.environment).toMatchObject({
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true',
       TEMPORAL_TLS_SERVER_CA_CERT: '/tls/programs.crt',
@@ -88,12 +88,12 @@ describe('docker-compose.yml', () => {
     });
   });
 
-  test('the worker has a certificate of its own, which gives nobody rights', () => {
+  test('the worker has its own certificate, which grants no user rights', () => {
     expect(compose.services['worker']?.volumes).toContain('worker-tls:/tls:ro');
     expect(compose.services['prepare']?.volumes).toContain('worker-tls:/out/worker');
   });
 
-  test('who sees the key of the CA? Only the one-shots that sign with it', () => {
+  test('only the one-shot containers that sign certificates can read the CA key', () => {
     const readers = services.filter(([, { volumes }]) => volumes.some((volume) => volume.startsWith('ca:')));
     expect(readers.map(([name]) => name)).toEqual(['prepare', 'login-file']);
   });
@@ -103,11 +103,14 @@ describe.each([
   ['docker-compose.yml', compose],
   ['deploy/three/docker-compose.yml', composeOfThree],
 ])('%s', (_file, { services: all }) => {
-  test.each(Object.entries(all))('%s: no core dump, which would hold its keys', (_, { ulimits }) => {
-    expect(ulimits).toEqual({ core: 0 });
-  });
+  test.each(Object.entries(all))(
+    '%s: core dumps are disabled, because they would contain its keys',
+    (_, { ulimits }) => {
+      expect(ulimits).toEqual({ core: 0 });
+    },
+  );
 
-  test("Vault's audit log has the room that docs/manager-care.md promises", () => {
+  test("Vault's audit log has the capacity that docs/manager-care.md promises", () => {
     expect(text('docs/manager-care.md')).toContain('Docker keeps the latest 500 MB, in ten files');
     expect(all['vault']?.logging).toMatchObject({ options: { 'max-size': '50m', 'max-file': '10' } });
   });
@@ -120,7 +123,7 @@ test("the worker's settings are valid", () => {
   expect(text('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
 });
 
-test('can the worker write what it has to keep, though its file system is read-only?', () => {
+test('the worker can write its credentials and snapshots although its file system is read-only', () => {
   const settings = loadSettings(fileURLToPath(new URL('deploy/cke.yaml', root)));
   const { volumes = [] } = compose.services['worker'] ?? {};
   const prepared = text('deploy/prepare.sh');
@@ -137,7 +140,7 @@ describe('deploy/three', () => {
   const folder = new URL('deploy/three/', root);
 
   test.each(Object.entries(composeOfThree.services))(
-    '%s: a pinned image, and everything that it mounts?',
+    '%s: its image is pinned, and everything that it mounts exists',
     (_, { image, volumes }) => {
       expect(image).toMatch(/:v?\d+\.\d+/u);
       for (const volume of volumes) {
@@ -157,14 +160,14 @@ describe('deploy/three', () => {
   });
 });
 
-test('Temporal looks into its queues 500 times a second', () => {
+test('Temporal may poll its queues 500 times a second', () => {
   expect(parse(text('deploy/temporal-dynamic-config.yaml'))).toEqual({
     'history.transferProcessorMaxPollRPS': [{ value: 500, constraints: {} }],
   });
 });
 
 describe('Dockerfile', () => {
-  test('does it end as a user who is not root, on a pinned Debian slim?', () => {
+  test('the final image runs as a non-root user on a pinned Debian slim', () => {
     expect([...dockerfile.matchAll(/^FROM (\S+)/gmu)].map(([, image]) => image)).toEqual([
       'node:24-trixie-slim',
       'quay.io/coreos/etcd:v3.7.4',
@@ -173,7 +176,7 @@ describe('Dockerfile', () => {
     expect(dockerfile).toMatch(/\nARG CKE_UID=10001\n.*\nUSER \$CKE_UID:\$CKE_UID\n/u);
   });
 
-  test('is every folder that it copies sent to the builder?', () => {
+  test('every copied folder is in the build context', () => {
     const ignore = text('.dockerignore');
     const copied = [...dockerfile.matchAll(/^COPY (?!--from)(.+) \S+$/gmu)].flatMap(([, names = '']) =>
       names.split(' '),

@@ -8,7 +8,7 @@ import { oldRuntimes } from '../../cluster/node-needs/old-runtimes.ts';
 import { runtimeLacks } from '../../cluster/node-needs/runtime-lacks.ts';
 import { ordinaryDemands, readyNode } from '../../cluster/node-needs/testing/ready-node.ts';
 
-/** The cures' own commands, all but the restart, on a file of ours. */
+/** Runs the recommended fix commands, except the restart, on a temporary config file and returns its new contents. */
 function cured(text: string, containerd: Partial<typeof readyNode.containerd>): string {
   const file = join(mkdtempSync(join(tmpdir(), 'containerd-')), 'config.toml');
   writeFileSync(file, text);
@@ -25,15 +25,15 @@ const table = '[plugins."cri"]\n  sandbox_image = "pause"\n';
 
 test.each([
   ['as Docker ships it', 'disabled_plugins = ["cri"]', 'disabled_plugins = []'],
-  ['first of a list', 'disabled_plugins = ["cri", "aufs"]', 'disabled_plugins = ["aufs"]'],
-  ['last of a list', "  disabled_plugins=['aufs', 'cri']", "  disabled_plugins=['aufs', ]"],
+  ['first in the list', 'disabled_plugins = ["cri", "aufs"]', 'disabled_plugins = ["aufs"]'],
+  ['last in the list', "  disabled_plugins=['aufs', 'cri']", "  disabled_plugins=['aufs', ]"],
   ['on a line of its own', 'disabled_plugins = [\n  "cri",\n  "aufs",\n]', 'disabled_plugins = [\n\n  "aufs",\n]'],
-])('the CRI plugin is switched on in a list: %s', (_which, before, after) => {
+])('the CRI plugin is removed from disabled_plugins: %s', (_which, before, after) => {
   const disabledPlugins = before.slice(before.indexOf('[')).replaceAll('\n', ' ');
   expect(cured(`${comment}${before}\n${table}`, { disabledPlugins })).toBe(`${comment}${after}\n${table}`);
 });
 
-test('it is found by its full name', () => {
+test('the CRI plugin is also recognised by its full name', () => {
   const name = 'io.containerd.grpc.v1.cri';
   const text = `disabled_plugins = ["${name}"]\n[plugins."${name}".cni]\n`;
   expect(cured(text, { disabledPlugins: `["${name}"]` })).toBe(`disabled_plugins = []\n[plugins."${name}".cni]\n`);
@@ -41,11 +41,11 @@ test('it is found by its full name', () => {
 
 test.each([
   [
-    'apt knows no containerd 2: Docker’s repository is added',
+    'apt does not offer containerd 2: Docker’s repository is added',
     '1.7.29-1',
     /^deb \[signed-by=\S+docker\.asc\] https:\S+ \w+ stable\n$/,
   ],
-  ['apt has it from a mirror: its sources stay as they are', '2.2.1-1', /^$/],
+  ['apt offers containerd 2 from a mirror: its sources are unchanged', '2.2.1-1', /^$/],
 ])('%s', (_which, candidate, written) => {
   const directory = mkdtempSync(join(tmpdir(), 'apt-'));
   const list = join(directory, 'docker.list');
@@ -63,11 +63,11 @@ test.each([
 
 test.each([
   [
-    'dnf knows no Docker: its repository is added',
+    'dnf does not offer Docker: Docker’s repository is added',
     'false',
     /^\[docker-ce-stable\]\n.*baseurl=https:\S+\/\$releasever\/\$basearch\/stable\n/s,
   ],
-  ['dnf has it from a mirror: its repositories stay as they are', 'true', /^$/],
+  ['dnf offers Docker from a mirror: its repositories are unchanged', 'true', /^$/],
 ])('%s', (_which, listed, written) => {
   const directory = mkdtempSync(join(tmpdir(), 'dnf-'));
   const file = join(directory, 'docker-ce.repo');

@@ -22,11 +22,11 @@ describe('an operator looks up an error code at 3 a.m.', () => {
     expect(codes.length).toBeGreaterThan(20);
   });
 
-  test.each(codes)('%s has a section with a text', (code) => {
+  test.each(codes)('%s has a section with an explanation', (code) => {
     expect(guide).toMatch(new RegExp(`\n### ${code}\n+[^#\n]{20}`, 'u'));
   });
 
-  test('no section is for a code that does not exist any longer', () => {
+  test('no section describes a code that no longer exists', () => {
     const described = [...guide.matchAll(/\n### (\w+)/gu)].map(([, code]) => code);
     expect(new Set(described)).toEqual(new Set(codes));
   });
@@ -36,21 +36,21 @@ describe('an operator looks up an error code at 3 a.m.', () => {
   });
 });
 
-describe('what the pages say', () => {
+describe('the content of the documentation', () => {
   test('every exit code is explained', () => {
     for (const code of Object.values(exitCodes)) expect(everything).toMatch(new RegExp(`\n\\| ${code} +\\| \\S`, 'u'));
   });
 
-  test.each([...pages.keys()])('%s: no token of Vault stands in a command line', (file) => {
+  test.each([...pages.keys()])('%s: no Vault token appears in a command line', (file) => {
     expect(pages.get(file)).not.toMatch(/VAULT_TOKEN=(…|\S+ +\S)/u);
   });
 
-  test('neither does one in a command that a help or an error recommends', () => {
+  test('no Vault token appears in a command that a help text or an error recommends', () => {
     const sources = globSync('{activities,client}/**/*.ts', { cwd: root }).filter((file) => !file.endsWith('.test.ts'));
     expect(sources.filter((file) => /VAULT_TOKEN=…|-e VAULT_TOKEN/u.test(read(file)))).toEqual([]);
   });
 
-  test('the settings that they show are YAML', () => {
+  test('the example settings are valid YAML with the expected sections', () => {
     const [settings = ''] = yamlBlocksOf('docs/settings.md');
     expect(Object.keys(parse(settings))).toEqual(['temporal', 'etcd', 'vault', 'credentials_directory', 'metrics']);
   });
@@ -92,7 +92,7 @@ describe('links lead to a file, and to a heading in it', () => {
     expect(missing).toEqual([]);
   });
 
-  test('broken ones are seen', () => {
+  test('anchors are derived from headings as on GitHub, ignoring code blocks', () => {
     expect(anchorsOf('# A\n## The `b` of c\n## A\n```sh\n# d\n```\n')).toEqual(new Set(['a', 'the-b-of-c', 'a-1']));
   });
 });
@@ -106,19 +106,19 @@ const smallest = {
 const yamlBlocksOf = (file: string): string[] =>
   [...(pages.get(file) ?? '').matchAll(/^ *```yaml\n([^]*?)^ *```/gmu)].map(([, yaml = '']) => yaml);
 
-/** Digests and certificates that a page cuts short. */
+/** Fills in the digests and certificates that a page abbreviates. */
 const withValues = (yaml: string): string =>
   yaml.replaceAll(/\d{4}…/gu, 'a'.repeat(64)).replaceAll(/^( *)…$/gmu, '$1AAAA\n$1-----END CERTIFICATE-----');
 
 interface Link {
-  /** As it is written. */
+  /** The link as written in the page. */
   link: string;
-  /** From the root of the repository. */
+  /** Relative to the root of the repository. */
   path: string;
   anchor?: string;
 }
 
-/** Links to other files and headings of the repository; addresses elsewhere are left out. */
+/** Links to files and headings in the repository. External URLs are skipped. */
 function linksOf(file: string): Link[] {
   const text = withoutBlocks(pages.get(file) ?? '').replaceAll(/`[^`]*`/gu, '');
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/gu)].map(([, link = '']) => link);

@@ -10,7 +10,7 @@ const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
 const { scripts } = JSON.parse(read('package.json'));
 const guides = pages.map((page) => read(page === 'README.md' ? page : `docs/${page}`));
 
-/** Blocks of code line by line, and what stands between backticks in a sentence. */
+/** `blocks` holds the lines of all code blocks; `mentions` holds the inline code in sentences. */
 const blocks = guides
   .flatMap((text) => [...text.matchAll(/^ *```sh\n([^]*?)^ *```|^ {4,}(?![-*] )(.*)$/gmu)])
   .flatMap(([, fenced, indented = '']) => (fenced ?? indented).split('\n'));
@@ -18,7 +18,7 @@ const mentions = guides
   .flatMap((text) => [...text.matchAll(/(?<!`)`([^`]+)`(?!`)/gu)])
   .map(([, mention = '']) => mention.replaceAll(/\s+/gu, ' '));
 
-/** The calls of a program in there, each once. */
+/** The distinct invocations of a program in the given lines. */
 const callsOf = (program: string, lines: string[]) => [
   ...new Map(
     lines
@@ -27,17 +27,17 @@ const callsOf = (program: string, lines: string[]) => [
   ),
 ];
 
-test('commands are found', () => {
+test('commands are found in the guides', () => {
   expect(callsOf('cke-client', blocks).length).toBeGreaterThan(40);
   expect(callsOf('cke-client', mentions).length).toBeGreaterThan(50);
 });
 
-describe('what the guides show can be typed', () => {
+describe('the commands in the guides are valid', () => {
   test.each(callsOf('cke-client', blocks))('cke-client %s', async (_, words) => {
     await parsedLine(words);
   });
 
-  /** A sentence may name a command without all that it needs. */
+  /** A sentence may mention a command without its required arguments. */
   test.each(callsOf('cke-client', mentions).filter(([line]) => line !== ''))('`cke-client %s`', async (_, words) => {
     const outcome = await parsedLine(words).then(() => 'understood', String);
     expect(outcome).toMatch(/^understood$|required|argument missing|\(outputHelp\)|: \d+\.\d+\.\d+$/u);
@@ -54,21 +54,21 @@ describe('what the guides show can be typed', () => {
   });
 });
 
-describe('a test types what the pages show, or the page says why not', () => {
+describe('documented commands are run by a test, or the page says why not', () => {
   const all = pages.flatMap(blocksIn);
   const ofCommands = all.filter(({ language }) => ['sh', 'bash', 'crontab'].includes(language));
 
   const isTyped = ({ page, chapter }: Block) =>
     Object.values(typedBy).some((chapters) => chapters[page]?.some((beginning) => chapter.startsWith(beginning)));
 
-  test('each block of commands', () => {
+  test('each block of commands is assigned to a test or marked as not run', () => {
     const forgotten = ofCommands.filter((block) => block.notRun === undefined && !isTyped(block));
     const help =
       'have a test in test/long type it, and name it in typedBy of test/long/guide.ts; or write in the line above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
   });
 
-  test.each(Object.entries(typedBy))('%s types the chapters that are its own', (name, chapters) => {
+  test.each(Object.entries(typedBy))('%s runs the chapters assigned to it', (name, chapters) => {
     const source = read(`test/long/${name}`);
     for (const [page, beginnings] of Object.entries(chapters))
       for (const beginning of beginnings) {
@@ -81,7 +81,7 @@ describe('a test types what the pages show, or the page says why not', () => {
       }
   });
 
-  test('what stands in sentences stands there', () => {
+  test('each command listed in saidInSentences appears inline on its page', () => {
     for (const { page, command } of saidInSentences) expect(read(`docs/${page}`)).toContain(`\`${command}\``);
   });
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 const root = new URL('../../', import.meta.url);
 const shipped = ['cluster', 'workflows', 'activities', 'worker', 'client'];
 
-/** Lines of what is shipped that have this in them, each with its file: what no source says nobody can have etcd do. */
+/** Lines of shipped code that contain `text`, each with its file name. A call that appears in no source file can never reach etcd. */
 function linesWith(text: string): string[] {
   return sources.flatMap(({ file, lines }) =>
     lines.filter((line) => line.includes(text)).map((line) => `${file}: ${line.trim()}`),

@@ -40,7 +40,7 @@ const facts = converged({ ...declare({ options: cni }), ...(repair && { repair }
 const { declaration, observation } = facts;
 const mandate = { cluster: 'test', revision: 1, epoch: 7, node: 'cp-1' };
 
-/** What an activity finds: everything stands as declared, but for what is said here. */
+/** The state that an activity finds: everything is as declared, except for these overrides. */
 interface World {
   memberships?: Record<string, Membership>;
   restore?: EtcdRestore;
@@ -55,10 +55,13 @@ interface Case {
   world?: World;
 }
 
-/** `no effect`: it only looks, waits, or writes on the worker's own machine. `epoch`: it takes the epoch, or its one write carries it. */
+/**
+ * `no effect`: the activity only reads, waits, or writes on the worker's own machine. `epoch`: the activity takes a new epoch, or
+ * its only write carries the epoch.
+ */
 type Kind = Case | 'no effect' | 'epoch';
 
-/** One that is defined, and was never applied. */
+/** A resource that is defined but was never applied. */
 const resource = '-/ConfigMap/default/a';
 
 const settled: Membership = { directory: 'm-1', memberId: '1000', state: 'settled' };
@@ -66,7 +69,7 @@ const first: Membership = { directory: 'm-1', state: 'first-start' };
 const removed: Membership = { ...settled, state: 'removed' };
 const withMembership = (membership: Membership): World => ({ memberships: { 'cp-1': membership } });
 
-/** A snapshot of nothing, with the hash at its end. */
+/** An empty snapshot, with its hash at the end. */
 const body = Buffer.alloc(512);
 const file = Buffer.concat([body, createHash('sha256').update(body).digest()]);
 const snapshot = join(mkdtempSync(join(tmpdir(), 'cke-snapshot-')), 'a.db');
@@ -82,7 +85,7 @@ const builtIn = builtInObjects({ declaration, upstreams: [] });
 
 type Fenced = StepActivities & DestructionActivities & RestoreActivities & RecoveryActivities;
 
-/** Every activity that an operation, a destruction or a restore calls: a new one has to say here what it is. */
+/** Every activity that an operation, a destruction or a restore calls. The type forces a new activity to be classified here. */
 const activities: Record<keyof Fenced, Kind> = {
   checkNode: { world: { standing: 'nothing' } },
   pullImages: {},
@@ -164,21 +167,18 @@ describe('when a newer operation has begun, an older one does nothing more', () 
     typeof kind === 'string' ? [] : [{ name, kind }],
   );
 
-  test.each(cases)(
-    '$name: it asks the fence before its first effect',
-    async ({ name, kind: { input, world = {} } }) => {
-      const happened: string[] = [];
-      const all = stepsIn(world, happened) as Record<string, (input: object) => Promise<unknown>>;
-      const called = new MockActivityEnvironment().run(all[name] ?? missing, { ...mandate, ...input });
-      await expect(called).rejects.toThrow('a newer one has begun');
-      expect(happened).toEqual([]);
-    },
-  );
+  test.each(cases)('$name checks the fence before its first effect', async ({ name, kind: { input, world = {} } }) => {
+    const happened: string[] = [];
+    const all = stepsIn(world, happened) as Record<string, (input: object) => Promise<unknown>>;
+    const called = new MockActivityEnvironment().run(all[name] ?? missing, { ...mandate, ...input });
+    await expect(called).rejects.toThrow('a newer one has begun');
+    expect(happened).toEqual([]);
+  });
 });
 
 const missing = () => Promise.reject(new Error('there is no such activity'));
 
-/** A port of which these calls only look; any other is an effect, and is noted. */
+/** A fake port. The calls in `reads` only read; any other call counts as an effect and is recorded in `happened`. */
 function port<T extends object>(happened: string[], reads: T): T {
   return new Proxy(reads, {
     get: (target, name) =>
@@ -196,7 +196,7 @@ function recordOf({ etcd, memberships, restore }: World): EtcdRecord {
   return { state: etcd ?? 'done', token: 't', memberships: known, ...(restore && { restore }) };
 }
 
-/** The real activities over such ports; the fence says no. */
+/** The real activities on fake ports, with a fence that always refuses. */
 function stepsIn(world: World, happened: string[]) {
   const record = recordOf(world);
   const drains = { 'cp-1': { before: 'schedulable', since: '', at: '', refused: [] } };

@@ -7,7 +7,7 @@ type Schema = z.core.JSONSchema.JSONSchema;
 
 const root = new URL('../../', import.meta.url).pathname;
 
-/** Paths of all fields; documents and selectors of Kubernetes' own go to Kubernetes as they are. */
+/** The paths of all fields. Embedded Kubernetes documents and selectors are skipped, because they are passed to Kubernetes unchanged. */
 function pathsIn({ properties = {}, items }: Schema, path = ''): string[] {
   if ('kind' in properties && 'apiVersion' in properties) return [];
   if ('matchLabels' in properties) return [];
@@ -19,7 +19,7 @@ function pathsIn({ properties = {}, items }: Schema, path = ''): string[] {
   return [...fields, ...inner];
 }
 
-/** The code that carries a declaration out: its schema, types and checks read every field, and do nothing with it. */
+/** The code that acts on a declaration. The schema, types and checks are excluded: they read every field without acting on it. */
 const code = globSync('{cluster,activities,workflows,worker,client}/**/*.ts', { cwd: root })
   .filter((file) => !/\.test\.ts$|\/testing\/|^cluster\/declaration\//.test(file))
   .map((file) => readFileSync(`${root}${file}`, 'utf8').replaceAll(/\/\*[^]*?\*\/|\/\/ .*/g, ''))
@@ -27,7 +27,10 @@ const code = globSync('{cluster,activities,workflows,worker,client}/**/*.ts', { 
 
 const words = new Set(code.match(/[\w-]+/g));
 
-/** From what each property is read: `url` from a webhook by `webhook.url`, `webhooks.map(({ url }) => …)` and `{ url }: Webhook`. */
+/**
+ * For each property, the objects that it is read from. For example, `webhook.url`, `webhooks.map(({ url }) => …)` and `{ url }:
+ * Webhook` all read `url` from a webhook.
+ */
 const owners = new Map<string, Set<string>>();
 const noteRead = (name: string, owner: string) =>
   owners.set(name, (owners.get(name) ?? new Set()).add(owner.toLowerCase()));
@@ -39,7 +42,10 @@ for (const [, before = '', fields = '', after = ''] of code.matchAll(pattern))
     if (name !== undefined) noteRead(name, `${before} ${after}`);
   }
 
-/** Words with an underscore or a hyphen are the declaration's own. Others, such as `name`, have to be read from what the field is in. */
+/**
+ * A name with an underscore or a hyphen is unique to the declaration, so any use counts. Other names, such as `name`, count only if
+ * they are read from the field's parent object.
+ */
 function isRead(path: string): boolean {
   const [name = '', parent = 'declaration'] = path.replaceAll('[]', '').split('.').slice(1).toReversed();
   if (/[_-]/.test(name)) return words.has(name);
@@ -48,10 +54,13 @@ function isRead(path: string): boolean {
   return [...(owners.get(name) ?? [])].some((one) => one.includes(singular));
 }
 
-/** Whose effect is that a check refuses more. */
+/** Fields whose only effect is to make validation stricter. */
 const checks = ['.apiVersion', '.images.require_digests'];
 
-/** What these are in has another name where they are read, or they become a part of other fields when the declaration is opened. */
+/**
+ * Fields that the search misses: their parent has another name where they are read, or they are merged into other fields when the
+ * declaration is opened.
+ */
 const renamed = [
   '.nodes[].hostname',
   '.pools[].labels',
@@ -73,6 +82,6 @@ test('every field of cluster.yaml is read by code that does something with it', 
   expect(paths.filter((path) => !isRead(path)).toSorted()).toEqual([...checks, ...renamed].toSorted());
 });
 
-test('a field is not read because others have its name', () => {
+test('a field does not count as read just because another field has the same name', () => {
   expect(['.constraints.name', '.reboot.state', '.etcd_backup.s3.address'].filter(isRead)).toEqual([]);
 });

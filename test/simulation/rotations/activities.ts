@@ -15,7 +15,7 @@ import { modelVault } from './vault.ts';
 
 export type CampaignActivities = RotationActivities & EncryptionActivities;
 
-/** The real activities of campaigns over the model's Vault, records and API servers. */
+/** The real activities of campaigns (CA rotations and key changes), running against the model's Vault, records and API servers. */
 export function modelCampaignActivities(simulation: Simulation, truth: Truth, run: Run): CampaignActivities {
   const { world } = simulation;
   const pair = { ca: '', certificate: '', privateKey: '' };
@@ -32,7 +32,7 @@ export function modelCampaignActivities(simulation: Simulation, truth: Truth, ru
   return { ...rotationActivities(ports), ...keyChangeActivities(ports) };
 }
 
-/** File sets with contents: the real activity that fills and installs them, and a reload that is seen at once. */
+/** Activities for file sets with real contents. The real activity renders and installs the files; a reload takes effect immediately. */
 export function fileActivities(simulation: Simulation, truth: Truth, run: Run): Partial<StepActivities> {
   const { world, calls } = simulation;
   const [places, fence] = [modelPlaces(simulation, run), modelFence(simulation)];

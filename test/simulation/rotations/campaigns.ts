@@ -8,25 +8,25 @@ import type { Simulation } from '../simulation.ts';
 import { modelCampaignActivities, type CampaignActivities } from './activities.ts';
 import type { Truth } from './truth.ts';
 
-/** A campaign that goes on: Temporal keeps its place, whatever becomes of the workers. */
+/** A running CA rotation or key change. Temporal keeps its progress even if the workers die. */
 export interface Campaign {
   of: Rotatable | 'secrets';
-  /** Undefined while no activity is under way. */
+  /** Undefined while no activity is running. */
   run: Run | undefined;
-  /** The worker dies with the attempt that it has under way. */
+  /** Kills the worker, and with it the current activity attempt. */
   crash(): void;
 }
 
 export interface Campaigns {
   open: Set<Campaign>;
-  /** Undefined when it goes on already, as a workflow with the same id would. */
+  /** Returns undefined if the campaign is already running, just as Temporal refuses a second workflow with the same id. */
   start(of: Campaign['of']): Campaign | undefined;
   crash(): void;
 }
 
 const pauseSeconds = 2;
 
-/** Tries of an activity before the campaign hears of its failure (workflows/proxies.ts). */
+/** How many times an activity is attempted before its failure reaches the campaign (workflows/proxies.ts). */
 const attempts = 3;
 
 export function createCampaigns(simulation: Simulation, truth: Truth): Campaigns {
@@ -98,7 +98,7 @@ async function changeKey(running: Running): Promise<string> {
   }
 }
 
-/** A campaign that has not begun ends when it is refused for good. */
+/** Retries a campaign's first activity until it succeeds. A permanent refusal ends the campaign. */
 async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<void> {
   for (let done = false; !done;) {
     const refused = (error: CkeError) => {
@@ -109,7 +109,7 @@ async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<vo
   }
 }
 
-/** What fails is said, and tried again at the next look. */
+/** Records a failure instead of throwing it. The caller retries on its next iteration. */
 async function tried<T>(
   { truth }: Running,
   act: () => Promise<T>,
@@ -125,7 +125,7 @@ async function tried<T>(
   }
 }
 
-/** Activities as Temporal runs them: an attempt that died with its worker is made again with the same input. */
+/** Runs activities as Temporal does: if the worker dies, the attempt is repeated with the same input. */
 function durable({ simulation, truth, campaign }: Running): CampaignActivities {
   const attempt = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
     const own: Run = { epoch: Infinity, state: 'alive' };

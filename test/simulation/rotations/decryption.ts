@@ -4,7 +4,7 @@ import { loadedBy } from './life.ts';
 import { readerOf, sayValue } from './stored-values.ts';
 import type { StoredValue, Truth } from './truth.ts';
 
-/** P8: every stored Secret can be read by every API server that serves, but for those that a person has said not to wait for. */
+/** P8: every healthy API server can read every stored Secret, except API servers that an operator chose not to wait for. */
 export function checkDecryption(world: World, truth: Truth): void {
   for (const host of servingApiServers(world)) {
     if (world.leftOut.has(host.name)) continue;
@@ -25,7 +25,7 @@ function canRead({ vault }: Truth, host: Host, value: StoredValue): boolean {
   return !lost && ciphers.includes(readerOf(value));
 }
 
-/** Once the key was changed nothing is left that was written with another one, and no API server could read it. */
+/** After a key change, no Secret may remain encrypted with another key, because no API server could read it. */
 export function whyOldKeysRemain(world: World, { secrets }: Truth): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key is being changed still';

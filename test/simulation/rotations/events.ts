@@ -21,7 +21,7 @@ type Kind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provid
 
 const rare: Kind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
 
-/** Whatever a schedule stresses, most of what happens is that the work goes on. */
+/** Whichever kinds a schedule stresses, most events just let the work on the fleet continue. */
 const kindsOf = (stressed: Kind[]): Kind[] => {
   const special = [...rare, ...stressed];
   return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];
@@ -75,7 +75,7 @@ const weathers: Weather[] = [
   ),
 ];
 
-/** One entry of a schedule: something happens to the fleet, or to what its certificates and keys are to be. */
+/** Plays one entry of a schedule: an event in the fleet, or a change to the desired certificates and keys. */
 export async function playRotationEvent(scene: RotationScene, shape: Shape, entry: number): Promise<void> {
   const kind = pick(pick(stresses, scene.weather), entry);
   const choice = Math.floor(entry / 48);
@@ -83,7 +83,7 @@ export async function playRotationEvent(scene: RotationScene, shape: Shape, entr
   switch (kind) {
     case 'fleet':
       return playEvent({ simulation, shape, weather: pick(weathers, scene.weather) }, choice);
-    // Emptied directories are other schedules' matter: nothing converges without a person then.
+    // Other schedules cover emptied directories: after that fault nothing converges without an operator.
     case 'harm':
       return harm(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
     case 'rotate':
@@ -104,7 +104,7 @@ export async function playRotationEvent(scene: RotationScene, shape: Shape, entr
   }
 }
 
-/** A person turns the rotation around that goes on. */
+/** An operator reverses the rotation in progress. */
 function turnBack({ simulation, truth }: RotationScene): void {
   const { world } = simulation;
   const [open] = openRotations(latest(world).trust);
@@ -118,7 +118,7 @@ function turnBack({ simulation, truth }: RotationScene): void {
     });
 }
 
-/** Said yes to: whatever is asked about nodes that can't be seen while the key is changed. */
+/** An operator approves every request to exclude an unreachable node from a key change. */
 function leaveOut({ simulation, truth }: RotationScene): void {
   const { world } = simulation;
   const revision = world.declarations.length;

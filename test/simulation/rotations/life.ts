@@ -5,13 +5,13 @@ import { pick } from '../schedules.ts';
 import { notice, write } from './secrets.ts';
 import type { Truth } from './truth.ts';
 
-/** Seconds for which a token is used: less than the overlap of the two keys that the model declares. */
+/** How long a token is in use. This is shorter than the overlap of the old and new key that the model declares. */
 const tokenSeconds = 60;
 
-/** Seconds in which an API server asks its plugin once, on average. */
+/** The average interval at which an API server polls its KMS plugin. */
 const askingSeconds = 8;
 
-/** One second of whoever uses the cluster: Secrets are written all the time, and tokens signed and used. */
+/** Simulates one second of cluster use: Secrets are written constantly, and tokens are signed and used. */
 export function live(world: World, truth: Truth): void {
   truth.tokens = truth.tokens.filter(({ until }) => until > world.now);
   const keys = [...truth.secrets.keys()];

@@ -7,7 +7,7 @@ import { latest } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Truth } from './truth.ts';
 
-/** The management etcd, as far as campaigns go: intent that is changed by compare-and-swap. */
+/** The part of the management etcd that campaigns use: desired state that is updated by compare-and-swap. */
 export function modelStore({ world, calls }: Simulation, truth: Truth, run: Run): Store {
   const write = <T>(what: string, act: () => T) => calls.effect({ what: `store: ${what}`, run, act });
   const encryption: Store['encryption'] = {

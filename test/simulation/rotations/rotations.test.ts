@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { createMemory } from '../memory.ts';
 import { rotationScheduleOf, runRotationSchedule } from './run-rotation-schedule.ts';
 
-/** Always the same schedules here: `npm run simulate -- --about rotations` hunts new ones. */
+/** This test always plays the same schedules. Use `npm run simulate -- --about rotations` to try new ones. */
 const firstSeed = Number(process.env['SIMULATION_SEED'] ?? 910_000);
 const schedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 60);
 
 const limitMilliseconds = 40_000;
 const length = 240;
 
-test('whatever fails while CAs and keys are rotated: all is believed and read at every moment, and every rotation ends', async () => {
+test('despite faults during CA and key rotations, credentials stay trusted, Secrets stay readable, and every rotation ends', async () => {
   const memory = createMemory();
   const end = performance.now() + limitMilliseconds;
   let played = 0;

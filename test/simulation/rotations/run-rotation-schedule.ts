@@ -22,10 +22,10 @@ const shapes: Shape[] = [
   { controlPlanes: 3, workers: 0, spares: 1, spareMasters: 2 },
 ];
 
-/** Seconds of the model within which all that was begun has to be over once faults have ended. */
+/** Once faults have ended, everything in progress must finish within this many simulated seconds. */
 const convergesWithin = 900;
 
-/** How many different entries there are: a kind, and a choice for it, which may be an entry of an ordinary schedule. */
+/** The number of distinct entries. An entry encodes a kind of event and a choice; the choice may be an entry of an ordinary schedule. */
 const entries = 48 * 24 * 4096;
 
 export function rotationScheduleOf(seed: number, length: number): number[] {
@@ -38,7 +38,7 @@ interface Play {
   memory: Memory;
 }
 
-/** Plays one schedule of faults and of people while CAs and keys are rotated, then lets the faults end and waits for the end of it all. */
+/** Plays one schedule of faults and operator actions during CA and key rotations, then ends the faults and waits for convergence. */
 export async function runRotationSchedule({ schedule, memory }: Play): Promise<Played> {
   const [first = 0, ...rest] = schedule;
   const shape = pick(shapes, first);
@@ -60,7 +60,7 @@ async function converge(scene: RotationScene): Promise<void> {
   const { simulation, campaigns } = scene;
   const { world, memory } = simulation;
   endFaults(simulation);
-  // Nobody brings back the data of a member: what waits for it waits for ever.
+  // No operator restores a member's lost data here, so anything that waits for that member would wait forever.
   if (lostMembers(world).length > 0) return;
   const deadline = world.now + convergesWithin;
   while (campaigns.open.size > 0 || whyNotConverged(world, memory) !== undefined || simulation.run !== undefined) {
@@ -82,7 +82,7 @@ async function converge(scene: RotationScene): Promise<void> {
   if (old !== undefined) violate(world, 'C-01', `all is over, and ${old}`);
 }
 
-/** Where the plugin is needed still it is declared again, as its blocker says. */
+/** If the KMS plugin is still needed, declares it again, as the blocker advises. */
 function keepPlugin(world: World): void {
   const { encryption } = world.records;
   if (latest(world).secrets_encryption?.provider === 'kms') return;

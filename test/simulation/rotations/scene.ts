@@ -18,16 +18,16 @@ import { freshTruth, firstKey, type Truth } from './truth.ts';
 import { checkTrust } from './trust.ts';
 import { modelVault } from './vault.ts';
 
-/** A fleet whose files have contents, and the campaigns that change what is in them. */
+/** A fleet whose files have contents, and the campaigns that change those contents. */
 export interface RotationScene {
   simulation: Simulation;
   truth: Truth;
   campaigns: Campaigns;
-  /** By which faults and edits are chosen. */
+  /** Selects the mix of faults and edits. */
   weather: number;
 }
 
-/** Hours for which the old key verifies tokens beside the new one: 72 s, and tokens are used for 60. */
+/** How long both the old and the new key verify tokens: 72 s. Tokens are in use for 60 s. */
 const overlapHours = 0.02;
 
 export async function createScene(input: { shape: Shape; seed: number; memory: Memory }): Promise<RotationScene> {
@@ -54,7 +54,7 @@ export async function createScene(input: { shape: Shape; seed: number; memory: M
 
 const declared = new WeakMap<Declaration, Declaration>();
 
-/** One object for each declaration: what is remembered of specs goes by it. */
+/** Always returns the same object for the same declaration, because specs are cached by the identity of that object. */
 function asDeclared(declaration: Declaration): Declaration {
   const known = declared.get(declaration) ?? {
     ...declaration,
@@ -64,7 +64,7 @@ function asDeclared(declaration: Declaration): Declaration {
   return known;
 }
 
-/** Every container gets the files that it would have been started with, and says so on its label. */
+/** Gives every container the files that it would have been started with, and the matching labels. */
 async function furnish(simulation: Simulation, truth: Truth): Promise<void> {
   const { world, memory } = simulation;
   const vault = modelVault(simulation, truth, { epoch: 1, state: 'alive' });

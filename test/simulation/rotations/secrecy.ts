@@ -4,8 +4,8 @@ import type { RotationScene } from './scene.ts';
 import { secretMark } from './vault.ts';
 
 /**
- * P12: nothing that Vault keeps to itself gets to where people, history or logs see it: plans, titles, reports, complaints, stories, inputs
- * and answers of activities, records, labels of containers.
+ * P12: no secret from Vault appears anywhere that people, the history or logs can see it: plans, titles, reports, errors,
+ * notifications, activity inputs and results, records, or container labels.
  */
 export function checkSecrecy({ simulation, truth }: RotationScene): void {
   const { world, lastReport } = simulation;

@@ -13,10 +13,10 @@ import type { DataKey, StoredValue, Truth } from './truth.ts';
 
 const registry = '/registry/secrets/';
 
-/** Keys of etcd that the model returns at a time, whatever is asked for. */
+/** The number of etcd keys that the model returns per page, regardless of the requested limit. */
 const pageSize = 3;
 
-/** What a campaign asks of etcd: which Secrets the new key has not written yet. */
+/** The etcd query that a campaign uses to find Secrets not yet rewritten with the new key. */
 export function modelEtcdKeys({ calls }: Simulation, truth: Truth): EtcdClusters {
   const page: EtcdClusters['page'] = ({ query: { mark, after } }) =>
     calls.read(undefined, () => {
@@ -31,7 +31,7 @@ export function modelEtcdKeys({ calls }: Simulation, truth: Truth): EtcdClusters
   return { page } as EtcdClusters;
 }
 
-/** What campaigns ask of Kubernetes. Pods, namespaces and webhooks are none of the model's. */
+/** The Kubernetes calls that campaigns use. The model has no Pods, namespaces or webhooks. */
 export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: Truth, run: Run): Kubernetes {
   const port: Partial<Kubernetes> = {
     namespacesWithout: async () => [],
@@ -62,7 +62,7 @@ function unavailable(): CkeError {
   return new CkeError({ code: 'KubernetesUnavailable', message: 'no API server answers', remedy: 'retry' });
 }
 
-/** An API server writes a Secret with the first of what it was given when it started. */
+/** An API server encrypts a Secret with the first cipher in the configuration that it loaded at startup. */
 export function write(world: World, truth: Truth, host: Host, key: string): void {
   const [first] = host.containers.get('kube-apiserver')?.loaded?.ciphers ?? [];
   const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, truth, host));
@@ -78,7 +78,7 @@ function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | 
 
 const processOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
 
-/** The data key of an API server's process: wrapped when it began, and whenever it hears of another version. */
+/** The data key of an API server process. A key is wrapped at startup, and again whenever the process sees another key version. */
 function dataKeyOf({ now }: World, { dataKeys, vault }: Truth, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
   if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;
@@ -89,13 +89,13 @@ function dataKeyOf({ now }: World, { dataKeys, vault }: Truth, host: Host): Data
   return made;
 }
 
-/** Right after a rotation the plugin may tell of the new version what the old one has wrapped. */
+/** Just after a rotation, the plugin may report the new key version for a data key that the old version wrapped. */
 function wrapped({ transit: { latest, oldest, since } }: Truth['vault'], now: number): DataKey {
   const torn = latest > oldest && now - since <= 1 && latest > 1;
   return { named: latest, wrappedBy: torn ? latest - 1 : latest };
 }
 
-/** An API server asks its plugin now and then, and has another data key wrapped when the version is another. */
+/** An API server polls its plugin periodically, and has a new data key wrapped if the key version has changed. */
 export function notice(world: World, truth: Truth, host: Host): void {
   const container = host.containers.get('kube-apiserver');
   const known = dataKeyOf(world, truth, host);

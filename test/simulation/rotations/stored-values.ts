@@ -6,7 +6,7 @@ const ascii = (text: string): number[] => Array.from(text, (character) => charac
 /** A field of a protobuf message with a length below 128. */
 const field = (number: number, text: string): number[] => [(number << 3) | 2, text.length, ...ascii(text)];
 
-/** The bytes in etcd, as far as anybody looks at them: what wrote them stands at their beginning. */
+/** The bytes stored in etcd, reduced to the part that is inspected: the prefix that names the provider and the key. */
 export function bytesOf(value: StoredValue): Uint8Array {
   switch (value.provider) {
     case 'identity':
@@ -22,7 +22,7 @@ export function bytesOf(value: StoredValue): Uint8Array {
   }
 }
 
-/** What an API server must have been given to read it. */
+/** The cipher that an API server needs in order to read the value. */
 export function readerOf(value: StoredValue): string {
   if (value.provider === 'identity') return 'identity';
   return value.provider === 'kms' ? kmsServerCipher : `${value.provider} ${value.key}`;

@@ -7,7 +7,7 @@ import type { InstalledSet } from '../model/file-sets.ts';
 import { isReachable, latest, violate, type Host, type World } from '../model/world.ts';
 import type { Truth } from './truth.ts';
 
-/** What a running process shows and believes: what it has read when it began, and what it reads anew from its files. */
+/** The credentials that a running process presents (`shows`) and trusts (`believes`), whether loaded at startup or reloaded from files. */
 interface Live {
   host: Host;
   component: Component;
@@ -15,7 +15,7 @@ interface Live {
   believes: InstalledSet[];
 }
 
-/** Programs of nodes that are declared, or on record still. Those of a node that a person has given up are as they are. */
+/** Running processes on nodes that are declared or still on record. Nodes that an operator has excluded are ignored. */
 function liveOnes(world: World): Live[] {
   const known = (name: string) =>
     !world.leftOut.has(name) && (nodeNamed(latest(world), name) ?? world.records.nodes?.[name]) !== undefined;
@@ -30,7 +30,7 @@ function liveOnes(world: World): Live[] {
             host,
             component,
             shows: takesUp(component) === 'reload' ? anew : [loaded],
-            // etcd reads its CAs once, an API server whenever they change.
+            // etcd reads its CAs once; an API server reloads them whenever they change.
             believes: component === 'kube-apiserver' ? anew : [loaded],
           },
         ];
@@ -38,7 +38,10 @@ function liveOnes(world: World): Live[] {
     );
 }
 
-/** P9: whatever a program shows is believed by all who verify that authority's certificates, and every token that is in use by every API server. */
+/**
+ * P9: every certificate that a process presents is trusted by all processes that verify that authority's certificates. Every token
+ * in use is accepted by every API server.
+ */
 export function checkTrust(world: World, { tokens, vault }: Truth): void {
   const live = liveOnes(world);
   const shown = new Map<string, Map<string, Live>>();
@@ -81,7 +84,7 @@ const disbelief = (verifier: Live, what: string, shownBy: Live | undefined): str
 
 const say = (one: Live): string => `${one.component} on ${one.host.name}`;
 
-/** Once no rotation goes on: who still has to do with another issuer than the one that counts. */
+/** Called after all rotations have ended. Names a process that still presents or trusts an issuer other than the current one. */
 export function whyOldIssuersRemain(world: World): string | undefined {
   const { trust } = latest(world);
   for (const one of liveOnes(world).filter(({ host }) => isReachable(host)))

@@ -3,31 +3,31 @@ import type { Authority } from '../../../cluster/certificates/certificate.ts';
 import { pluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
 
-/** What the model knows beside hosts and containers once schedules are about certificates and keys. */
+/** The model's state, beyond hosts and containers, for schedules about certificates and keys. */
 export interface Truth {
   vault: VaultTruth;
-  /** Secrets in etcd by their keys below /registry/secrets/: what wrote them. */
+  /** How each Secret in etcd is encrypted, by its key below /registry/secrets/. */
   secrets: Map<string, StoredValue>;
-  /** Tokens of service accounts that are in use, until a second of the model. */
+  /** Service account tokens in use. `until` is in simulated seconds. */
   tokens: { key: string; until: number }[];
-  /** What API servers encrypt with through the plugin, by the id of their container and its start. */
+  /** The data keys that API servers use with the KMS plugin, by container id and start time. */
   dataKeys: Map<string, DataKey>;
-  /** Version of the record of encryption in the management etcd. */
+  /** The version of the encryption record in the management etcd. */
   recordVersion: number;
   answers: ApprovalRecord[];
-  /** Second of the model up to which programs have lived. */
+  /** The time, in simulated seconds, up to which `live` has simulated cluster use. */
   livedUntil: number;
-  /** Texts that people, history and logs get to see. */
+  /** Texts that are visible to people, in the history or in logs. */
   told: string[];
 }
 
 export interface VaultTruth {
-  /** Names of issuers, and of pairs for tokens; the one that signs by default first. */
+  /** Names of issuers, and of key pairs for tokens. The default signer comes first. */
   issuers: Map<Rotatable | Authority, string[]>;
-  /** Issuers of plugins' certificates that let one log in. */
+  /** The issuers whose plugin certificates Vault accepts for login. */
   login: string[];
   keys: Set<string>;
-  /** When its newest version was made, in seconds of the model. */
+  /** The versions of the transit key. `since` is when the newest version was created, in simulated seconds. */
   transit: { latest: number; oldest: number; since: number };
   serial: number;
 }
@@ -35,7 +35,7 @@ export interface VaultTruth {
 export type StoredValue =
   { provider: 'identity' } | { provider: 'secretbox' | 'aescbc'; key: string } | ({ provider: 'kms' } & DataKey);
 
-/** A data key that an API server had wrapped: under the name of a version, by a version. */
+/** An API server's data key. `named` is the key version that the plugin reported; `wrappedBy` is the version that really wrapped it. */
 export interface DataKey {
   named: number;
   wrappedBy: number;
@@ -43,7 +43,7 @@ export interface DataKey {
 
 export const firstKey = 'key-1';
 
-/** A cluster whose Secrets are encrypted, and of which nothing was ever rotated. */
+/** A cluster whose Secrets are encrypted, and in which nothing has been rotated yet. */
 export function freshTruth(now: number): Truth {
   const names: (Rotatable | Authority)[] = [...rotatables, pluginAuthority];
   const firstIssuer = (of: Rotatable | Authority) => (of === 'service-account-signer' ? firstKey : 'root-1');

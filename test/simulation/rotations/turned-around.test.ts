@@ -5,7 +5,7 @@ import { latest } from '../model/world.ts';
 import { whyOldIssuersRemain } from './trust.ts';
 import { playTurnedAround, turnedAround } from './turned-around.ts';
 
-test.each(turnedAround)('$of is turned around while $while: all is believed at every moment', async (story) => {
+test.each(turnedAround)('credentials stay trusted when the rotation of $of is reversed while $while', async (story) => {
   const { simulation } = await playTurnedAround(story, createMemory());
   const { world } = simulation;
   expect(world.violations, world.trace.join('\n')).toEqual([]);

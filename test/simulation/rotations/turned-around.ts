@@ -6,13 +6,13 @@ import { crash, finish, settle, startOperation, tick } from '../simulation.ts';
 import { modelCampaignActivities } from './activities.ts';
 import { createScene, type RotationScene } from './scene.ts';
 
-/** A rotation is turned around at one of the moments that chance comes upon too seldom. */
+/** A rotation that is reversed at a moment that random schedules hit too rarely. */
 export interface TurnedAround {
   of: Rotatable;
   while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
 }
 
-/** Webhooks are users' objects, which the model has none of; the plugin is declared in other schedules. */
+/** Webhooks are skipped because the model has no user objects. The KMS plugin is skipped because other schedules declare it. */
 const shown = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== pluginAuthority);
 
 export const turnedAround: TurnedAround[] = shown.flatMap((of) => [
@@ -20,10 +20,10 @@ export const turnedAround: TurnedAround[] = shown.flatMap((of) => [
   { of, while: 'the first new files are there, and the manager dies' },
 ]);
 
-/** Seconds of the model in which it has to be over. */
+/** The rotation must end within this many simulated seconds. */
 const longest = 900;
 
-/** Plays it to its end, or to the first broken property. */
+/** Plays the scenario to its end, or until a property is violated. */
 export async function playTurnedAround(story: TurnedAround, memory: Memory): Promise<RotationScene> {
   const shape = { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 0 };
   const scene = await createScene({ shape, seed: 1, memory });
@@ -58,14 +58,14 @@ async function begin({ simulation }: RotationScene): Promise<void> {
 const isReissuing = ({ simulation }: RotationScene): boolean =>
   openRotations(latest(simulation.world).trust)[0]?.rotation.stage === 'reissue';
 
-/** Nothing of what the manager had under way is sent. */
+/** The manager dies, and none of its pending calls is sent. */
 function dieQuietly({ simulation }: RotationScene): void {
   crash(simulation);
   for (const call of simulation.calls.pending.filter(({ run }) => run.state === 'dead'))
     finish(simulation.world, call, 'not sent');
 }
 
-/** The campaign has the time to look, and to go on, before anything else happens. */
+/** Reverses the rotation, and gives the campaign time to notice and react before anything else happens. */
 async function turnBack({ simulation, truth }: RotationScene, of: Rotatable): Promise<void> {
   const person = modelCampaignActivities(simulation, truth, { epoch: Infinity, state: 'alive' });
   const said = person.directRotation({ cluster: 'model', of, by: 'ann', without: [], turn: 'back' });

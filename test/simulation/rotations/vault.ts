@@ -7,12 +7,12 @@ import type { Run } from '../calls.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Truth } from './truth.ts';
 
-/** Stands in every secret of the model, and may stand nowhere else (P12). */
+/** A marker that is in every secret of the model and must appear nowhere else (P12). */
 export const secretMark = 'TOP-SECRET';
 
 const secret = (what: string): string => `${secretMark} ${what}\n`;
 
-/** Vault as activities see it. What it hands out says in words what it is: model/file-sets.ts reads it. */
+/** Vault as activities see it. Its certificates and keys are plain-text descriptions, which model/file-sets.ts parses. */
 export function modelVault({ world, calls }: Simulation, truth: Truth, run: Run): Vault {
   const { vault } = truth;
   const effect = <T>(what: string, act: () => T) => calls.effect({ what: `Vault: ${what}`, run, act });

@@ -2,7 +2,10 @@ import { mayStartEmpty, mayWipe, type WipeDirectory } from '../../../cluster/etc
 import type { EtcdRecord } from '../../../cluster/observation.ts';
 import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 
-/** Puts every directory into the trash, and starts etcd on every empty one, in small states: the rules that are broken when it is allowed. */
+/**
+ * In each small state, tries to trash every directory and to start etcd on every empty one. Returns the rules that an allowed action
+ * would break.
+ */
 export function brokenDirectoryRules(): { states: number; allowed: number; broken: string[] } {
   const broken = new Set<string>();
   let [states, allowed] = [0, 0];
@@ -32,7 +35,7 @@ const records: EtcdRecord[] = [
   { state: 'done', token: 't', memberships: {} },
 ];
 
-/** Two members and a learner are enough: directories know nothing of alarms and sizes. */
+/** Two members and a learner are enough. The directory rules do not depend on alarms or on the cluster size. */
 function* calmStates(): Generator<EtcdState> {
   for (const state of etcdStates())
     if (state.etcd.members.length <= 3 && state.wantedSize === 3 && state.seconds === 0) yield state;

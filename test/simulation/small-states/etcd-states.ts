@@ -2,12 +2,12 @@ import type { EtcdMember } from '../../../cluster/observation.ts';
 import type { ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import { memberOf } from '../../../cluster/etcd/test-members.ts';
 
-/** One way that a small etcd may look like, and what is wanted of it. */
+/** One possible state of a small etcd cluster, with its desired size. */
 export interface EtcdState {
   etcd: ObservedEtcd;
-  /** Control planes that are declared. */
+  /** The number of declared control planes. */
   wantedSize: number;
-  /** For how long everything has been as it is. */
+  /** How long the state has been unchanged. */
   seconds: number;
 }
 
@@ -28,7 +28,7 @@ const disturbances: ((members: EtcdMember[]) => EtcdMember[])[] = [
   (members) => changeFirst(members, { version: '3.6.15' }),
 ];
 
-/** Every state of one to five voters, each up, down or out of sight, with and without a learner, calm and disturbed. */
+/** Every state of one to five voters, each up, down or unobservable, with and without a learner, an alarm or mixed versions. */
 export function* etcdStates(): Generator<EtcdState> {
   for (let size = 1; size <= 5; size += 1)
     for (const voters of combinations(size))

@@ -4,7 +4,7 @@ import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdMember, Membership } from '../../../cluster/observation.ts';
 import { peerUrlOf, type EtcdState } from './etcd-states.ts';
 
-/** A change of the member list that somebody asks for. */
+/** A requested change to the member list. */
 export type MembershipCall =
   | { kind: 'add'; peerUrl: string }
   | { kind: 'promote'; memberId: string; directory: 'matches' | 'differs' | 'unknown'; caughtUpSeconds: number }
@@ -12,7 +12,7 @@ export type MembershipCall =
   | { kind: 'remove failed'; memberId: string; cause: FailureCause | 'none' }
   | { kind: 'remove learner'; memberId: string; recorded: string };
 
-/** Everything that could be asked for in a state; one call names its member as nobody should, by what is no id (I-11). */
+/** Every call that could be requested in a state. One call deliberately identifies its member by name instead of by id (I-11). */
 export function callsOn({ etcd }: EtcdState): MembershipCall[] {
   const ids = etcd.members.map(({ id }) => id);
   const [first] = etcd.members;
@@ -38,7 +38,10 @@ export function callsOn({ etcd }: EtcdState): MembershipCall[] {
 
 const graceSeconds = 10;
 
-/** The id of the member that the real activity sends the call to, `any` when each would do; undefined when a rule stands in between. */
+/**
+ * Returns the id of the member that the real activity sends the call to, `any` if any member will do, or undefined if a rule refuses
+ * it.
+ */
 export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call: MembershipCall) {
   let receiver: string | undefined;
   const gateway = (id: string) => {

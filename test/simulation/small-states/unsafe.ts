@@ -3,8 +3,8 @@ import type { EtcdState } from './etcd-states.ts';
 import type { MembershipCall } from './membership-calls.ts';
 
 /**
- * The rules of a membership change, written down a second time and by arithmetic alone (I-01 to I-18, table T1). Returns
- * the id of the first that a call breaks in a state when it is sent to a member; undefined when it is safe.
+ * A second, purely arithmetic implementation of the membership rules (I-01 to I-18, table T1). Returns the id of the first rule that
+ * is broken by sending `call` to `receiver` in `state`, or undefined if the call is safe.
  */
 export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: string): string | undefined {
   const { members } = state.etcd;
