@@ -191,7 +191,7 @@ describe('a restore onto new machines while the old machines don’t answer', ()
   });
 });
 
-describe('75: a restore is refused', () => {
+describe('a restore is refused', () => {
   test('while a machine that was given up as lost is still declared: the error says what to do', async () => {
     const lost = ['cp-2', 'cp-3'];
     await expect(sceneWith({ running: ['cp-1'], silent: lost }).order(place, lost)).rejects.toMatchObject({

@@ -43,7 +43,7 @@ function settingsWith(vault: string): string {
   return file;
 }
 
-describe('63: an invalid key for encryption at rest is refused', () => {
+describe('an invalid key for encryption at rest is refused', () => {
   test.each([
     ['a key of 16 bytes', Buffer.alloc(16).toString('base64')],
     ['a key of 33 bytes', Buffer.alloc(33).toString('base64')],
@@ -55,7 +55,7 @@ describe('63: an invalid key for encryption at rest is refused', () => {
   });
 });
 
-describe('66: an unsafe Vault address is refused', () => {
+describe('an unsafe Vault address is refused', () => {
   test.each([
     ['a plain HTTP address', 'http://vault.example.com:8200', /https/],
     ['a file URL', 'file:///etc/passwd', /https/],
@@ -75,7 +75,7 @@ describe('66: an unsafe Vault address is refused', () => {
   });
 });
 
-describe('67: an invalid CA certificate for Vault is refused', () => {
+describe('an invalid CA certificate for Vault is refused', () => {
   test.each([
     ['truncated', (pem: string) => pem.slice(0, -60), 'ca.crt', /truncated/],
     ['damaged', (pem: string) => pem.replace('MII', 'AAA'), 'ca.crt', /damaged/],
@@ -99,7 +99,7 @@ describe('67: an invalid CA certificate for Vault is refused', () => {
   });
 });
 
-describe('68: a name that would escape its path in Vault is refused', () => {
+describe('a name that would escape its path in Vault is refused', () => {
   test.each(['../root', 'kubelet/../../root', 'kubelet%2f..%2froot', 'kubelet?list=true', 'a//b', ''])(
     'the role name %j',
     async (role) => {
@@ -115,6 +115,6 @@ describe('68: a name that would escape its path in Vault is refused', () => {
   });
 });
 
-test.each(['49h', '876000h', '0m', '-1h', '1y', ''])('69: the kubeconfig lifetime %j is refused', (text) => {
+test.each(['49h', '876000h', '0m', '-1h', '1y', ''])('the kubeconfig lifetime %j is refused', (text) => {
   expect(() => lifetimeHours(text)).toThrow();
 });

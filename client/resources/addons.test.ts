@@ -174,12 +174,12 @@ test('a well-known add-on needs no source', () => {
 
 // prettier-ignore
 const cases = [
-  bad('A1', 'an unknown add-on without a source', { source: addons(`{name: mine, ${pin}}`), code: 'missing-field', path: '/addons/0/source' }),
-  bad('A2', 'a Helm chart without rendered manifests', { source: addons(`{name: cilium, ${pin}}`), code: 'missing-field', says: /helm template/ }),
-  bad('A3', 'no digest', { source: addons('{name: flannel}'), code: 'required', path: '/addons/0/sha256' }),
-  bad('A4', 'a digest with the sha256: prefix', { source: addons(`{name: flannel, sha256: 'sha256:${'a'.repeat(64)}'}`), code: 'invalid-text', path: '/addons/0/sha256' }),
-  bad('A5', 'two add-ons with the same name', { source: addons(`{name: flannel, ${pin}}`, `{name: flannel, ${pin}}`), code: 'duplicate', path: '/addons/1/name' }),
-  bad('A6', 'an ftp URL as the source', { source: addons(`{name: flannel, ${pin}, source: 'ftp://a/b'}`), code: 'invalid-source' }),
+  bad('an unknown add-on without a source', { source: addons(`{name: mine, ${pin}}`), code: 'missing-field', path: '/addons/0/source' }),
+  bad('a Helm chart without rendered manifests', { source: addons(`{name: cilium, ${pin}}`), code: 'missing-field', says: /helm template/ }),
+  bad('no digest', { source: addons('{name: flannel}'), code: 'required', path: '/addons/0/sha256' }),
+  bad('a digest with the sha256: prefix', { source: addons(`{name: flannel, sha256: 'sha256:${'a'.repeat(64)}'}`), code: 'invalid-text', path: '/addons/0/sha256' }),
+  bad('two add-ons with the same name', { source: addons(`{name: flannel, ${pin}}`, `{name: flannel, ${pin}}`), code: 'duplicate', path: '/addons/1/name' }),
+  bad('an ftp URL as the source', { source: addons(`{name: flannel, ${pin}, source: 'ftp://a/b'}`), code: 'invalid-source' }),
 ];
 
 describe('an invalid add-on declaration is refused', () => {

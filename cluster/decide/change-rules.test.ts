@@ -36,7 +36,7 @@ describe('whether the current state of etcd allows a change of control planes', 
       /cp-4, cp-5 in sync would leave while cp-1 is unsynced.*2 of the 3 that stay.*margin 0/,
     ],
     [
-      '57: replacing a healthy member is refused while another member is down',
+      'replacing a healthy member is refused while another member is down',
       { accepted: of(3), wished: of(3, ['cp-2']), etcd: seen(three, ['cp-1']) },
       /cp-2 in sync would leave while cp-1 is unsynced.*1 of the 2.*margin -1/,
     ],

@@ -82,7 +82,7 @@ describe('reconciliation follows the encryption record', () => {
     },
   );
 
-  test('62: provider none is declared while Secrets are encrypted: API servers keep the key until the key change is complete', () => {
+  test('provider none is declared while Secrets are encrypted: API servers keep the key until the key change is complete', () => {
     const facts = cluster(at());
     facts.declaration = { ...facts.declaration, secrets_encryption: { provider: 'none' } };
     const { steps, blockers } = decide(facts);

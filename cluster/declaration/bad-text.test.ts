@@ -22,26 +22,26 @@ const sharedAnnotation = nodes(
   ]),
 );
 
-// One line per bad input. The first argument numbers the kind of mistake; related inputs share a number.
+// One line per bad input.
 // prettier-ignore
 const cases = [
-  bad('1', 'empty document', { source: '', code: 'empty', says: /declaration is empty/ }),
-  bad('1', 'nothing but comments', { source: '# later\n---\n', code: 'empty' }),
-  bad('2', 'invalid UTF-8', { source: new Uint8Array([0x6e, 0x3a, 0x20, 0xff, 0x41]), code: 'not-utf-8', says: /byte 3/, }),
-  bad('2', 'a binary file', { source: new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xe2, 0x82]), code: 'not-utf-8', says: /byte 4/, }),
-  bad('3', 'two YAML documents', { source: `${document()}---\n${document()}`, code: 'several-documents', says: /exactly one/, }),
-  bad('4', 'duplicate key nodes', { source: `${document()}nodes: []\n`, code: 'duplicate-key', path: '/nodes', says: /line 2 and again at line 6/, }),
-  bad('5', 'alias bomb', { source: bomb, code: 'alias-expansion', says: /alias expansion limit/ }),
-  bad('5', 'an alias that contains itself', { source: 'a: &a [*a]', code: 'alias-expansion' }),
-  bad('6', 'a file of 50 MB', { source: new Uint8Array(50 * 1024 * 1024).fill(0x61), code: 'too-large', says: /2 MiB/ }),
-  bad('7', 'depth 10 000', { source: deep(10_000), code: 'too-deep', says: /nesting limit/ }),
-  bad('7', 'depth 21', { source: deep(21), code: 'too-deep' }),
-  bad('8', '__proto__ as key', { source: `${document()}__proto__: {polluted: true}\n`, code: 'forbidden-key', path: '/__proto__', }),
-  bad('8', 'constructor as key', { source: document(worker('address: 10.0.0.2, user: a, labels: {constructor: x}')), code: 'forbidden-key', }),
-  bad('9', 'a YAML tag', { source: `${document()}dns_servers: !!js/function "x"\n`, code: 'yaml-tag', path: '/dns_servers', }),
-  bad('2', 'a tab as indentation, which the YAML parser reports on the previous line', { source: document({ nodes: 'nodes:\n\t- address: 10.0.0.1\n    user: cke' }), code: 'yaml-syntax', says: /not with tabs/, }),
-  bad('2', 'pasted with its Markdown fence', { source: `\`\`\`yaml\n${document()}\`\`\`\n`, code: 'yaml-syntax', says: /remove the lines/, }),
-  bad('79', 'too large to store once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /aliases repeat too much/, }),
+  bad('empty document', { source: '', code: 'empty', says: /declaration is empty/ }),
+  bad('nothing but comments', { source: '# later\n---\n', code: 'empty' }),
+  bad('invalid UTF-8', { source: new Uint8Array([0x6e, 0x3a, 0x20, 0xff, 0x41]), code: 'not-utf-8', says: /byte 3/, }),
+  bad('a binary file', { source: new Uint8Array([0x7f, 0x45, 0x4c, 0x46, 0xe2, 0x82]), code: 'not-utf-8', says: /byte 4/, }),
+  bad('two YAML documents', { source: `${document()}---\n${document()}`, code: 'several-documents', says: /exactly one/, }),
+  bad('duplicate key nodes', { source: `${document()}nodes: []\n`, code: 'duplicate-key', path: '/nodes', says: /line 2 and again at line 6/, }),
+  bad('alias bomb', { source: bomb, code: 'alias-expansion', says: /alias expansion limit/ }),
+  bad('an alias that contains itself', { source: 'a: &a [*a]', code: 'alias-expansion' }),
+  bad('a file of 50 MB', { source: new Uint8Array(50 * 1024 * 1024).fill(0x61), code: 'too-large', says: /2 MiB/ }),
+  bad('depth 10 000', { source: deep(10_000), code: 'too-deep', says: /nesting limit/ }),
+  bad('depth 21', { source: deep(21), code: 'too-deep' }),
+  bad('__proto__ as key', { source: `${document()}__proto__: {polluted: true}\n`, code: 'forbidden-key', path: '/__proto__', }),
+  bad('constructor as key', { source: document(worker('address: 10.0.0.2, user: a, labels: {constructor: x}')), code: 'forbidden-key', }),
+  bad('a YAML tag', { source: `${document()}dns_servers: !!js/function "x"\n`, code: 'yaml-tag', path: '/dns_servers', }),
+  bad('a tab as indentation, which the YAML parser reports on the previous line', { source: document({ nodes: 'nodes:\n\t- address: 10.0.0.1\n    user: cke' }), code: 'yaml-syntax', says: /not with tabs/, }),
+  bad('pasted with its Markdown fence', { source: `\`\`\`yaml\n${document()}\`\`\`\n`, code: 'yaml-syntax', says: /remove the lines/, }),
+  bad('too large to store once aliases are expanded', { source: document(sharedAnnotation), code: 'too-large', says: /aliases repeat too much/, }),
 ];
 
 describe('the text itself is bad', () => {

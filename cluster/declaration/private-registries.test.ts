@@ -29,10 +29,10 @@ describe('which login is used to pull an image', () => {
 
 // prettier-ignore
 const cases = [
-  bad('R1', 'a login in the declaration', { source: registries('{host: a.example.com, username: robot, password: hunter2}'), code: 'secret-literal', path: '/private_registries/0/password' }),
-  bad('R2', 'a URL instead of a host', { source: registries("{host: 'https://a.example.com', credentials_secret: a}"), code: 'invalid-registry', path: '/private_registries/0/host' }),
-  bad('R3', 'a path after the host', { source: registries('{host: a.example.com/k8s, credentials_secret: a}'), code: 'invalid-registry' }),
-  bad('R4', 'two logins for one registry', { source: registries('{host: a.example.com, credentials_secret: a}', '{host: a.example.com, credentials_secret: b}'), code: 'duplicate', path: '/private_registries/1/host' }),
+  bad('a login in the declaration', { source: registries('{host: a.example.com, username: robot, password: hunter2}'), code: 'secret-literal', path: '/private_registries/0/password' }),
+  bad('a URL instead of a host', { source: registries("{host: 'https://a.example.com', credentials_secret: a}"), code: 'invalid-registry', path: '/private_registries/0/host' }),
+  bad('a path after the host', { source: registries('{host: a.example.com/k8s, credentials_secret: a}'), code: 'invalid-registry' }),
+  bad('two logins for one registry', { source: registries('{host: a.example.com, credentials_secret: a}', '{host: a.example.com, credentials_secret: b}'), code: 'duplicate', path: '/private_registries/1/host' }),
 ];
 
 describe('an invalid private registry is refused', () => {

@@ -44,7 +44,7 @@ describe('declarations', () => {
     expect(await store.declarations.clusters()).toEqual(expect.arrayContaining([a, b].sort()));
   });
 
-  test('77: a change based on an outdated revision is refused, unless its text is already the latest', async () => {
+  test('a change based on an outdated revision is refused, unless its text is already the latest', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, 'one', { kubernetesVersion, defaults: 1, by: 'alice' });
     await store.declarations.put(cluster, 'two', { kubernetesVersion, defaults: 1, by: 'bob', expectedRevision: 1 });
@@ -65,7 +65,7 @@ describe('declarations', () => {
     expect((await store.declarations.get(cluster, 'latest'))?.text === text).toBe(true);
   });
 
-  test('78: exactly one of many concurrent writers of the same revision wins', async () => {
+  test('exactly one of many concurrent writers of the same revision wins', async () => {
     const cluster = newCluster();
     const writers = Array.from({ length: 8 }, (_, index) =>
       codeOf(

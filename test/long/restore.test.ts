@@ -44,13 +44,13 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     await kubectl('delete', 'configmap', 'kept', 'later', '--ignore-not-found');
   });
 
-  test('75: a restore is refused while etcd has a healthy quorum', async () => {
+  test('a restore is refused while etcd has a healthy quorum', async () => {
     const { code, stderr } = await restore('--accept-loss');
     expect(code, stderr).toBe(1);
     expect(stderr).toContain('the cluster is healthy: 3 of 3 voters are in sync');
   });
 
-  test('74: after two of three members have lost their data, a restore is refused without --accept-loss', async () => {
+  test('after two of three members have lost their data, a restore is refused without --accept-loss', async () => {
     for (const name of lost) await loseData(name);
     await until('a quorum that is lost', async () => (await reconcile()).outcome === 'blocked' || undefined, {
       seconds: 120,

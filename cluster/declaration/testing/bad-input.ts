@@ -2,8 +2,6 @@ import { expect, test } from 'vitest';
 import { refused } from './minimal.ts';
 
 export interface BadInput {
-  /** The number of the case, for the name of its test. */
-  number: string;
   /** Describes the mistake as an operator would. The description becomes part of the test's name. */
   words: string;
   source: string | Uint8Array;
@@ -13,8 +11,8 @@ export interface BadInput {
   says?: RegExp;
 }
 
-export function bad(number: string, words: string, rest: Omit<BadInput, 'number' | 'words'>): BadInput {
-  return { number, words, ...rest };
+export function bad(words: string, rest: Omit<BadInput, 'words'>): BadInput {
+  return { words, ...rest };
 }
 
 /**
@@ -22,7 +20,7 @@ export function bad(number: string, words: string, rest: Omit<BadInput, 'number'
  * no problem has an overlong `got`, or an empty `want` or `hint`.
  */
 export function judge(cases: BadInput[]): void {
-  test.each(cases)('$number: $words', ({ source, code, path, says }) => {
+  test.each(cases)('$words', ({ source, code, path, says }) => {
     const problems = refused(source);
     const found = problems.find((problem) => problem.code === code && (path === undefined || problem.path === path));
     expect(found, JSON.stringify(problems)).toBeDefined();

@@ -32,7 +32,6 @@ const observed = (to: string, synced: string) =>
 const elsewhere = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
 
 interface Row {
-  number: string;
   question: string;
   found: () => Problem[];
   /** The code and JSON pointer of the expected problem. Omitted if the change is accepted. */
@@ -43,26 +42,26 @@ interface Row {
 
 // prettier-ignore
 const rows: Row[] = [
-  { number: '30', question: 'a name that another cluster has', found: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', says: /runs on 10\.0\.0\.1.*name of its own/ },
-  { number: '34', question: 'the service subnet changed', found: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', says: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
-  { number: '35', question: 'the cluster domain changed', found: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', says: /cluster\.local → b\.org/ },
-  { number: '38', question: 'a minor version skipped', found: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', says: /a version of 1\.34 first/ },
-  { number: '39', question: 'a downgrade', found: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', says: /1\.34\.4 or later/ },
-  { number: '40', question: 'etcd below the minimum version', found: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', says: /3\.6\.14.*older versions are insecure/ },
-  { number: '55', question: 'removes 2 of 3 control planes', found: () => change(document(cp(1, 2, 3)), document(cp(1))), at: 'control-plane-majority /nodes', says: /1 of 3.*1 < quorum 2.*rolling_replace/ },
-  { number: '56', question: 'replaces all 3 at once', found: () => change(document(cp(1, 2, 3)), document(cp(4, 5, 6))), at: 'control-plane-majority /nodes', says: /0 of 3.*majority overlap.*rolling_replace: true/ },
-  { number: '56', question: 'replaces all 3 with rolling_replace', found: () => change(document(cp(1, 2, 3)), document({ ...cp(4, 5, 6), ...rolling })) },
-  { number: '57', question: 'replaces the control plane that is down', found: () => observed(document(cp(1, 3, 4)), '13'), },
-  { number: '57', question: 'removes a healthy control plane and keeps the one that is down', found: () => observed(document(cp(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
-  { number: '58', question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', found: () => observed(document({ ...cp(1), ...rolling }), '123') },
-  { number: '58', question: 'shrinks 3 → 1 with rolling_replace while one member is down', found: () => observed(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', says: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
-  { number: '59', question: 'demotes the only control plane that is in sync', found: () => observed(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
-  { number: '60', question: 'a machine of another cluster', found: () => judgeEnrolment(accepted(document(fleet(1, 1))), elsewhere), at: 'enrolled-elsewhere /nodes/1/address', says: /w-7 of cluster other.*take it out/ },
-  { number: '62', question: 'encryption of Secrets disabled', found: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', says: /./ },
+  { question: 'a name that another cluster has', found: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', says: /runs on 10\.0\.0\.1.*name of its own/ },
+  { question: 'the service subnet changed', found: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', says: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
+  { question: 'the cluster domain changed', found: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', says: /cluster\.local → b\.org/ },
+  { question: 'a minor version skipped', found: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', says: /a version of 1\.34 first/ },
+  { question: 'a downgrade', found: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', says: /1\.34\.4 or later/ },
+  { question: 'etcd below the minimum version', found: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', says: /3\.6\.14.*older versions are insecure/ },
+  { question: 'removes 2 of 3 control planes', found: () => change(document(cp(1, 2, 3)), document(cp(1))), at: 'control-plane-majority /nodes', says: /1 of 3.*1 < quorum 2.*rolling_replace/ },
+  { question: 'replaces all 3 at once', found: () => change(document(cp(1, 2, 3)), document(cp(4, 5, 6))), at: 'control-plane-majority /nodes', says: /0 of 3.*majority overlap.*rolling_replace: true/ },
+  { question: 'replaces all 3 with rolling_replace', found: () => change(document(cp(1, 2, 3)), document({ ...cp(4, 5, 6), ...rolling })) },
+  { question: 'replaces the control plane that is down', found: () => observed(document(cp(1, 3, 4)), '13'), },
+  { question: 'removes a healthy control plane and keeps the one that is down', found: () => observed(document(cp(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
+  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', found: () => observed(document({ ...cp(1), ...rolling }), '123') },
+  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', found: () => observed(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', says: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
+  { question: 'demotes the only control plane that is in sync', found: () => observed(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
+  { question: 'a machine of another cluster', found: () => judgeEnrolment(accepted(document(fleet(1, 1))), elsewhere), at: 'enrolled-elsewhere /nodes/1/address', says: /w-7 of cluster other.*take it out/ },
+  { question: 'encryption of Secrets disabled', found: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', says: /./ },
 ];
 
-describe('class D: an unsafe change is refused up front, with its path, the numbers, and what would allow it', () => {
-  test.each(rows)('$number: $question', ({ found, at, says = /./ }) => {
+describe('an unsafe change is refused up front, with its path, the numbers, and what would allow it', () => {
+  test.each(rows)('$question', ({ found, at, says = /./ }) => {
     const problems = found();
     if (at === undefined) return expect(problems).toEqual([]);
     const problem = problems.find(({ code, path }) => `${code} ${path}` === at);
@@ -71,7 +70,7 @@ describe('class D: an unsafe change is refused up front, with its path, the numb
   });
 });
 
-test('58: shrinking to one control plane needs approval, whatever the declared approval policy', () => {
+test('shrinking to one control plane needs approval, whatever the declared approval policy', () => {
   const facts = resized({ from: 3, to: 1 });
   expect(facts.declaration.approvals.required_for).not.toContain('control-plane-removal');
   const { pending = [], steps } = decide(facts);
@@ -94,27 +93,23 @@ test('in a shrink to one control plane, machines that are no longer etcd members
 const lost = { voters: { synced: 1, total: 3 }, currentRevision: '900' };
 test.each([
   [
-    '74: not if it is older than the cluster',
+    'not if it is older than the cluster',
     { ...lost, snapshotRevision: '700', loss: 'not accepted' },
     /200 revisions would be lost/,
   ],
+  ['yes if it is older and the loss is accepted', { ...lost, snapshotRevision: '700', loss: 'accepted' }, undefined],
   [
-    '74: yes if it is older and the loss is accepted',
-    { ...lost, snapshotRevision: '700', loss: 'accepted' },
-    undefined,
-  ],
-  [
-    '74: not if the cluster’s revision is unknown',
+    'not if the cluster’s revision is unknown',
     { ...lost, currentRevision: undefined, snapshotRevision: '700', loss: 'not accepted' },
     /cannot observe/,
   ],
   [
-    '75: not while the quorum is healthy',
+    'not while the quorum is healthy',
     { ...lost, voters: { synced: 2, total: 3 }, snapshotRevision: '900', loss: 'accepted' },
     /2 of 3 voters are in sync/,
   ],
   [
-    '75: not if the state of the quorum is unknown',
+    'not if the state of the quorum is unknown',
     { ...lost, voters: undefined, running: ['cp-1', 'cp-2'], snapshotRevision: '900', loss: 'accepted' },
     /cannot observe.*etcd runs on cp-1, cp-2/,
   ],
@@ -154,14 +149,14 @@ test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
     /used at .* can be used only once/,
   ],
   ['yes if the request is still open', question, undefined],
-])('76: does an answer to an approval request count? %s', (_, value, says) => {
+])('does an answer to an approval request count? %s', (_, value, says) => {
   const given = { fingerprint: 'f', answer: 'approved', by: 'alice' } as const;
   const said = whyNoAnswer(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
   if (says === undefined) expect(said).toBeUndefined();
   else expect(said).toMatch(says);
 });
 
-test('77: a plan made from an older revision is refused, and the message names both revisions', () => {
+test('a plan made from an older revision is refused, and the message names both revisions', () => {
   const identity = { text: 't', steps: [], observed: {} };
   const saved = { version: 1, cluster: 'c', madeAt: '', revision: 4, declaration: '', identity } as const;
   expect(changedSince(saved, { revision: 5, identity })).toEqual([
