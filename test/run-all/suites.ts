@@ -7,44 +7,35 @@ import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
 
-/** One run of vitest. */
+/** One project of vitest.config.ts. */
 export interface Suite {
   readonly name: string;
-  /** The project of vitest.config.ts; by default, the project of the same name. */
-  readonly project?: string;
-  /** Arguments that select some of the project's files. */
-  readonly selection?: readonly string[];
   readonly niceness?: number;
 }
 
-/** These end-to-end tests start from bare machines, so they need not wait for the cluster that the other end-to-end tests share. */
-const interruptedBuilds = ['test/e2e/worker-killed.test.ts', 'test/e2e/servers-away.test.ts'];
-
 /** These suites wait for servers and deadlines much of the time, so they run side by side. */
-export const waitingSuites: readonly Suite[] = [
-  { name: 'integration' },
-  { name: 'e2e, interrupted builds', project: 'e2e', selection: interruptedBuilds },
-];
+export const waitingSuites: readonly Suite[] = [{ name: 'integration' }, { name: 'workflow' }];
 
-/** The end-to-end tests ("stories") that share one cluster. They take longest, and leave a third of the CPU time unused. */
-export const stories: Suite = { name: 'e2e', selection: interruptedBuilds.flatMap((file) => ['--exclude', file]) };
+/**
+ * The stories take longest. They leave a third of the CPU time unused, but no suite with deadlines may run beside them: a cluster that
+ * lacks CPU time retries, which takes more CPU time still.
+ */
+export const stories: Suite = { name: 'e2e' };
 
-/** These suites run one after the other beside the stories, at a lower priority. */
+/** These suites only compute. They run beside the stories, at a low priority. */
 export const backgroundSuites: readonly Suite[] = [
-  { name: 'workflow', niceness: 5 },
-  { name: 'unit', niceness: 10 },
-  { name: 'simulation', niceness: 10 },
+  { name: 'unit', niceness: 12 },
+  { name: 'simulation', niceness: 12 },
 ];
 
 /** Runs a suite, at most until the deadline of the whole run, and counts its tests. */
-export async function runSuite(suite: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
-  const { name, project = name, selection = [], niceness } = suite;
+export async function runSuite({ name, niceness }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
   const json = join(place.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);
   const ending = await execute({
     title: name,
-    argv: [execPath, vitest, 'run', '--project', project, '--root', repository, ...selection],
+    argv: [execPath, vitest, 'run', '--project', name, '--root', repository],
     env: { ...place.environment, CKE_TEST_REPORT: json },
     limitMilliseconds: Math.max(1000, end - Date.now()),
     niceness,
