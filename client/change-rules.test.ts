@@ -35,7 +35,7 @@ test('a declared version older than the running version can be corrected, even i
   );
 });
 
-test('all control planes can be replaced at once if their machines are given as lost and etcd has no quorum', async () => {
+test('all control planes can be replaced at once if they are named with --lost and etcd has no quorum', async () => {
   const lost = ['cp-1', 'cp-2', 'cp-3'];
   const nodes = wished.nodes.map((node, index) =>
     lost.includes(node.name) ? { ...node, name: `new-${index}`, address: `192.0.2.${index + 1}` } : node,

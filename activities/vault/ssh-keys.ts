@@ -75,7 +75,7 @@ export function newSshKey(comment: string): string {
   return ssh2.utils.parseKey(key) instanceof Error ? newSshKey(comment) : key;
 }
 
-/** The keys that the worker needs to carry out a rotation on the nodes. PEM or OpenSSH. */
+/** The private keys, in PEM or OpenSSH format, that the worker needs to carry out a rotation on the nodes. */
 export interface SshKeys {
   current: string;
   next?: string;

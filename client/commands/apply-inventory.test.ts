@@ -38,5 +38,5 @@ test('before it changes anything, apply warns that the declaration stops updates
   expect(await saidBy(after, {})).toContain(warning);
   expect(await saidBy(after, undefined)).not.toContain('inventory');
   const nodes = [{ address: '10.0.0.1', user: 'cke', control_plane: true }];
-  expect(await saidBy(generatedDeclaration(after, nodes), {}), 'its own text').not.toContain(warning);
+  expect(await saidBy(generatedDeclaration(after, nodes), {}), 'generated from the inventory').not.toContain(warning);
 });

@@ -80,8 +80,8 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // If the declaration is already stored, there is no new revision to wait for. Only the operation's result shows whether the saved plan
-  // was still valid.
+  // `acceptUnderLock` waits for the new revision, which shows that the saved plan was still valid. If the declaration is already stored,
+  // no new revision will appear, so only the operation's result can show this.
   const carryOut = before?.text === text ? requestPlanned : acceptUnderLock;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
   if (saved === undefined) await accept(session, { declaration, text, by, before });

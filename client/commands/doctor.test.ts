@@ -17,7 +17,7 @@ const running = (version: string): NodeView[] => [
   },
 ];
 
-test('ended support is a warning, not a failure, and shows the edit that fixes it', () => {
+test('a version past its end of support causes a warning with a fix, not a failure', () => {
   const result = supportCheck(running('v1.34.4'), now);
   expect(result.state).toBe('ok');
   expect(checkLine(result, plain)).toBe(

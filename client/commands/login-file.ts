@@ -42,7 +42,8 @@ export async function printLoginFile(person: string, options: LoginFileOptions):
 /** Returns a warning if the management etcd does not enforce the person's role, with a fix if there is one. Otherwise returns ''. */
 async function unenforcedRoleWarning(person: string, options: LoginFileOptions): Promise<string> {
   const settings = clientSettings(options);
-  // With a manager on three machines, people connect through gateways, which enforce roles even if etcd does not.
+  // `vault.cert_file` means a manager on three machines. There, people connect through gateways, which enforce roles even if
+  // etcd does not.
   if (settings.vault.cert_file !== undefined) return '';
   const state = await withStore(settings, (store) => store.access.state());
   if (state === 'off')

@@ -73,7 +73,7 @@ test.each<[string, object[], string]>([
   await run(line);
   expect(process.exitCode).toBe(0);
   expect(printed).toContain(`\nNext: ${watch}`);
-  if (said.length > 1) expect(campaign.asked(), 'what has not begun is no answer yet').toBe(said.length);
+  if (said.length > 1) expect(campaign.asked(), 'the command polls until the work has begun').toBe(said.length);
   for (const words of typedCommands(watch)) await parsedLine(words);
 });
 

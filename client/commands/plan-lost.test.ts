@@ -38,5 +38,5 @@ test('plan --lost validates a file the same way as apply --lost', async () => {
     problemAt(['nodes'], 1, { code: 'immutable-field', want: '3', hint: '' }),
   ]);
   await program().parseAsync(['plan', '-f', 'cluster.yaml'], { from: 'user' });
-  expect(printed, 'what apply would refuse is not recommended').toContain('Next: correct the file');
+  expect(printed, 'plan does not suggest applying a file that apply would refuse').toContain('Next: correct the file');
 });

@@ -97,7 +97,7 @@ test('a plan with blockers and no steps: exit code 3', () => {
   expect(planExitCode(stuck)).toBe(3);
 });
 
-test('steps that need approval and later rounds are shown with risk and disruption: exit code 2', () => {
+test('pending approvals and the steps of later rounds are shown with risk and disruption: exit code 2', () => {
   const asks: Parameters<typeof planText>[0] = {
     ...nothing,
     phase: 'waiting',
