@@ -14,7 +14,7 @@ interface UpkeepPorts {
 export function vaultUpkeepActivities({ vault, store }: UpkeepPorts): VaultUpkeepActivities {
   return {
     async tidyAuthority({ cluster, authority }) {
-      // The mount of the KMS plugin's CA may not exist unless the cluster uses Vault to wrap the encryption keys of Secrets.
+      // If the cluster does not use the encryption provider `kms`, the mount of the KMS plugin's CA might not exist.
       if (authority === pluginAuthority && !(await hasPlugins(store, cluster))) return;
       await vault.tidy({ cluster, authority });
     },

@@ -25,7 +25,7 @@ export interface StoredResource {
 export interface ResourceChange {
   put: ReadonlyMap<ResourceKey, StoredResource>;
   remove: readonly ResourceKey[];
-  /** Who deletes the definitions. Deleting the objects themselves may need an approval. */
+  /** Who deletes the definitions. If deleting the objects themselves needs an approval, this person counts as the requester. */
   by?: string;
 }
 

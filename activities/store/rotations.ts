@@ -12,7 +12,7 @@ export interface Rotations {
   list(cluster: string): Promise<ReissueOrder[]>;
   /**
    * Records an order, unless an order with the same id exists. Deletes earlier orders whose certificates are all covered by the new order.
-   * @returns the generation of the certificates that this order renews
+   * @returns the order's generation; matching certificates with a lower generation are renewed
    */
   ask(cluster: string, order: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }

@@ -87,7 +87,7 @@ function kmsProvider(name: string) {
   return { apiVersion: 'v2', name, endpoint: kmsEndpoint, timeout: kmsTimeout };
 }
 
-/** The error for a missing key. A new key must not replace it: Secrets encrypted with the missing key would be unreadable. */
+/** A missing key is an error and must never be regenerated: a new key can't decrypt the Secrets that the old key encrypted. */
 function throwMissingKey(cluster: string, name: string): never {
   throw new CkeError({
     code: 'NotInitialised',

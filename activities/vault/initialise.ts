@@ -111,7 +111,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
     const stored = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
     const payloads = await ensurePayloadKeys({ client: call.client, token, namespace });
     const kms = kmsFrom.length === 0 ? [] : await ensureKmsAccess(call, { from: kmsFrom, lifetimeHours });
-    // Roles are written first, because the new policy no longer lets the worker write them.
+    // The PKI roles are written before the policy, because the new policy no longer lets the worker write them itself.
     const roles = await ensureRoles(call);
     const allowed = [
       ...(await ensureAppRole(call, { namespace, boundCidrs })),

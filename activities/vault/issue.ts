@@ -37,7 +37,7 @@ interface IssueContext {
   token: string;
   cluster: string;
   request: CertificateRequest;
-  /** Cached PEM of issuers, by mount and name. Names are never reused. */
+  /** Cached PEM of issuers, by mount and name. Entries never go stale, because issuer names are never reused. */
   issuers: Map<string, string>;
   /** Clusters for which `warnOfOldPolicy` has already logged its warning. */
   warned: Set<string>;

@@ -14,8 +14,9 @@ const stored = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
- * (vault-kms), and a login that accepts certificates from that CA. The worker can issue these certificates too, so the login is restricted
- * to the networks in `from`. The worker may only change which CAs the login trusts. Returns what was done. Idempotent.
+ * (vault-kms), and a login that accepts certificates from that CA. The worker issues these certificates and could use one to log in as
+ * the plugin, so the login is restricted to the networks in `from`. The worker may only change which CAs the login trusts. Returns what
+ * was done. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,

@@ -29,7 +29,7 @@ interface Session {
   expiresAt: number;
 }
 
-/** In a login by client certificate, pass this instead of a cluster's name: Vault then picks the first cluster that matches. */
+/** Pass this instead of a cluster's name to log in by client certificate for the first cluster that accepts the certificate. */
 export const anyCluster = '';
 
 /** The person for whom a login file was created. */

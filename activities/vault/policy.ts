@@ -129,7 +129,7 @@ function signingRoleRule(cluster: string): Rule {
   return {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${signingRolePrefix}*`,
     capabilities: ['create', 'update'],
-    // Allows any string, but no list: older releases of Vault compare a list only as a whole.
+    // Allows any string, but no list: older releases of Vault compare a list only as a whole, and would miss a denied group inside it.
     allowed: { organization: ['**'], '*': [] },
     refused: { ...lifetimeOverrides, organization: administratorGroups.map((group) => `*${group}*`) },
   };
