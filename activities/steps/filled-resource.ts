@@ -12,8 +12,7 @@ import type { StoredResource } from '../store/resources.ts';
 import type { Vault } from '../vault/vault.ts';
 
 /**
- * A user-defined object with the parts added that its stored definition omits. It contains secrets, so it is only passed from Vault to the
- * API server.
+ * A user-defined object, completed with data from Vault. That data may be secret, so the completed object is sent only to the API server.
  */
 export interface Filled extends Pick<AppliedResource, 'trusts' | 'certificate'> {
   object: KubernetesObject;

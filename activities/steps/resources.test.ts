@@ -112,7 +112,7 @@ test('a timeout is reported for the object if API servers still answer; if none 
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'KubernetesUnavailable' } });
 });
 
-test('applying an unchanged object again is counted as contested; the first apply is not', async () => {
+test('reapplying an unchanged definition counts as reverting somebody’s change (`contested`); the first apply does not', async () => {
   const key = define('ConfigMap', 'one');
   await apply();
   expect(records.get(key)).not.toHaveProperty('contested');

@@ -16,11 +16,11 @@ export interface StoredDeclaration {
   /** The YAML as the user wrote it. */
   text: string;
   /**
-   * Exact Kubernetes version with which the text was accepted. Used if the text specifies no version. Absent in revisions that release
-   * 0.1.0 stored.
+   * Exact Kubernetes version with which the text was accepted. Used if the text specifies no version. Absent in revisions stored by
+   * release 0.1.0.
    */
   kubernetesVersion?: string;
-  /** Tag of the etcd image for `kubernetesVersion`, e.g. `v3.7.4`. Absent in revisions that release 0.1.0 stored. */
+  /** Tag of the etcd image for `kubernetesVersion`, e.g. `v3.7.4`. Absent in revisions stored by release 0.1.0. */
   etcd?: string;
   /**
    * Generation (version number) of the default values with which the text was accepted. Used if the text specifies no generation. If this

@@ -46,7 +46,7 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
 }
 
 /**
- * Moves a removed member's data directory to the trash. The member id is recorded together with the directory's name, so it need not be
+ * Moves a removed member's data directory to the trash. The record says which member owns the directory, so the member id need not be
  * read from the data.
  */
 export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
