@@ -40,7 +40,7 @@ export async function openChannel(client: Client, ask: Ask, milliseconds: number
   }
 }
 
-/** Runs a command and returns its stdout. Only `diagnosis.ts` and `authorized-keys.ts` need commands: all other work uses Docker's API. */
+/** Runs a command and returns its stdout. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`; the rest uses Docker. */
 export function execute(client: Client, command: string, deadlines: Deadlines): Promise<string> {
   const answer = new Promise<string>((resolve, reject) => {
     client.exec(command, (error, channel) => {

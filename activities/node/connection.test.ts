@@ -76,14 +76,14 @@ test('a node that keeps refusing the key gets one login per minute across all ca
   const pauses = sshd.logins.slice(1).map((at, index) => at - (sshd.logins[index] ?? 0));
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(60_000);
   expect(sshd.logins.length).toBeGreaterThanOrEqual(9);
-  expect(sshd.connections(), 'connections that end without a login').toBe(sshd.logins.length);
+  expect(sshd.connections(), 'every connection attempts a login').toBe(sshd.logins.length);
 });
 
 test('a key that was added to the node is noticed within a minute', async () => {
   await begin('refuses');
   expect(await look()).toBe('NodeAuthentication');
   sshd.manner = 'accepts';
-  expect(await look(), 'told from memory').toBe('NodeAuthentication');
+  expect(await look(), 'the refusal is cached').toBe('NodeAuthentication');
   pass(61);
   expect(await look()).toBe('answers');
 });
@@ -142,7 +142,7 @@ test('when sshd blocks our address after refused logins, the error is still the 
   sshd = await startSshd('accepts');
 });
 
-test('a frozen machine accepts connections: secrets are reread only when it answers, even if it waits for us to send first', async () => {
+test('secrets are not reread while a machine is frozen; after it thaws, login works even if we must send first', async () => {
   await begin('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const front = createServer((socket) => {

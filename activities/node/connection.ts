@@ -175,7 +175,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       if ('stream' in result) return result.stream;
       const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
       const error = diagnose(target, output, result.refusal);
-      // sshd fixes the user's groups and its own configuration at login. Drop the connection, so that the next login picks up a repair.
+      // A session keeps the user's groups and sshd's configuration from its login. Drop it, so that the next login picks up a repair.
       if (live?.client === result.client && ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code))
         drop(live);
       throw error;

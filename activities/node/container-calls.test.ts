@@ -17,7 +17,7 @@ function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
     value: await use(docker as unknown as Docker, new AbortController().signal, {} as never),
   });
   const target = { cluster: 'demo', name: 'cp-1', address: '10.0.0.11', port: 22, user: 'cke' };
-  const call = () => Promise.reject(new Error('not asked for here'));
+  const call = () => Promise.reject(new Error('this test does not expect engine.call'));
   return { target, deadlines: defaultDeadlines, attempt, call, close: () => undefined };
 }
 

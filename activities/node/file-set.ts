@@ -13,7 +13,7 @@ export interface FileToInstall {
   bytes: Buffer;
 }
 
-/** Stored with each generation. A retried installation reads the manifest, and reuses the files if they are already published. */
+/** Stored with each upload of a file set. A retried installation reads it, and reuses the files if they are already published. */
 export interface Manifest {
   digest: string;
   certificates: IssuedCertificate[];

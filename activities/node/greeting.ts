@@ -21,7 +21,7 @@ export async function openWhenGreeted(
   const answers = await sendsDataWithin(stream, deadlines.handshake);
   stream.destroy();
   if (answers) return open();
-  // Use ssh2's wording, so that the node's blocker has the same text whether this check or the login times out.
+  // Use ssh2's wording, so that the operator sees the same error whether this check or the login times out.
   throw unreachable(target, 'Timed out while waiting for handshake');
 }
 

@@ -16,7 +16,7 @@ test('at most 20 logins run at the same time, and logins that a call is waiting 
   const look = start(5, 'a call');
   await settled();
   expect([watch.begun.length, look.begun.length]).toEqual([20, 0]);
-  // An observation now needs a node whose login was queued by the watch.
+  // A Docker call now needs a login that was queued for an event stream.
   const last = watch.tickets.at(-1);
   if (last) last.wantedBy = 'a call';
   for (const end of watch.begun.splice(0, 6)) end();

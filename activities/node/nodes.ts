@@ -23,7 +23,7 @@ export interface Nodes {
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages who can log in to a node, or to the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
-  /** Returns one sentence for each requirement that the node does not meet. The check changes nothing that belongs to the user. */
+  /** Returns one sentence for each requirement that the node does not meet. Changes none of the user's files or settings. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;

@@ -102,19 +102,19 @@ test('Debian’s containerd has its own default directory for CNI programs', () 
 });
 
 test.each<[string, Record<string, string>, ScriptFacts['firewalld']]>([
-  ['is running is reported with its open ports', {}, { trusted: [], open: [6443] }],
-  ['trusts all interfaces counts as off', { 'firewalld/firewalld.conf': 'DefaultZone=trusted\n' }, 'off'],
+  ['is reported with its open ports if it is running', {}, { trusted: [], open: [6443] }],
+  ['counts as off if it trusts all interfaces', { 'firewalld/firewalld.conf': 'DefaultZone=trusted\n' }, 'off'],
   [
-    'trusts one interface counts as off',
+    'counts as off if it trusts one interface',
     { 'firewalld/zones/trusted.xml': '<zone>\n  <interface name="eth1"/>\n</zone>\n' },
     'off',
   ],
   [
-    'trusts a NetworkManager interface counts as off',
+    'counts as off if it trusts a NetworkManager interface',
     { 'NetworkManager/system-connections/eth1.nmconnection': '[connection]\nzone=trusted\n' },
     'off',
   ],
-])('a firewalld that %s', (_how, settings, firewalld) => {
+])('firewalld %s', (_how, settings, firewalld) => {
   const files = {
     'proc/7/comm': 'firewalld\n',
     'etc/firewalld/zones/public.xml': '<zone>\n  <port port="6443" protocol="tcp"/>\n</zone>\n',

@@ -41,7 +41,7 @@ if [ -n "$programs" ]; then
   echo "containerd-cni $programs"
   for program in $(ls "$host$programs" 2>/dev/null); do echo "containerd-program $program"; done
 fi
-# An interface in zone trusted lets everybody in who comes that way; NetworkManager keeps the zones of its own.
+# An interface in the trusted zone admits all traffic, so firewalld counts as off. NetworkManager stores zones in its own files.
 if grep -qx firewalld /proc/[0-9]*/comm 2>/dev/null &&
   ! grep -qs '^DefaultZone=trusted' $host/etc/firewalld/firewalld.conf &&
   ! grep -qs '<interface ' $host/etc/firewalld/zones/trusted.xml &&

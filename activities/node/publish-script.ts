@@ -17,7 +17,7 @@ export const setRoots = [...linkedRoots, copiedRoot];
 /** File inside the container that holds the result of the last check, as lines of `set<TAB>path<TAB>kind of damage`. */
 export const damageFile = '/cke/damage';
 
-/** File inside the container that holds one path: the path of the node's file that lists its DNS servers. */
+/** File inside the container. It holds the path of the resolv.conf that lists the node's DNS servers. */
 export const resolversFile = '/cke/resolvers';
 
 /**

@@ -25,7 +25,7 @@ export interface RefusedLogins {
   /** Returns the error of the last attempt at the same login, if that attempt was refused. */
   last: (attempt: Attempt) => CkeError | undefined;
   /**
-   * Returns the error of the last refusal while it is too early to retry the same login. If the private key or the expected host key has
+   * If it is too early to retry the same login, returns the last refusal's error. If the private key or the expected host key has
    * changed, a retry is allowed immediately.
    */
   standing: (attempt: Attempt) => CkeError | undefined;
