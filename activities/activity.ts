@@ -5,12 +5,12 @@ import { createTurn, takingTurn } from './turn.ts';
 
 const beatMilliseconds = 2_000;
 
-/** Maximum number of characters that are stored of an unexpected error's message. The rest never leaves this process. */
+/** An unexpected error's message is cut to this many characters before it is stored. The rest never leaves this process. */
 const maxUnexpectedMessageLength = 200;
 
 type AnyActivity = (input: never) => Promise<unknown>;
 
-/** Limit on the attempts of an activity. Attempts whose worker crashed don't count. */
+/** From this attempt on, an activity that throws is not retried. After a worker crash it is still retried, up to Temporal's limit. */
 const defaultMaxAttempts = 4;
 
 interface Attempts {
@@ -59,7 +59,7 @@ function isWithoutVault(error: unknown): boolean {
   return error instanceof CkeError && ['VaultSealed', 'VaultUnreachable'].includes(error.complaint.code);
 }
 
-/** Converts an activity's error into the failure that Temporal stores. Of an unexpected error, only the redacted first line is kept. */
+/** Converts an activity's error into the failure that Temporal stores. An unexpected error is cut to its first line and redacted. */
 export function asFailure(error: unknown, turn: 'may retry' | 'last attempt' = 'may retry'): Error {
   if (error instanceof ApplicationFailure) return error;
   if (error instanceof Error && error.name === 'CancelledFailure') return error;

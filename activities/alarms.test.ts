@@ -38,7 +38,7 @@ describe('how soon an alarm wakes the cluster workflow', () => {
     const each = alarms();
     const woke = Array.from({ length: 40 }, () => crashes(each, 1));
     expect(woke.slice(0, 4)).toEqual([true, true, true, true]);
-    expect(woke.slice(4).filter(Boolean).length, 'of 36 crashes in a minute').toBeLessThan(8);
+    expect(woke.slice(4).filter(Boolean).length, 'wake-ups after 36 crashes in a minute').toBeLessThan(8);
   });
 
   test('after a crash loop and a healthy run, the next crash wakes the workflow at once', () => {

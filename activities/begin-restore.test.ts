@@ -109,7 +109,7 @@ describe('when a restore is requested', () => {
     await order(elsewhere);
     const after = record();
     expect(after).toMatchObject({ restore: { place: elsewhere } });
-    if (before.state === 'never' || after.state === 'never') throw new Error('there is a record');
+    if (before.state === 'never' || after.state === 'never') throw new Error('expected an etcd record');
     expect([after.token, after.memberships]).toEqual([before.token, before.memberships]);
   });
 });
@@ -178,7 +178,8 @@ describe('a restore onto new machines while the old machines don’t answer', ()
   test('is followed by deleting the restored Node objects of the old machines', () => {
     const facts = converged(declare());
     const { kubernetes, records } = facts.observation;
-    if (kubernetes.state !== 'observed' || records.etcd.state === 'never') throw new Error('the cluster is converged');
+    if (kubernetes.state !== 'observed' || records.etcd.state === 'never')
+      throw new Error('expected a converged cluster');
     Object.assign(facts.observation, { departing });
     const [first] = kubernetes.nodes;
     for (const name of old) {
@@ -201,7 +202,7 @@ describe('a restore is refused', () => {
 
   const observedWithout = (...silent: string[]): EtcdObservation => {
     const { etcd } = converged(declare()).observation;
-    if (etcd.state !== 'observed') throw new Error('etcd is observed');
+    if (etcd.state !== 'observed') throw new Error('expected etcd to be observed');
     for (const member of etcd.members) if (silent.includes(member.node ?? '')) member.sync = 'unknown';
     return etcd;
   };

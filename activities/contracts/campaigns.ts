@@ -145,7 +145,7 @@ export interface KeyChangeLook {
   state: 'moved' | 'waiting' | 'done';
   /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;
-  /** `complete` means that every API server has the keys of this stage, even on nodes that a person has excluded from the key change. */
+  /** `complete` means that every API server has the keys of this stage, and the stage skips no node that a person has excluded. */
   servers: 'complete' | 'open';
   because: string;
 }

@@ -6,7 +6,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Mandate, NodeMandate, ComponentMandate } from './mandates.ts';
 
 /**
- * Activities on one node. Each makes one external call: it reads the state, checks it, acts, and verifies the result. A retry reuses the
+ * Activities on one node. Each performs one action: it reads the state, checks it, acts, and verifies the result. A retry reuses the
  * work of an earlier attempt.
  */
 export interface NodeActivities {
@@ -134,7 +134,7 @@ export interface KubernetesActivities {
  * the data of Secrets are read from Vault.
  */
 export interface ResourceActivities {
-  /** Applies the objects in the order of their rank. If the API server refuses an object, the refusal is recorded. */
+  /** Applies the objects, ordered by kind (see `rankOf`). If the API server refuses an object, the refusal is recorded. */
   applyResources(input: Mandate & { keys: ResourceKey[] }): Promise<void>;
   /** Deletes objects that are no longer defined. If an object should stay in the cluster, only its record is deleted. */
   deleteResources(input: Mandate & { keys: ResourceKey[] }): Promise<void>;

@@ -2,7 +2,7 @@
  * What an etcd error means for the caller. The library loses the status codes, so errors are classified by their text.
  * - `unavailable`: the member was not reached, and did nothing
  * - `unknown`: the call may have taken effect; read the state before anything else
- * - `maybe-applied`: the change seems to be applied already; read the state, and treat the call as successful if it is
+ * - `maybe-applied`: the change seems to be applied already; read the state, and if the change is there, treat the call as successful
  * - `wait`: the call was refused, but may be accepted later
  * - `refused`: the call was refused permanently
  * - `no-space`: the database is full; clear the NOSPACE alarm, then proceed as for `unknown`
