@@ -167,7 +167,7 @@ describe('several managers', () => {
     const said = contextsText(contexts, Date.now());
     expect(said).toMatch(/^ +prod +[67] d .*\n\* +staging +damaged /mu);
     expect(said).toMatch(/your login to staging is damaged[^]*\n {2}fix .*cke-client login login\.cke/u);
-    expect(() => clientSettings({}), 'the same for whatever needs it').toThrow('your login to staging is damaged');
+    expect(() => clientSettings({}), 'using the login fails too').toThrow('your login to staging is damaged');
   });
 
   test('for a mistyped context name, the closest name is suggested', () => {

@@ -9,7 +9,7 @@ import { writtenDeclaration } from './printed-declaration.ts';
 
 /**
  * Validates a declaration without a server. The Kubernetes version of an existing cluster is unknown here. So a declaration without a
- * version is valid if it is valid for a new cluster, or for any supported minor version.
+ * version is valid if it is valid for a new cluster, or for at least one supported minor version.
  */
 export function parseAlone(source: string | Uint8Array): DeclarationParsing {
   const forNew = parseDeclaration(source);

@@ -54,7 +54,7 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
     await untilNotNeeded();
     ports.tell(`${node}: draining`);
     const fix =
-      'make these pods evictable or delete them (their PodDisruptionBudget, more replicas, kubectl delete pod), and repeat the command';
+      'make these pods evictable (relax their PodDisruptionBudget, or add replicas) or run kubectl delete pod; then repeat the command';
     await until(() => whyNotEmpty(node, ports), { ...waiting(ports, node), seconds: ports.drainSeconds, fix });
     // Check again: another control plane may have failed during the drain.
     await untilNotNeeded();

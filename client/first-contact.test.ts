@@ -82,7 +82,7 @@ describe('ssh.require_host_keys', () => {
   test.each([
     ['with --yes', () => withYes(strict)],
     ['without a terminal', () => (vi.mocked(canAsk).mockReturnValue(false), confirm(strict))],
-  ])('%s: new control planes are refused, with the lines that declare their keys', async (_, act) => {
+  ])('%s: new control planes are refused, and the error shows the host_key lines to add', async (_, act) => {
     await expect(act()).rejects.toMatchObject({
       complaint: {
         message: expect.stringMatching(

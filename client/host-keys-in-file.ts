@@ -21,7 +21,10 @@ export async function offerHostKeys(
   return replaceText(file, changed);
 }
 
-/** Whether the file still holds exactly `text`. False for standard input, for text converted on reading, and for a file edited since. */
+/**
+ * Whether the file still holds exactly `text`. False for standard input, for a file that `readDeclaration` converted (from UTF-16, for
+ * example), and for a file that was edited after it was read.
+ */
 const isInFile = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
 
 /** `keys` maps server names or addresses to host keys. */

@@ -4,7 +4,8 @@ import { type ClusterOptions, namedCluster } from './options.ts';
 import type { Session } from './session.ts';
 
 /**
- * Returns the cluster that a command applies to, and its inventory template. If the user names the cluster, it needs no declaration yet.
+ * Returns the cluster that a command applies to, and its inventory template.
+ * A cluster that the user names explicitly does not have to have a declaration yet.
  * @throws CkeError InvalidRequest for a cluster without an inventory
  */
 export async function inventoryCluster(

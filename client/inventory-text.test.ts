@@ -5,7 +5,7 @@ import { inventoryRunText } from './inventory-text.ts';
 const at = '2026-01-01T00:00:00Z';
 const textOf = (run: InventoryRun) => inventoryRunText(run, 'prod');
 
-test('a change is printed with its reasons, its revision, and the removals that need approval with the command to approve them', () => {
+test('a change is printed with its reasons and revision; withheld removals are printed with the command to approve them', () => {
   const withheld = {
     fingerprint: '3f9c2a71d04be85c6a10',
     nodes: ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5', '10.0.0.6'],

@@ -42,7 +42,7 @@ export async function cancelRepairs(session: Session, names: string[], options: 
     const address = machineAddress(declaration, name);
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
     // Cancel the stored repair before its workflow. A cancelled workflow also cancels the stored repair, so in the opposite order this
-    // command could find nothing left to cancel and report.
+    // command could find the repair already cancelled, and would report that it was not queued.
     const ended = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(unlessGone);
     if (ended !== undefined) cancelled.push(name);

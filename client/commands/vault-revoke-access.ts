@@ -63,7 +63,7 @@ function noOwnLogin(person: string, prefix: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${prefix}${person} has no login to Vault of their own`,
-    got: 'login files created by an earlier release without --role use the worker’s AppRole',
+    got: 'a login file uses the worker’s AppRole if it was created without --role, by an earlier release',
     fix: 'to revoke all logins with the worker’s AppRole: cke-client vault revoke-access',
     remedy: 'never',
   });
