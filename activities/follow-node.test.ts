@@ -48,7 +48,7 @@ test('a worker that takes over the watch reports the interruption', async () => 
   expect(await reasonsOf(['stands, then breaks'], 'again')).toEqual(['the watch of the nodes was interrupted', stops]);
 });
 
-test('files that stay damaged, such as those of a kubelet that is not replaced, raise one alarm', async () => {
+test('damaged files raise one alarm even if they stay damaged, e.g. because the kubelet is not replaced', async () => {
   const reasons: string[] = [];
   const controller = new AbortController();
   const events = async ({ onEvent }: FollowEvents) => {
@@ -88,5 +88,7 @@ test.each([
 ])('%s', (_what, error, silentMilliseconds, pause) => {
   expect(reconnectPause(error, silentMilliseconds, 0)).toBe(pause);
   expect(reconnectPause(error, silentMilliseconds, 1)).toBeLessThan(pause);
-  expect(reconnectPause(error, silentMilliseconds + 1, 0.1), 'what a timer takes').toSatisfy(Number.isInteger);
+  expect(reconnectPause(error, silentMilliseconds + 1, 0.1), 'a timer needs whole milliseconds').toSatisfy(
+    Number.isInteger,
+  );
 });

@@ -67,7 +67,7 @@ const longestPause = 60_000;
 
 /**
  * Longest pause after a refused login, in milliseconds. A short pause is harmless: the connection caches the refusal, so a retry does not
- * attempt another login. Only a new key from Vault is tried at once.
+ * attempt another login. But if Vault has a new SSH key, the next retry logs in with it.
  */
 const longestPauseWhenRefused = 10_000;
 

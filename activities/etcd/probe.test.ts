@@ -6,7 +6,7 @@ const endpoint = 'https://10.0.0.1:2379';
 const silence = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
 const refusal = new EtcdCallError(endpoint, { kind: 'unavailable', because: 'connect ECONNREFUSED' });
 
-/** Probes one member once per moment. Returns the state from each probe, and the total number of calls to the member. */
+/** Probes a member once for each entry of `moments`. Returns the state from each probe, and the total number of calls to the member. */
 async function looks(...moments: { calls: Error | 'answers'; connects: boolean }[]) {
   let [now] = moments;
   let calls = 0;
@@ -37,7 +37,7 @@ test('a member that times out but accepts connections is called every time, with
   expect(await looks(frozen, frozen, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
 });
 
-test('a member that is back answers, and from then on is called without a connection check', async () => {
+test('once a member answers again, it is called without a connection check', async () => {
   expect(await looks(off, on, { calls: 'answers', connects: false })).toEqual({
     said: ['silent', 'answered', 'answered'],
     calls: 6,

@@ -77,7 +77,7 @@ test('a Job’s pod that matches protected_job_pods stays', async () => {
   expect(deleted).toEqual([]);
 });
 
-test('with a slow API server, no pod is evicted before every protected pod has been tried', async () => {
+test('with a slow API server, no pod is evicted until the dry run has covered every protected pod', async () => {
   vi.useFakeTimers({ toFake: ['Date'] });
   onTestFinished(() => void vi.useRealTimers());
   const items = ['a', 'b', 'c', 'last'].map((name) => ({ metadata: { name, namespace: 'default' } }));

@@ -98,7 +98,7 @@ async function evictEach(server: ApiServer, pods: Pod[], how: 'now' | 'as a tria
   const deadline = Date.now() + roundMilliseconds;
   const refused: RefusedEviction[] = [];
   for (const pod of pods) {
-    // A trial must reach every pod. Otherwise evictions could begin although a protected pod can't be evicted.
+    // A dry run must reach every pod. Otherwise evictions could begin although a protected pod can't be evicted.
     if (how === 'now' && Date.now() > deadline) break;
     const because = await evict(server, pod, how);
     if (because !== undefined) refused.push({ pod: podKey(pod), because });

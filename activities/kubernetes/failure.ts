@@ -52,7 +52,7 @@ function statusOf(body: string): unknown {
   }
 }
 
-/** A refused eviction names its PodDisruptionBudget and the pod counts only in `details.causes`. */
+/** For a refused eviction, only `details.causes` has the name of the PodDisruptionBudget and the numbers of pods. */
 function budgetMessage(status: unknown): unknown {
   const causes = fieldOf(fieldOf(status, 'details'), 'causes');
   if (!Array.isArray(causes)) return undefined;

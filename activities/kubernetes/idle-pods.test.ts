@@ -40,7 +40,7 @@ test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, s
   ],
   ['can’t be created', { waiting: { reason: 'CreateContainerError', message: 'no x' } }, {}, 'crashing', 'no x'],
   ['is not ready', { running: {} }, {}, 'running', 'its container runs and is not ready'],
-])('an idle pod reports the state and reason of a container that %s', (_, now, before, state, because) => {
+])('an unready pod reports the state and reason of a container that %s', (_, now, before, state, because) => {
   const since = new Date(stopped).toISOString();
   expect(idlePod(podWith(now, before))).toEqual({ name: 'cluster-dns-1', node: 'worker-1', since, state, because });
 });
@@ -59,7 +59,7 @@ test('an unscheduled pod reports the scheduler’s reason', () => {
   });
 });
 
-test('among several idle pods, the reason is taken from the newest scheduled pod', () => {
+test('among several unready pods, the reason is taken from the newest scheduled pod', () => {
   const pod = (name: string, minute: number, state: IdlePod['state']): IdlePod => ({
     name,
     since: `2026-01-01T00:0${minute}:00Z`,

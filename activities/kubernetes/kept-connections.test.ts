@@ -38,7 +38,7 @@ async function send(path: string): Promise<string> {
   return text(await answerTo(`https://127.0.0.1:${port}${path}`, { agent, method: 'POST' }, Buffer.from('{}')));
 }
 
-test('a request still succeeds if the server closes the reused connection at that moment', async () => {
+test('a request still succeeds if the server closes the connection just as it is reused', async () => {
   expect([await send('/'), await send('/'), await send('/')]).toEqual(['ok', 'ok', 'ok']);
   expect([...heard.values()]).toEqual([2, 2, 1]);
 });

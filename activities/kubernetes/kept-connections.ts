@@ -13,7 +13,7 @@ export const keepConnections = (options: AgentOptions): Agent =>
 
 /**
  * Sends a request to an API server, and returns the response as soon as its headers arrive. The request must be idempotent, because it is
- * sent again if the server closes the reused connection at that moment.
+ * sent again if the server closes an idle connection just as we reuse it.
  */
 export function answerTo(url: URL | string, options: RequestOptions, content?: Buffer): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {

@@ -38,7 +38,7 @@ test('a taint without a value gets an empty value; a cordoned node is not schedu
   });
 });
 
-test('a node has its container runtime and OS image, unless its kubelet has not reported yet', () => {
+test('the container runtime and OS image are read from a node once its kubelet has reported them', () => {
   const nodeInfo = { containerRuntimeVersion: 'containerd://1.7.24', osImage: 'Debian GNU/Linux 13 (trixie)' };
   const told = nodeOf({ status: { nodeInfo: nodeInfo as V1NodeSystemInfo } });
   expect(told).toMatchObject({ runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' });

@@ -32,7 +32,7 @@ test('a kind that is missing from API discovery is located through trusted_rest_
 test.each([
   ['no mapping', []],
   ['a mapping for another version', [{ ...mapping, version: 'v2' }]],
-  ['a mapping, but no definition in the cluster', [mapping]],
+  ['a mapping, but no CRD in the cluster', [mapping]],
 ])('with %s, the kind is reported as unknown', async (_what, mappings) => {
   expect(await applyResourceAt(server(mappings).at, probe)).toEqual(refused);
 });
