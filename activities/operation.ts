@@ -104,7 +104,7 @@ export function operationActivities({
 
 /**
  * Whether the approval policy in force must be stored. If no policy is stored yet, only a policy that requires approval by another person
- * is stored. Otherwise any change is stored.
+ * is stored. Once a policy is stored, every change to it is stored.
  */
 function mustStorePolicy(inForce: ApprovalPolicy, stored: ApprovalPolicy | undefined): boolean {
   if (stored === undefined) return inForce.by_another_person === true;

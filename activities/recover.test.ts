@@ -89,7 +89,7 @@ describe('etcd is restored from the data of the surviving member', () => {
     expect(record.restore.before).toEqual({ 'cp-1': 'm-1', 'cp-2': 'm-2', 'cp-3': 'm-3' });
   });
 
-  test('a snapshot restore also lists the members, needs no survivor, is refused with a quorum, and can be repeated', async () => {
+  test('a restore from a snapshot lists the members, needs no survivor, is refused if etcd has quorum, and is repeatable', async () => {
     const { from: _from, ...restore } = order;
     const told = await sceneWith({ intact: [] }).lookAtSurvivors(restore);
     expect(told.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);

@@ -26,7 +26,7 @@ export interface RunningMembers {
 }
 
 /**
- * Checks on each declared or former control plane whether etcd is running. `lost` names the machines that an operator has reported as
+ * Checks whether etcd is running on each declared or former control plane. `lost` names the machines that an operator has reported as
  * permanently lost.
  */
 export async function runningMembers(

@@ -25,7 +25,7 @@ export function servedSerial({ address, port }: { address: string; port: number 
       port,
       rejectUnauthorized: false,
       timeout: handshakeMilliseconds,
-      // The server requires a client certificate, and we send none. With TLS versions below 1.3, the handshake would fail.
+      // The server requires a client certificate, and we send none. Only TLS 1.3 lets us finish the handshake before the server refuses.
       minVersion: 'TLSv1.3',
     });
     socket.on('secureConnect', () => {

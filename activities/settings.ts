@@ -126,7 +126,7 @@ function schema(directory: string) {
       /** `host:port` of the Temporal frontend. */
       address: hostAndPort,
       namespace: z.string().min(1).default('default'),
-      /** URL of the Temporal Web UI. It is only displayed to users. */
+      /** URL of the Temporal Web UI. It is shown to users, and the codec server accepts browser requests only from this site. */
       ui: z.url().optional(),
       /**
        * Listen address (`host:port`, on the loopback interface) of the worker's codec server, which decrypts payloads for the Web UI. If

@@ -35,7 +35,7 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, context:
   if (what.startsWith('mode')) return `${path} has ${what}`;
   if (file?.content === 'certificate') {
     const link = `${spec.root}/${path}`;
-    // Reads the file in the published generation; if the link was replaced, reads the file that is now at the link's path.
+    // An installed file is a symlink into `..data`, so read the link's target. If the link was replaced, read the file in its place.
     const place = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
     const verdict = await explainCertificate({ ...file, path: place }, what, context);
     return `${path} ${verdict}`;

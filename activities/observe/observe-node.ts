@@ -60,8 +60,8 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
     return {
       state: 'observed',
       containers: Object.fromEntries(found.filter((one) => one !== undefined)),
-      // A file container that belongs to another cluster does not count as proof of a passed preflight check. The check then runs, and
-      // rejects the node.
+      // The file container (our helper for file access) proves that the preflight check passed. If that container belongs to another
+      // cluster, the check runs and rejects the node.
       preflight: listed.some((one) => one.name === fileContainerName && belongsToCluster(input.declaration, one))
         ? 'passed'
         : 'unknown',

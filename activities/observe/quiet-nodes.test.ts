@@ -37,7 +37,7 @@ async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60)
 test.each([
   ['a healthy worker', false, {}],
   ['an unreachable worker whose event stream is broken too', false, { seen: unreachable, stream: 'broken' }],
-  ['a worker that was unreachable while its stream is open', true, { seen: unreachable }],
+  ['an unreachable worker whose event stream is still open', true, { seen: unreachable }],
   ['a worker without an event stream', true, { stream: 'broken' }],
   ['a worker with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],

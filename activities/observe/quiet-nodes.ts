@@ -178,8 +178,8 @@ function validSeconds({ declaration, seen }: CachedObservation): number {
 }
 
 /**
- * Adds `seconds` to the uptime of each container. The uptime must be current, because it determines how long a kubelet still has to
- * register.
+ * Adds `seconds` to the uptime of each container. The uptime must be current, because a kubelet's deadline for registering its Node
+ * depends on it.
  */
 function olderBy(seconds: number, seen: NodeObservation): NodeObservation {
   if (seen.state === 'unreachable') return seen;

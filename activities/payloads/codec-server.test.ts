@@ -218,7 +218,7 @@ test.each([
   ['127.0.0.1', 'this machine'],
   ['::ffff:127.0.0.1', 'this machine'],
   ['192.0.2.7', 'another machine'],
-])('without a login, a request from %s comes from %s', async (remoteAddress, where) => {
+])('without a login, a request from %s counts as coming from %s', async (remoteAddress, where) => {
   const asked = { headers: { host: '127.0.0.1:9465' }, method: 'POST', url: '/decode', socket: { remoteAddress } };
   const refusal = await codecRefusal(asked as unknown as IncomingMessage, { address: '0.0.0.0:9465' }, keyring);
   expect(refusal).toEqual(

@@ -30,7 +30,7 @@ interface KeyFileLocation {
 
 /**
  * The key file is stored next to the AppRole secret-ids. This exposes nothing new: anyone who has the secret-ids can read the same keys
- * from Vault. The file name contains a dot, so it cannot collide with a cluster's directory.
+ * from Vault. The file name cannot collide with a cluster's directory, because cluster names contain no dots.
  */
 function pathOf({ directory, namespace }: KeyFileLocation): string {
   return join(directory, `payload-keys.${namespace}.json`);
