@@ -22,7 +22,7 @@ export async function checkManagerCertificates({ settings, person }: Session): P
     return {
       check,
       state: 'skipped',
-      because: 'the files in the settings etcd.cert_file and etcd.key_file can’t be used',
+      because: 'the files that etcd.cert_file and etcd.key_file point to can’t be used',
     };
   }
 }

@@ -17,7 +17,7 @@ export interface NewCluster {
 /** Writes YAML 1.1, which quotes words such as `yes` and `no`, so that every parser reads them as strings. */
 const yaml = (value: object): string => stringify(value, { version: '1.1' });
 
-/** Default subnets. The first pair that contains no node's address is used. */
+/** Default subnets. A pair is skipped if it contains a node's address. */
 const subnets = [
   { service: '10.96.0.0/16', pod: '10.244.0.0/16' },
   { service: '172.30.0.0/16', pod: '172.31.0.0/16' },

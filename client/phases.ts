@@ -131,7 +131,7 @@ function identity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 
-/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined until each step is done on a node. */
+/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined while any step has no node done. */
 export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
   const left = running.map(({ step, done, of }) => {
     const elapsed = at - (stepSince[step] ?? at);

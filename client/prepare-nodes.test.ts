@@ -51,7 +51,7 @@ test('no command is run without confirmation', async () => {
   expect({ ran, states }).toEqual({ ran: [], states: ['lacking'] });
 });
 
-test('a problem found after installing a package is also fixed after its own prompt, and commands are printed as they run', async () => {
+test('a problem that appears after an installation is fixed after a second prompt, and commands are printed as they run', async () => {
   const { ran, told, questions, states } = await played({ looks: { a: [[noDocker], [noPlugin], []], b: [[]] } });
   expect(ran).toEqual(['a apt-get update', 'a apt-get install docker.io', 'a sed …', 'a restart']);
   expect(questions).toEqual(['Run these as root on a?', 'Run these as root on a?']);

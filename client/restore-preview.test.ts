@@ -69,7 +69,10 @@ test.each([
   expect(JSON.parse(printed)).toMatchObject({ cluster: 'demo', source, members });
   expect(startCampaign).not.toHaveBeenCalled();
   const named = command === 'restore' ? { place: snapshot } : { from: 'cp-1' };
-  expect(vi.mocked(askSurvivors).mock.lastCall?.[1], 'the worker looks at it').toMatchObject(named);
+  expect(
+    vi.mocked(askSurvivors).mock.lastCall?.[1],
+    'the worker is asked to check the source of the restore',
+  ).toMatchObject(named);
 });
 
 test('the restore preview is printed before any confirmation is required', async () => {

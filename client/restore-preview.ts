@@ -61,7 +61,7 @@ export function previewText({ cluster, source, nodes, members, lost }: RestorePr
   ].join('\n');
 }
 
-/** Suggests the command that restores from a member that still has its data, unless the snapshot is known to be newer. */
+/** Suggests `etcd recover` if a member still has its data, unless the snapshot is known to be newer than that data. */
 function recoverySuggestion({ cluster, source, members, lost }: Omit<RestorePreview, 'nodes'>): string[] {
   if ('member' in source) return [];
   const { revision: taken = '0' } = source;

@@ -10,7 +10,7 @@ const sealed = {
   },
 };
 
-test('a sealed Vault that fails several steps is printed once, with its address, the attempts and the fix', () => {
+test('when several steps fail because Vault is sealed, the error is printed once, with the address, attempts and fix', () => {
   const retries = retriesOf([
     { activityType: { name: 'installFiles' }, attempt: 4, lastFailure: sealed },
     { activityType: { name: 'installFiles' }, attempt: 5, lastFailure: sealed },

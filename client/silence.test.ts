@@ -9,7 +9,7 @@ test('an unresponsive server is retried until it has been silent for 120 s', () 
   expect(silence.unheard()).toBe('try again');
   silence.heard();
   now = 200_000;
-  expect(silence.unheard(), 'an answer in between starts the count anew').toBe('try again');
+  expect(silence.unheard(), 'a response resets the timer').toBe('try again');
   now = 320_000;
   expect(silence.unheard()).toBe('give up');
 });

@@ -122,7 +122,7 @@ test('anything that can’t be observed is listed as not known, and the exit cod
 
 test.each<[question: string, change: Partial<ClusterView>, code: number]>([
   ['everything is healthy', {}, 0],
-  ['a node has lost power since then', { nodes: view.nodes }, 3],
+  ['a node has since lost power', { nodes: view.nodes }, 3],
   ['etcd does not answer', { etcd: { state: 'unobservable', because: 'no member answers' } }, 3],
   ['a voter is not in sync', { etcd: { state: 'observed', members: [{ ...member, sync: 'unsynced' }] } }, 3],
   [
@@ -305,7 +305,7 @@ test.each([
   [0, true],
   [1, false],
 ])(
-  'after %i observations by the next operation, is a blocker from the last report still shown? %s',
+  'when the running operation has made %i observations, are the previous operation’s blockers still shown? %s',
   (round, isShown) => {
     const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
     const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
