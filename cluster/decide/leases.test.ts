@@ -22,7 +22,7 @@ describe('a node that an operator has paused', () => {
     );
     expect(
       waits.every(({ until }) => until === 'approval'),
-      'nobody looks again every second',
+      'every wait is for a person, so the operation does not poll',
     ).toBe(true);
   });
 

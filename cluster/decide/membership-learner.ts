@@ -19,7 +19,7 @@ import { whyUnproven } from './rollout.ts';
 /** Seconds that a learner may take to catch up before it is removed. */
 const catchUpSeconds = 600;
 
-/** Promotes or removes a learner before any other member is changed, since a learner has no vote. */
+/** Promotes or removes a learner before any other member is changed: only one change may be in progress at a time (I-04). */
 export function guideLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const { facts, etcd, record } = input;
   const { node } = learner;

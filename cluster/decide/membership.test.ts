@@ -39,7 +39,7 @@ const removed =
   (node: string): Change =>
   (facts) => {
     const { etcd, records } = facts.observation;
-    if (etcd.state !== 'observed' || records.etcd.state !== 'done') throw new Error('etcd is observed');
+    if (etcd.state !== 'observed' || records.etcd.state !== 'done') throw new Error('expected etcd to be observed');
     etcd.members = etcd.members.filter((member) => member.node !== node);
     const membership = records.etcd.memberships[node];
     if (membership) records.etcd.memberships[node] = { ...membership, state: 'removed' };
@@ -208,11 +208,11 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      '5 → 3 is refused, with the numbers, while a declared member is down (I-03 keeps a margin of one failure)',
+      '5 → 3 is refused with a reason while a declared member is down (I-03: etcd must still tolerate one more failure)',
       { from: 5, to: 3, but: all(unsynced('cp-1')), steps: [], says: /3 of 4|all voters have been in sync for 0 s/ },
     ],
     [
-      '4 → 3 is refused while a declared member is down (margin rule of T1)',
+      '4 → 3 is refused while a declared member is down (table T1 in docs/rules.md: no voter may be down)',
       { from: 4, to: 3, but: unsynced('cp-1'), steps: [], says: /for 0 s|2 of 3/ },
     ],
     [

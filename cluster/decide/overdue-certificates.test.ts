@@ -12,7 +12,7 @@ test.each([
   const facts = converged();
   facts.observation.at = days(0);
   const container = seen(facts, 'cp-1').containers.etcd;
-  if (container === undefined) throw new Error('etcd runs on a control plane');
+  if (container === undefined) throw new Error('expected an etcd container on cp-1');
   for (const { containers } of Object.values(facts.observation.nodes).filter((node) => node.state === 'observed'))
     for (const one of Object.values(containers)) one.certificates = [];
   container.certificates = [{ kind: 'etcd-server', serial: '1', notBefore: days(-300), notAfter: days(left) }];

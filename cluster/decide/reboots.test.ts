@@ -27,7 +27,7 @@ function facts({ reboots, drained = {}, purpose, pods = {}, away = [], reboot }:
   const all = converged(declare({ controlPlanes: 3, workers: 4 }));
   const { observation } = all;
   const { kubernetes, records } = observation;
-  if (kubernetes.state !== 'observed') throw new Error('all is observed');
+  if (kubernetes.state !== 'observed') throw new Error('expected Kubernetes to be observed');
   records.reboots = reboots;
   records.drains = Object.fromEntries(
     Object.entries(drained).map(([name, seconds]) => [
@@ -234,7 +234,7 @@ describe('the stages of a reboot', () => {
     expect(decide(blind).steps.filter(({ kind }) => kind === 'reboot-node' || kind === 'drain-node')).toEqual([]);
     const opened = facts(drained);
     const { kubernetes } = opened.observation;
-    if (kubernetes.state !== 'observed') throw new Error('all is observed');
+    if (kubernetes.state !== 'observed') throw new Error('expected Kubernetes to be observed');
     for (const node of kubernetes.nodes) node.schedulable = 'yes';
     expect(brief(decide(opened), opened)).toEqual(['drain-node worker-1 (drain)']);
   });

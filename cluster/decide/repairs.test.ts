@@ -57,7 +57,8 @@ function facts(situation: Situation): Facts {
   const all = converged(declare({ controlPlanes: 3, workers: 3 }));
   const { observation } = all;
   const { kubernetes, records, etcd } = observation;
-  if (kubernetes.state !== 'observed' || etcd.state !== 'observed') throw new Error('all is observed');
+  if (kubernetes.state !== 'observed' || etcd.state !== 'observed')
+    throw new Error('expected Kubernetes and etcd to be observed');
   const addressOf = (name: string) => all.declaration.nodes.find((node) => node.name === name)?.address ?? name;
   records.reboots = reboots;
   records.repairs = Object.fromEntries(

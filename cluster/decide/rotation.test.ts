@@ -79,7 +79,7 @@ describe('which components does a stage change?', () => {
     ['kubernetes-aggregation', { 'trust-both': api, reissue: api, 'drop-old': api }],
     ['kubernetes-webhook', { 'trust-both': [], reissue: [], 'drop-old': [] }],
     [tokenSigner, { 'trust-both': api, reissue: [...api, 'kube-controller-manager'], 'drop-old': api }],
-    // Only Vault trusts this CA, so no component's trust changes: see rotation-holders.
+    // Only Vault trusts this CA, so no component's trust changes: see activities/rotation-holders.ts.
     [pluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-1' } } };
@@ -166,7 +166,7 @@ describe('what keeps a stage from being complete', () => {
   test('a container that is missing, stopped or unhealthy', () => {
     const observation = complete();
     const node = observation.nodes['cp-1'];
-    if (node?.state !== 'observed') throw new Error('cp-1');
+    if (node?.state !== 'observed') throw new Error('expected cp-1 to be observed');
     const { kubelet, rivers } = node.containers;
     if (kubelet) kubelet.state = 'exited';
     if (rivers) rivers.health = { state: 'unhealthy', because: 'it does not answer' };
@@ -183,7 +183,7 @@ describe('what keeps a stage from being complete', () => {
     const [node] = declaration.nodes;
     const seen = node && observation.nodes[node.name];
     if (node === undefined || seen?.state !== 'observed' || seen.containers.rivers === undefined)
-      throw new Error('cp-1');
+      throw new Error('expected cp-1 to be observed');
     seen.containers.rivers.spec = canonicalJson(componentSpec({ declaration: declare(), node, component: 'rivers' }));
     expect(missing(observation)).toMatchObject([{ node: 'cp-1', component: 'rivers' }]);
     expect(missing(observation)[0]?.because).toContain('issuers none → "root-1,root-2"'.replaceAll('"', ''));
