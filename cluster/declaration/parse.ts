@@ -33,7 +33,7 @@ const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
 /** The cluster's current versions and defaults. They apply if a declaration's text does not specify its own. */
 export interface InForce extends VersionsInForce {
-  /** Generation (numbered set) of defaults. A cluster that is older than this field has no generation on record, and uses the first. */
+  /** Generation (numbered set) of defaults. Absent if an older release stored none; the first generation then applies. */
   defaults?: number;
 }
 

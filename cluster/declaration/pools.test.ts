@@ -18,7 +18,7 @@ function pooled(options: string, pool: string) {
 function onNodes(options: string, pool: string) {
   const declaration = pooled(options, pool);
   const [plain, member] = declaration.nodes.map((node) => optionsOf(declaration, node));
-  if (plain === undefined || member === undefined) throw new Error('two nodes are declared');
+  if (plain === undefined || member === undefined) throw new Error('the test needs two declared nodes');
   return { declaration, plain, member };
 }
 

@@ -5,7 +5,7 @@ interface ScheduleField {
   what: string;
   least: number;
   most: number;
-  /** Names that may be used instead of numbers. The first name equals `least`. A name may be shortened to `letters` characters. */
+  /** Names that may replace numbers. The first name stands for `least`. A name may be shortened to `letters` characters. */
   names?: { words: readonly string[]; letters: number };
 }
 

@@ -14,7 +14,7 @@ const older = 'v3.6.16';
 function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, etcd: older }): string {
   const opening = openDeclaration({ text, ...versions });
   const wish = parseDeclaration(text, versions);
-  if (opening.outcome !== 'opened' || wish.outcome !== 'accepted') return expect.fail('it is refused');
+  if (opening.outcome !== 'opened' || wish.outcome !== 'accepted') return expect.fail('the declaration was refused');
   expect(wish.declaration.images.etcd).toBe(opening.declaration.images.etcd);
   return opening.declaration.images.etcd;
 }

@@ -36,7 +36,7 @@ export function encryptedFinding(text: string): Finding | undefined {
       : {
           code: 'invalid-url',
           want: 'an https:// address',
-          hint: 'http:// is allowed only for a webhook on the worker’s own machine whose address is set with url_secret',
+          hint: 'http:// is allowed only if a webhook is set with url_secret and runs on the Temporal worker’s own machine',
         })
   );
 }

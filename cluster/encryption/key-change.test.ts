@@ -39,7 +39,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'another provider, from a cluster of CKE with an old key',
+    'another provider, in a former CKE cluster that still has an old key',
     ['aescbc 2021-01-01T00:00:00Z', 'aescbc 2020-01-01T00:00:00Z'],
     'secretbox key-2',
     [

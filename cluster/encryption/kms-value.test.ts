@@ -72,12 +72,8 @@ test('a truncated value never yields wrong key versions, wherever it is cut off'
 
 test.each<[string, number[], unknown]>([
   ['empty input', [], []],
-  [
-    'a number of ten bytes',
-    [0x08, ...Array.from({ length: 9 }, () => 0xff), 0x01],
-    [{ number: 1, value: 2n ** 64n - 1n }],
-  ],
-  ['a number of eleven bytes', [0x08, ...Array.from({ length: 10 }, () => 0xff), 0x01], undefined],
+  ['a ten-byte varint', [0x08, ...Array.from({ length: 9 }, () => 0xff), 0x01], [{ number: 1, value: 2n ** 64n - 1n }]],
+  ['an eleven-byte varint', [0x08, ...Array.from({ length: 10 }, () => 0xff), 0x01], undefined],
   [
     'numbers of fixed length',
     [0x09, ...Array.from({ length: 8 }, () => 1), 0x15, 1, 2, 3, 4],

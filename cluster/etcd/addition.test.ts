@@ -89,7 +89,7 @@ describe('may a learner become a voter', () => {
   test.each([
     ['when it has caught up?', promote({}), 'allowed'],
     ['when it was never started?', promote({ name: '' }), 'refused'],
-    ['on the directory of another membership?', promote({}, { directory: 'differs' }), 'refused'],
+    ['when its directory belongs to an earlier member?', promote({}, { directory: 'differs' }), 'refused'],
     ['when its directory was not inspected?', promote({}, { directory: 'unknown' }), 'unknown'],
     ['when it has only just caught up?', promote({}, { caughtUpSeconds: 0 }), 'refused'],
     ['when it is 501 of 50000 entries behind?', promote({ appliedIndex: '49499' }), 'refused'],

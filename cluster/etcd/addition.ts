@@ -49,8 +49,8 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 /**
  * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
  *
- * The limit does not apply when all voters are leaving. In that case no declared control plane can handle requests until a new member is
- * added. Until then, none of the leaving control planes can be withdrawn from the endpoints.
+ * The limit does not apply when all voters are leaving, because a member must then be added first: a leaving control plane can't be
+ * withdrawn from the endpoints until a declared control plane handles requests, and none does until a new member is added.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));
@@ -142,7 +142,7 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
   );
 }
 
-/** Largest accepted lag of a learner: 1000 entries or 1 % of the leader's index, whichever is less, but at least 10 entries. */
+/** A learner may lag by 1000 entries or 1 % of the leader's index, whichever is less. A lag of 10 entries is always accepted. */
 export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMember): Verdict {
   const leader = leaderOf(etcd);
   const label = memberLabel(learner);

@@ -17,7 +17,7 @@ const backup = (place: string, revision = '10'): Backup => ({
   place,
 });
 
-test('a new backup is listed first, backups deleted to make room are dropped, and an earlier failure is cleared', () => {
+test('a new backup is listed first, deleted backups are no longer listed, and an earlier failure is cleared', () => {
   const before = { kept: [backup('m:/b'), backup('m:/a')], failed: { at: '2026-01-01T00:00:00.000Z', because: 'x' } };
   expect(withBackup(before, { backup: backup('m:/c'), dropped: ['m:/a'] })).toEqual({
     kept: [backup('m:/c'), backup('m:/b')],
