@@ -79,7 +79,7 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 /**
  * Allows a downgrade, by removing it from `problems`, if no component runs the newer version yet. This happens, for example, if that
  * version does not exist or the upgrade was never approved. Every control plane must be observable, because API servers and etcd are
- * upgraded first. No component may run a newer version than the new declaration, `wished`, specifies.
+ * upgraded first. No component may be newer than the version in `wished`, the new declaration.
  */
 export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');

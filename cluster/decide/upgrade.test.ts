@@ -39,7 +39,7 @@ const kubeletImage =
   (facts) => {
     const { containers } = seen(facts, name);
     const { kubelet } = containers;
-    if (kubelet?.spec === undefined) throw new Error('there is a kubelet');
+    if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
     containers.kubelet = { ...kubelet, spec: kubelet.spec.replace(`:v${newer}`, `:v${older}`) };
     return facts;
   };
@@ -63,7 +63,7 @@ test('a declaration from a backup, older than the running version, downgrades no
     { gate: 'S-04', node: 'cp-1', fix: expect.stringContaining(`declare kubernetes_version: ${newer}`) },
   ]);
   const patch = upgrading(at('1.34.5'), at(newer));
-  expect(brief(decide(patch), patch), 'a patch reads the same').not.toEqual([]);
+  expect(brief(decide(patch), patch), 'an older patch version can read the stored objects').not.toEqual([]);
 });
 
 describe('a minor version upgrade of Kubernetes', () => {
@@ -114,7 +114,9 @@ describe('a minor version upgrade of Kubernetes', () => {
     const { kubernetes, records } = facts.observation;
     records.nodes = Object.fromEntries(facts.declaration.nodes.map((node) => [node.name, enrolled(node)]));
     if (kubernetes.state === 'observed') for (const node of kubernetes.nodes) node.kubeletVersion = `v${older}`;
-    expect(rounds(facts).flat(), 'others have followed all API servers').toContain('run kubelet on worker-1');
+    expect(rounds(facts).flat(), 'other components run the new version, so all API servers were upgraded').toContain(
+      'run kubelet on worker-1',
+    );
     for (const node of Object.values(facts.observation.nodes))
       if (node.state === 'observed')
         for (const component of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'] as const) {
@@ -132,7 +134,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     const facts = upgrading();
     const { containers } = seen(facts, 'worker-1');
     const { kubelet } = containers;
-    if (kubelet?.spec === undefined) throw new Error('there is a kubelet');
+    if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
     const spec = kubelet.spec.replace(`:v${older}`, `:v${newer}`);
     containers.kubelet = { ...kubelet, state: 'exited', spec };
     expect(rounds(facts)[0]).not.toContain('start kubelet on worker-1');
@@ -186,7 +188,7 @@ describe('with max_concurrent_drains', () => {
   test('a pod that can’t be evicted delays the kubelet upgrade, and the plan names the pod', () => {
     const facts = all(outdated('kubelet', 'worker-1'), kubeletImage('worker-1'))(converged(at(newer, 'v3.6.16', 1)));
     const { kubernetes, records, at: now } = facts.observation;
-    if (kubernetes.state !== 'observed') throw new Error('Kubernetes is observed');
+    if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
     kubernetes.podsToEvict = { 'worker-1': ['default/db-0'] };
     for (const node of kubernetes.nodes) if (node.name === 'worker-1') node.schedulable = 'no';
     const refused = [{ pod: 'default/db-0', because: 'its PodDisruptionBudget' }];

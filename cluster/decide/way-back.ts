@@ -16,7 +16,7 @@ export function whyNoWayBack(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;
   const wanted = versionOfImage(images['kube-apiserver']);
   const all = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));
-  // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
+  // A container with the wanted spec has the wanted image, so only the other containers are checked.
   for (const { node, component, container } of all.filter((one) => !hasWantedSpec(one))) {
     const is = versionOfImage(imageOf(facts, container));
     if (is === undefined || !isOlderMinor(wanted, is)) continue;

@@ -10,7 +10,7 @@ export interface Defaults {
   options: { [Name in keyof Options]?: DefaultSettings };
   /** Whether a component's container sees the installed files of all components on the node, or only its own files. */
   visibleFiles: 'of all components' | 'of its own';
-  /** Linux capabilities of each component's container. A container with a list can't gain further capabilities. */
+  /** Linux capabilities of each component's container. If they are listed, the container can't gain any others. */
   capabilities: 'as Docker has them' | Record<Component, Capability[] | 'as Docker has them'>;
   /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;

@@ -78,7 +78,7 @@ describe('flags, feature gates and plug-ins that Kubernetes has withdrawn', () =
   test.each(withdrawn)('$what is accepted for $last and refused for $first', ({ last, first, fields, path, says }) => {
     expect(accepted(at(last, fields))).toMatchObject({ kubernetes_version: last });
     expect(refused(at(first, fields))).toMatchObject([{ path, hint: expect.stringMatching(says) }]);
-    expect(openDeclaration({ text: at(first, fields) }), 'it may have been accepted before').toMatchObject({
+    expect(openDeclaration({ text: at(first, fields) }), 'a stored declaration is not validated again').toMatchObject({
       outcome: 'opened',
     });
   });

@@ -34,8 +34,8 @@ export const sshSchema = strict({
     .boolean()
     .default(false)
     .describe(
-      'Whether to refuse a new control plane without `host_key` if no operator can verify its key. That is the case with ' +
-        '`apply --yes`, without a terminal, for nodes from an inventory, and while the node’s SSH server is unreachable.',
+      'Whether to refuse a new control plane without `host_key` if no operator can verify its key. That is the case if ' +
+        '`apply` runs with `--yes` or without a terminal, if the node comes from an inventory, or if its SSH server is unreachable.',
     ),
 });
 
@@ -147,7 +147,7 @@ const vaultMissing: Finding = {
 const vaultUnused: Finding = {
   code: 'conflict',
   want: 'no vault unless provider is kms',
-  hint: 'remove vault: a KMS plugin that is still in use keeps running until cke-client secrets rotate-key has finished',
+  hint: 'remove the field vault; a KMS plugin that is still in use keeps running until cke-client secrets rotate-key has finished',
 };
 
 export const etcdBackupSchema = placed(
