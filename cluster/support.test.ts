@@ -41,7 +41,7 @@ test.each([
   expect(supportOf(versionOf(version), on('2026-12-18')).newer).toEqual(newer);
 });
 
-test('the result has the end date and days left for scripts, but no days left if the end of support is unknown', () => {
+test('scripts get supportedUntil and daysLeft; daysLeft is absent if the end of support is unknown', () => {
   expect(supportOf(versionOf('1.36.8'), on('2026-12-18'))).toEqual({
     version: '1.36.8',
     supportedUntil: '2027-06-28',

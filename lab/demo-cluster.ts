@@ -77,7 +77,7 @@ export async function takeKubeconfig(lab: Lab): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, `${text}\n`, 0o600);
 }
 
-/** Waits until every Node of the lab is Ready, then adds a route to each Node's pods to the lab's network. */
+/** Waits until every Node of the lab is Ready, then sets the routes to each Node's pod CIDR. */
 export async function waitForNodes(lab: Lab): Promise<void> {
   const names = lab.nodes().map(({ name }) => `node/${name}`);
   await output(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');

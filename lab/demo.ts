@@ -9,7 +9,7 @@ import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
 import { Progress } from './progress.ts';
 
-/** Chosen because this Debian release has containerd 2. Kubernetes 1.37 is the last version that works with containerd 1. */
+/** This Debian release has containerd 2. With containerd 1 the demo would warn that Kubernetes 1.37 is the last version to support it. */
 const system = 'forky';
 
 /**

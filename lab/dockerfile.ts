@@ -37,8 +37,9 @@ function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }:
 }
 
 /**
- * Copies the programs of four packages, a shell, seven tools, and the libraries that all of them load, to /stage. Without the names of
- * protocols and ports, which every distroless image has, a restarted kube-proxy doesn't recognise its own nftables rules and deletes them.
+ * Copies the programs of four packages, a shell, seven tools, and the libraries that all of them load, to /stage. Also copies
+ * /etc/protocols and /etc/services, which every distroless image has. Without these names of protocols and ports, a restarted kube-proxy
+ * doesn't recognise its own nftables rules and deletes them.
  */
 const stageIptables = [
   'set -e',

@@ -47,8 +47,8 @@ program
     new Option('--systems <release...>', 'Debian releases, assigned to the nodes round-robin').choices(systems),
   )
   .addOption(setupOption())
-  .option('--subnet <cidr>', 'a /24 instead of the derived one')
-  .option('--port-base <port>', 'the first of 20 ports instead of the derived one', Number)
+  .option('--subnet <cidr>', 'the lab’s /24; chosen automatically by default')
+  .option('--port-base <port>', 'the first of the lab’s 20 ports; chosen automatically by default', Number)
   .action(async (options: UpOptions) => {
     const opened = lab();
     await opened.up(options);
@@ -70,7 +70,7 @@ program
   .action(() => void stdout.write(asExports(lab().environment())));
 program
   .command('routes [pairs...]')
-  .description('let pods of different nodes reach each other; NODE=CIDR …, or read from Kubernetes')
+  .description('route pod traffic between nodes; without NODE=CIDR pairs, the pod CIDRs are read from Kubernetes')
   .action(async (pairs: string[]) => {
     const given = Object.fromEntries(pairs.map((pair) => [pair.split('=')[0] ?? '', pair.split('=')[1] ?? '']));
     const set = await lab().routes(pairs.length === 0 ? undefined : given);

@@ -34,7 +34,7 @@ export async function setLink(link: string, state: 'up' | 'down'): Promise<void>
   await run('ip', ['link', 'set', link, state]);
 }
 
-/** Whether a link is set up or down according to `ip`, or "absent". */
+/** The administrative state of a link according to `ip`; "absent" if there is no such link. */
 export async function linkState(link: string): Promise<'up' | 'down' | 'absent'> {
   const { code, stdout } = await attempt('ip', ['-j', 'link', 'show', link]);
   if (code !== 0) return 'absent';

@@ -48,7 +48,7 @@ export async function prepareDisk({ paths, node }: NodeContext, { lower, store }
   rmSync(paths.node(node.name), { recursive: true, force: true });
   const disk = join(paths.node(node.name), 'disk');
   await copyStore(await linkableStore(store, paths), disk);
-  // The disk hides the root's own /var/lib, which holds apt's package database.
+  // The disk is mounted over /var/lib and would hide apt's package database, so copy the root file system's /var/lib onto the disk.
   if (kindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
   writeAtomically(complete, randomBytes(16).toString('hex'));
 }

@@ -35,11 +35,11 @@ test('a custom kind with the name of a built-in kind is not treated as built-in'
 });
 
 test.each<[string, KubernetesObject, string]>([
-  ['"default" if it names none, as with kubectl', object('v1', 'ConfigMap'), 'ConfigMap default/a'],
+  ['"default" if no namespace is given, as with kubectl', object('v1', 'ConfigMap'), 'ConfigMap default/a'],
   ['none if its kind is cluster-scoped', object('v1', 'Namespace', { namespace: 'x' }), 'Namespace a'],
-  ['none if its kind is unknown and it names none', object('example.com/v1', 'Widget'), 'Widget.example.com a'],
+  ['none if its kind is unknown and no namespace is given', object('example.com/v1', 'Widget'), 'Widget.example.com a'],
   [
-    'the namespace it names if its kind is unknown',
+    'the given namespace if its kind is unknown',
     object('example.com/v1', 'Widget', { namespace: 'x' }),
     'Widget.example.com x/a',
   ],
