@@ -52,7 +52,7 @@ async function played({ answer = 'yes', broken }: Story) {
 const whole = (node: string) =>
   ['held', 'upgrade', 'switch on', 'docker start kubelet', 'uncordoned', 'given back'].map((one) => `${node} ${one}`);
 
-test('nodes are upgraded one at a time after a single prompt, and problems of the new package are fixed before uncordoning', async () => {
+test('after one prompt, nodes are upgraded one at a time; problems that the new package causes are fixed before uncordoning', async () => {
   const { did, questions, states } = await played({});
   expect(did).toEqual([...whole('w-1'), ...whole('w-2')]);
   expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);

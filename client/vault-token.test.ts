@@ -49,7 +49,7 @@ test.each([
     'standard input is empty',
   ],
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
-  ['nowhere, which is an error without a terminal to prompt on', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
+  ['no source: without a terminal to prompt on, this is an error', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
 ])('the token comes from %s', async (_, options, input, token, said) => {
   const { stdout } = await attempt(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${said}\n`);

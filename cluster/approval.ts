@@ -63,7 +63,7 @@ export const unasked: ApprovalFacts = {
 /** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** The `kind` of the approval request to change the Secrets encryption key without a control plane that can't be observed. */
+/** The `kind` of the approval request to leave an unobservable control plane out of a change of the Secrets encryption key. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */

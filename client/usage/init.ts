@@ -7,7 +7,9 @@ import { calls } from './action.ts';
 export function initCommand(): Command {
   const command = new Command('init')
     .summary("prepare Vault, the worker's credentials and Temporal for a cluster")
-    .description(`prepare Vault, the worker's credentials and Temporal for a cluster; may be repeated\n\n${tokenNote}`)
+    .description(
+      `prepare Vault, the worker's credentials and Temporal for a cluster; safe to run again\n\n${tokenNote}`,
+    )
     .argument('<name>', 'name of the cluster, as in its declaration')
     .option('--ssh-key <file>', "private key for the nodes' SSH login (default: the stored key, or a new one)")
     .addOption(
@@ -18,7 +20,7 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--kms-from <cidr>',
-        'prepare Vault for the kms encryption provider, and let its plugin log in from this control plane network; may be repeated',
+        'prepare Vault for the kms encryption provider, and let the KMS plugin log in from this control-plane network; may be repeated',
       )
         .argParser(collectNetworks)
         .default([], 'none'),

@@ -36,7 +36,7 @@ function planInventoryCommand(): Command {
     .argument('[template]', 'a template that is not stored yet (default: the stored template)')
     .action(callsManager(async () => (await import('../commands/inventory-plan.ts')).planInventory));
   return withExamples(withOutput(withCluster(withFile(command))), [
-    'cke-client inventory plan -f template.yaml   # before: cke-client inventory set template.yaml',
+    'cke-client inventory plan -f template.yaml   # a preview, before you run inventory set',
     'cke-client inventory plan',
     'cke-client inventory plan --output json | jq .reasons',
   ]);

@@ -70,7 +70,7 @@ function deleteResourceCommand(): Command {
     .argument('[name]', '[NAMESPACE/]NAME')
     .option(
       '-f, --file <source...>',
-      'delete all objects in these files or directories (- for standard input); replaces kind and name',
+      'delete all objects in these files or directories (- for standard input), instead of naming one object',
     )
     .action(callsManager(async () => (await import('../commands/resource-delete.ts')).deleteResources));
   return withExamples(withOutput(withCluster(command)), [

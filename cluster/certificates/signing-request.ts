@@ -69,7 +69,7 @@ export function whyNotSigned(request: SigningRequest): string | undefined {
   return signer.rules.map((rule) => rule(request)).find((because) => because !== undefined);
 }
 
-/** The shortest lifetime that the Kubernetes API accepts. A certificate's validity is backdated by five minutes. */
+/** The shortest lifetime that the Kubernetes API accepts: twice the five minutes by which a certificate is backdated. */
 const shortestSeconds = 600;
 
 /** Returns the requested lifetime in seconds, capped at the lifetime of the cluster's own certificates. */

@@ -75,9 +75,9 @@ describe('rolling back a rotation', () => {
     expect(turnedBack({ ...begun, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
-  test('certificates signed after a rollback record the abandoned CA, until the CA of a later rotation takes over signing', () => {
+  test('after a rollback, new certificates are marked with the abandoned CA, until the CA of a later rotation takes over signing', () => {
     const back = turnedBack({ ...begun, stage: 'reissue' }, at);
-    if (back === undefined) throw new Error('it can be turned around');
+    if (back === undefined) throw new Error('the rollback was refused');
     const mark = { issuer: 'root-1', insteadOf: 'root-2' };
     expect(signature({ kubernetes: back }, 'kubernetes')).toEqual(mark);
     const settled = trustAfterStage('kubernetes', { ...back, stage: 'drop-old' }, at);

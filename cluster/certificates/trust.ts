@@ -45,8 +45,8 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that was dropped. Certificates that the original issuer signs after the rollback record
-   * this name. The name distinguishes them from certificates that were issued before the rotation.
+   * Set after a rollback: the name of the issuer that was dropped. Certificates that the original issuer signs from then on are marked
+   * with this name, to distinguish them from certificates that were issued before the rotation.
    */
   insteadOf?: string;
 }

@@ -62,7 +62,7 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     'file /etc/kubernetes/kubelet/config.yml: maxPods 110 → 50',
   ],
   [
-    'an environment variable, without its value',
+    'an environment variable (its value is not shown)',
     'kubelet',
     {},
     options('kubelet', 'extra_env: {HTTPS_PROXY: "http://proxy:3128"}'),
