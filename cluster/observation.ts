@@ -54,8 +54,8 @@ export interface ObservedNode {
   /** Our containers, by component. A missing key means that the component has no container. */
   containers: Partial<Record<Component, ContainerObservation>>;
   /**
-   * The unmet requirements that the preflight check found. The value is `unknown` if the check has not run yet on a node that lacks our
-   * file container (the helper container through which we access the node's files).
+   * Result of the preflight check; a list names the unmet requirements. The value is `unknown` while the node lacks our file container
+   * (the helper through which we access the node's files), which is created only after the check has passed.
    */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
@@ -212,8 +212,8 @@ export interface NodeLease {
 }
 
 /**
- * Record of abandoned attempts. `times` is their number, `because` is the reason why the last attempt was abandoned, and `until` is the
- * earliest time for the next attempt (RFC 3339).
+ * Record of abandoned attempts at a reboot or repair. `times` is their number, `because` is the reason why the last attempt was abandoned,
+ * and `until` is the earliest time for the next attempt (RFC 3339).
  */
 export interface Postponement {
   times: number;

@@ -10,7 +10,7 @@ const restored =
   (name: string, membership?: Membership): Change =>
   (facts) => {
     const { etcd } = facts.observation.records;
-    if (etcd.state !== 'done') throw new Error('etcd is on record');
+    if (etcd.state !== 'done') throw new Error('the etcd bootstrap is not recorded as done');
     const { [name]: _later, ...others } = etcd.memberships;
     etcd.memberships = membership === undefined ? others : { ...others, [name]: membership };
     return facts;

@@ -23,7 +23,7 @@ export interface FleetFacts extends Candidacy {
 export interface RemovalLimits {
   /** Maximum number of workers that one change may remove without approval. */
   maximumRemovals: number;
-  /** Minimum percentage of all machines that must remain workers after a change without approval. */
+  /** Removals need approval if fewer than this percentage of all machines would remain as workers. */
   minimumWorkersRate: number;
 }
 
@@ -211,8 +211,7 @@ function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry
 }
 
 /**
- * Maps the address of each worker to remove to the reason. At most one worker per run is removed because its machine is retired. Later
- * runs remove the other retired workers.
+ * Returns the workers to remove, as a map from address to reason. Workers whose machines are retired are removed one per run.
  */
 function leavingWorkers(
   workers: readonly NodeEntry[],

@@ -4,7 +4,7 @@ import { settingDifferences } from '../declaration/differences.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
-/** The fields of a node that an inventory and its template set, by kind. */
+/** The node fields that come from the inventory and its template, by kind. */
 const kinds: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
   label: ({ labels }) => labels,
   annotation: ({ annotations }) => annotations,

@@ -38,7 +38,7 @@ export function dockerLacks({ docker, system, programs }: NodeFacts): Lack[] {
 export function forwardingCure(user: string): string {
   const inSshd =
     'set AllowStreamLocalForwarding yes and no DisableForwarding in /etc/ssh/sshd_config, then: systemctl reload ssh (on RHEL: sshd)';
-  return user === 'root' ? `where getenforce says Enforcing, declare another user than root; else ${inSshd}` : inSshd;
+  return user === 'root' ? `if getenforce says Enforcing, declare another user than root; else ${inSshd}` : inSshd;
 }
 
 type RespondingDocker = Extract<NodeFacts['docker'], { state: 'answers' }>;

@@ -18,7 +18,7 @@ export interface NodeFacts {
   /** Kernel settings by their path below /proc/sys. */
   settings: Record<string, string>;
   mounts: { path: string; propagation: 'shared' | 'private' }[];
-  /** The installed programs among `knownPrograms`. */
+  /** Which of the programs dockerd, containerd and crio are installed. */
   programs: string[];
   /** Unix sockets below /run. */
   sockets: string[];

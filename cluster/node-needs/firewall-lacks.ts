@@ -17,7 +17,7 @@ export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, he
   const sources = untrustedPeers.map((address) => `--add-source=${shellWord(address)}`);
   return [
     {
-      what: `firewalld keeps out what belongs to the cluster: ${blocked.slice(0, 5).join(', ')}${blocked.length > 5 ? ', …' : ''}`,
+      what: `firewalld blocks cluster traffic: ${blocked.slice(0, 5).join(', ')}${blocked.length > 5 ? ', …' : ''}`,
       cure: commands(
         ...(sources.length > 0 ? [`firewall-cmd --permanent --zone=trusted ${sources.join(' ')}`] : []),
         ...(closed.length > 0

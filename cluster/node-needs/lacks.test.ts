@@ -229,14 +229,14 @@ test.each<Case>([
     node: 'is a fresh RHEL with its firewall',
     facts: { firewalld: { trusted: [], open: [] } },
     lacks: [
-      'firewalld keeps out what belongs to the cluster: 10.0.0.11, 10.0.0.12, 10.244.0.0/16, port 6443, port 2379, …: firewall-cmd --permanent --zone=trusted --add-source=10.0.0.11 --add-source=10.0.0.12 --add-source=10.244.0.0/16 && firewall-cmd --permanent --add-port=6443/tcp --add-port=2379/tcp --add-port=10248/tcp && firewall-cmd --reload',
+      'firewalld blocks cluster traffic: 10.0.0.11, 10.0.0.12, 10.244.0.0/16, port 6443, port 2379, …: firewall-cmd --permanent --zone=trusted --add-source=10.0.0.11 --add-source=10.0.0.12 --add-source=10.244.0.0/16 && firewall-cmd --permanent --add-port=6443/tcp --add-port=2379/tcp --add-port=10248/tcp && firewall-cmd --reload',
     ],
   },
   {
     node: 'has a firewall that does not trust a new node yet',
     facts: { firewalld: { trusted: ['10.0.0.11', '10.244.0.0/16'], open: [2379, 6443, 10248] } },
     lacks: [
-      'firewalld keeps out what belongs to the cluster: 10.0.0.12: firewall-cmd --permanent --zone=trusted --add-source=10.0.0.12 && firewall-cmd --reload',
+      'firewalld blocks cluster traffic: 10.0.0.12: firewall-cmd --permanent --zone=trusted --add-source=10.0.0.12 && firewall-cmd --reload',
     ],
   },
 
@@ -271,7 +271,7 @@ test.each<Case>([
     node: 'has another program listening on kube-apiserver’s port',
     facts: { listening: [6443] },
     lacks: [
-      "port 6443 is in use, and kube-apiserver needs it: see whose it is and stop that: ss -ltnp 'sport = :6443'",
+      "port 6443 is in use, and kube-apiserver needs it: find the program that uses it, and stop that program: ss -ltnp 'sport = :6443'",
     ],
   },
   {
@@ -283,7 +283,7 @@ test.each<Case>([
     node: 'has CNI configuration files from its distribution',
     facts: { cniFiles: ['README', '87-podman-bridge.conflist', '98-net.conflist', '99-loopback.conf'] },
     lacks: [
-      '/etc/cni/net.d/87-podman-bridge.conflist comes before 98-net.conflist, so that pods would get that network: mv /etc/cni/net.d/87-podman-bridge.conflist /etc/cni/net.d/87-podman-bridge.conflist.unused',
+      '/etc/cni/net.d/87-podman-bridge.conflist comes before 98-net.conflist, so pods would get the wrong network: mv /etc/cni/net.d/87-podman-bridge.conflist /etc/cni/net.d/87-podman-bridge.conflist.unused',
     ],
   },
   {

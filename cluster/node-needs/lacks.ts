@@ -55,7 +55,7 @@ function portLacks({ listening, running }: NodeFacts, { ports }: Demands): Lack[
     .filter(({ port, component }) => listening.includes(port) && !running.includes(component))
     .map(({ port, component }) => ({
       what: `port ${port} is in use, and ${component} needs it`,
-      cure: advice(`see whose it is and stop that: ss -ltnp 'sport = :${port}'`),
+      cure: advice(`find the program that uses it, and stop that program: ss -ltnp 'sport = :${port}'`),
     }));
 }
 
@@ -67,7 +67,7 @@ function networkLacks({ cniFiles }: NodeFacts, { cni }: Demands): Lack[] {
     .map((name) => {
       const path = shellWord(`/etc/cni/net.d/${name}`);
       return {
-        what: `/etc/cni/net.d/${name} comes before ${cni.file}, so that pods would get that network`,
+        what: `/etc/cni/net.d/${name} comes before ${cni.file}, so pods would get the wrong network`,
         cure: advice(`mv ${path} ${path}.unused`),
       };
     });

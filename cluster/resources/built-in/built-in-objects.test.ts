@@ -61,7 +61,7 @@ test('dns_exporter adds a container, which does not list its shared port in the 
   expect(podsOf(others)).not.toContain('ports');
 });
 
-test('CoreDNS is granted the one capability set on its binary, because the kernel would not execute it otherwise', () => {
+test('CoreDNS is granted its binary’s only file capability, because the kernel would not execute it otherwise', () => {
   const coredns = objects.find(({ kind }) => kind === 'Deployment');
   expect(JSON.stringify(coredns)).toContain('"capabilities":{"add":["NET_BIND_SERVICE"],"drop":["ALL"]}');
 });

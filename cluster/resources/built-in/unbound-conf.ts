@@ -25,8 +25,8 @@ const privateRanges = [
 ];
 
 /**
- * Configuration of the DNS cache of every node. The cache queries cluster DNS for the cluster's domain and reverse lookups, and the
- * upstreams for all other names. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
+ * Configuration of the DNS cache of every node. Reverse lookups and queries for the cluster's domain go to cluster DNS; all other queries
+ * go to the upstreams. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
  */
 export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   const clusterDns = declaration.cluster_dns_address;
