@@ -175,7 +175,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
 test('departing API servers are withdrawn from the endpoints before the only remaining, outdated server is replaced (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   const { kubernetes } = facts.observation;
-  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is observed');
+  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
   kubernetes.apiEndpoints.ready.push('10.0.0.99');
   expect(steps(facts)).toEqual(['endpoints ready cp-1 | not ready']);
   expect(steps(endpoints(['cp-1'], [])(facts))).toEqual(['run kube-apiserver on cp-1 (outage)']);
@@ -260,7 +260,7 @@ describe('a single control plane', () => {
 test('a control plane is lost for good: no upgrade continues, but missing containers elsewhere are created', () => {
   const facts = all(gone('kubelet', 'worker-1'), unreachable('cp-3'))(converged());
   const { kubernetes, records } = facts.observation;
-  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is observed');
+  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
   kubernetes.nodes = kubernetes.nodes.filter(({ name }) => name !== 'cp-3');
   records.nodes = { 'cp-3': enrolled(declared(facts, 'cp-3')) };
   expect(steps(facts).join()).toContain('run kubelet on worker-1');

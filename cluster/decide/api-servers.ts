@@ -78,8 +78,8 @@ const othersMayServe =
   'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints';
 
 /**
- * The API server of a new control plane starts only after its etcd member has become a voter. Until then, the node may still be removed
- * from the declaration.
+ * The API server of a new control plane starts only after its etcd member has become a voter. The reason is that the node's addition
+ * may still be undone until then.
  */
 function hasVoterOrRuns({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
   if (container !== undefined || etcd.state !== 'observed') return true;
@@ -119,8 +119,8 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
 };
 
 /**
- * Blocks the new version of a component, even from a first start, because no component may be newer than an API server (S-02). The block
- * applies while an API server runs an older minor version, or while an API server that can't be observed might run one.
+ * No component may be newer than an API server (S-02). This blocks a component's new version, even where the component is not running yet,
+ * while an API server runs an older minor version, or while an API server that can't be observed might run one.
  */
 export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);

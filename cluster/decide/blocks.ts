@@ -8,9 +8,9 @@ import type { RolloutLimits } from './rollout.ts';
 export type Block = (facts: Facts) => (one: Placement) => string | undefined;
 
 export interface Blocks {
-  /** Blocks that keep the new spec from being deployed on a node, even if the component is not running there. */
+  /** These checks keep the new spec from being deployed on a node, even if the component is not running there. */
   newSpec: Block[];
-  /** Blocks that keep a running container from being replaced. */
+  /** These checks keep a running container from being replaced. */
   replacement: Block[];
 }
 

@@ -19,7 +19,7 @@ test.each([
     undefined,
   ],
   [
-    'no taints are applied to start a stopped kubelet if no boot taints are declared',
+    'a stopped kubelet is started without taints if no boot taints are declared',
     '',
     stopped('kubelet', 'worker-1'),
     undefined,

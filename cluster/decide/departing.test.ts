@@ -13,7 +13,8 @@ function left(
   const { kubernetes, records } = observation;
   const node = facts.declaration.nodes.find(({ name }) => name === 'worker-2');
   const seen = observation.nodes['worker-2'];
-  if (kubernetes.state !== 'observed' || node === undefined || seen === undefined) throw new Error('all is observed');
+  if (kubernetes.state !== 'observed' || node === undefined || seen === undefined)
+    throw new Error('incomplete fixture');
   delete observation.nodes['worker-2'];
   observation.departing = { 'worker-2': { node, seen } };
   const { pods = [], refused = [], since = observation.at, at = observation.at } = change;

@@ -106,7 +106,7 @@ test('if a third-party CNI binary is missing, the fix points to the network plug
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle } }).blockers[0]?.fix).toMatch(/network plug-in on worker-1/);
 });
 
-test('when no node is Ready only the nodes are reported', () => {
+test('when no node is Ready, the nodes are reported and DNS is not', () => {
   const { blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle: pod() } }, 'false');
   expect(new Set(blockers.map(({ gate }) => gate))).toEqual(new Set(['node-not-ready']));
 });

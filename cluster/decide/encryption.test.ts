@@ -61,7 +61,7 @@ describe('reconciliation follows the encryption record', () => {
     expect(JSON.stringify(decide(withdrawn).steps)).toContain('secretbox key-1,secretbox key-2,identity');
   });
 
-  test('the stages leading and rewriting need the same configuration, so no API server is replaced between them', () => {
+  test('the stages "leading" and "rewriting" need the same configuration, so no API server is replaced between them', () => {
     expect(decide(cluster(at('rewriting'), [at('leading'), at('leading'), at('leading')])).steps).toEqual([]);
   });
 

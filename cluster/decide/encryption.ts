@@ -24,7 +24,7 @@ export const secretsEncryption: PhaseRule = ({ declaration, observation: { recor
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Returns the open requests to approve that a change of the Secrets encryption key skips API servers that can't be observed. */
+/** Returns the open approval requests for changing the Secrets encryption key without the API servers that can't be observed. */
 export function openExclusions(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? unasked;
   return exclusionQuestions({ ...facts, approvals }).filter(
@@ -33,7 +33,7 @@ export function openExclusions(facts: Facts): PendingApproval[] {
 }
 
 /**
- * Returns the control planes that a person has approved to exclude from a key change. The key change does not wait for their API servers.
+ * Returns the control planes whose exclusion from a key change has been approved. The key change does not wait for their API servers.
  */
 export function withoutForKeyChange(facts: Facts): string[] {
   return excludedNodes({ ...facts, approvals: facts.approvals ?? unasked });

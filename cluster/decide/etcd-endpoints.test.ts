@@ -76,7 +76,8 @@ test.each(cases)('addresses of cke-etcd: $words', ({ members = {}, before, after
   const facts = converged();
   for (const node of facts.declaration.nodes) if (leaving.includes(node.name)) node.control_plane = false;
   const { etcd, kubernetes } = facts.observation;
-  if (etcd.state !== 'observed' || kubernetes.state !== 'observed') throw new Error('a fleet that is seen');
+  if (etcd.state !== 'observed' || kubernetes.state !== 'observed')
+    throw new Error('etcd or Kubernetes is not observed');
   for (const member of etcd.members) Object.assign(member, members[member.node ?? '']);
   kubernetes.etcdEndpoints = before;
   const { steps } = etcdEndpoints(facts);

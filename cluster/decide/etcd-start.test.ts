@@ -36,7 +36,7 @@ test('stopped members start with the wanted spec', () => {
   expect(ofEtcd(withoutQuorum(upgrading([]), ['cp-2', 'cp-3']))).toHaveLength(2);
 });
 
-test('a pending or rejected approval keeps no member down: stopped members start with their old spec', () => {
+test('stopped members start with their old spec if the approval of an upgrade is pending or rejected', () => {
   const facts = withoutQuorum(upgrading(['version-upgrade']), ['cp-2', 'cp-3']);
   const no: NonNullable<Facts['approvals']> = {
     revision: 1,
@@ -133,7 +133,7 @@ test.each<[string, (facts: Facts) => void]>([
   );
 });
 
-test('a container with bootstrap flags is recreated, never just started: on an emptied directory it would found a cluster (W-06)', () => {
+test('a container with bootstrap flags is recreated, never just started: without data it would create a new cluster (W-06)', () => {
   for (const required of [[], ['version-upgrade' as const]]) {
     const facts = withoutQuorum(upgrading(required), ['cp-2', 'cp-3']);
     for (const name of ['cp-2', 'cp-3']) Object.assign(containerOf(facts, name), { spec: '--initial-cluster=cp-2=' });

@@ -183,7 +183,7 @@ describe('members with an outdated spec', () => {
     );
   });
 
-  test('of five members one is out of sync and one unobservable: no restart, although the quorum would allow it (table T1, I-03)', () => {
+  test('five members, one out of sync and one unobservable: no restart, although the quorum would allow it (table T1, I-03)', () => {
     const facts = converged(declare({ controlPlanes: 5 }));
     all(
       outdated('etcd', 'cp-3'),
@@ -194,7 +194,7 @@ describe('members with an outdated spec', () => {
     expect(etcdSteps(facts)).toEqual([]);
   });
 
-  test('restarting the only member is an outage, which declaring a single control plane accepts (A-06)', () => {
+  test('the only member is restarted: declaring a single control plane counts as accepting the outage (A-06)', () => {
     const facts = outdated('etcd', 'cp-1')(converged(declare({ controlPlanes: 1 })));
     expect(etcdSteps(facts)).toEqual(['restart-etcd-member cp-1 (outage)']);
   });
@@ -216,9 +216,9 @@ describe('members with an outdated spec', () => {
 test('the only voter leaves and can’t be observed: that is reported, and the cluster does not count as converged', () => {
   const facts = converged(declare({ controlPlanes: 1 }));
   const { etcd, records } = facts.observation;
-  if (etcd.state !== 'observed' || records.etcd.state === 'never') throw new Error('etcd is there');
+  if (etcd.state !== 'observed' || records.etcd.state === 'never') throw new Error('the fixture has no running etcd');
   const [voter] = etcd.members;
-  if (voter === undefined) throw new Error('a voter is there');
+  if (voter === undefined) throw new Error('the fixture has no voter');
   records.etcd.memberships['cp-9'] = { directory: 'm-9', state: 'settled' };
   etcd.members = [{ ...voter, node: 'cp-9', sync: 'unknown', because: 'it does not answer' }];
   const plan = decide(facts);
