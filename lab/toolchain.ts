@@ -78,7 +78,7 @@ export function findGo(what: string): string {
 }
 
 async function build(names: readonly ToolName[], progress: Progress): Promise<void> {
-  const go = findGo(`${names.join(', ')}, neither on PATH nor in the cache, cannot be built`);
+  const go = findGo(`cannot build ${names.join(', ')} (not found on PATH or in the cache)`);
   const batches = batchesOf(names);
   progress.say(`${names.length} programs are built from Go modules, once: ${names.join(', ')}`);
   await progress.phase('building programs', async (detail) => {

@@ -26,7 +26,7 @@ function clientPackage(): object {
     name: 'cke-client',
     version: program.version,
     private: program.private,
-    description: 'Declares, changes and looks at Kubernetes clusters that CKE on Temporal keeps',
+    description: 'Declares, changes and inspects Kubernetes clusters that are managed by CKE on Temporal',
     license: program.license,
     type: 'module',
     engines: program.engines,

@@ -101,7 +101,7 @@ export function readVaultKeys(paths: LabPaths): VaultKeys {
   } catch {
     throw new LabError({
       what: 'this lab’s Vault has no keys yet',
-      why: 'the lab has not been up, or not for long enough',
+      why: 'the lab was never started, or it stopped before Vault was initialised',
       cure: 'npm run lab -- up',
     });
   }

@@ -5,7 +5,7 @@ import { seconds, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { Site } from './site.ts';
 
-/** How many certificates are issued to measure the rate, and how many in parallel (as many as a round has file sets). */
+/** How many certificates are issued to measure the rate, and how many in parallel (one for each file set that a round installs). */
 const [amount, lanes] = [200, 10];
 
 /** Measures issuing alone, in this process. Then times `cke-client certificates rotate` for the whole cluster. */
@@ -18,7 +18,7 @@ export async function certificates(site: Site): Promise<Figure[]> {
   return [
     { what: 'certificates issued per second', ours: ((amount * 1000) / milliseconds).toFixed(0) },
     { what: '… requests to Vault for each', ours: (requests / amount).toFixed(2), cke: '2', goal: '1' },
-    { what: 'all certificates of 3 + 2 anew', ours: seconds(performance.now() - began), goal: '< 60 s' },
+    { what: 'renewal of all certificates, 3 + 2 nodes', ours: seconds(performance.now() - began), goal: '< 60 s' },
   ];
 }
 

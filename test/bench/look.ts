@@ -31,7 +31,8 @@ export async function createViews({ settings, cluster }: Pick<Site, 'settings' |
     async look() {
       const seen = await observeCluster({ ...ports, credentials }, declaration);
       const missing = Object.entries(seen.nodes).filter(([, node]) => node.state !== 'observed');
-      if (missing.length > 0) throw new Error(`not to be seen: ${missing.map(([name]) => name).join(', ')}`);
+      if (missing.length > 0)
+        throw new Error(`could not observe these nodes: ${missing.map(([name]) => name).join(', ')}`);
     },
     close: () => closePorts(ports),
   };

@@ -54,8 +54,14 @@ const measure: Record<Exclude<Part, 'simulation' | 'commands'>, (site: Site, rou
 const options = new Command('bench')
   .description('Measures against a lab of its own, and prints CKE’s figures beside ours')
   .addOption(new Option('-n, --name <lab>', 'which lab').default('bench'))
-  .addOption(new Option('--only <parts...>', 'a cluster of an earlier run is needed without bootstrap').choices(parts))
-  .addOption(new Option('--rounds <n>', 'how often what can be repeated is').default(20).argParser(Number))
+  .addOption(
+    new Option('--only <parts...>', 'parts to run; without bootstrap, a cluster from an earlier run is needed').choices(
+      parts,
+    ),
+  )
+  .addOption(
+    new Option('--rounds <n>', 'how many times to run each repeatable measurement').default(20).argParser(Number),
+  )
   .option('--keep', 'leave the lab up')
   .parse()
   .opts<Options>();

@@ -13,7 +13,7 @@ export async function memory(site: Site): Promise<Figure[]> {
   const [resident, own] = [memoryOf(pid, 'VmRSS'), memoryOf(pid, 'RssAnon')];
   return [
     {
-      what: 'manager, idle: resident (of it private)',
+      what: 'idle worker: resident memory (private part)',
       ours: `${inMegabytes(resident)} (${inMegabytes(own)})`,
       cke: '58 MB',
     },

@@ -55,15 +55,18 @@ async function looks(site: Site, rounds: number): Promise<Figure[]> {
     const { http, grpc, fetch } = steady;
     const all = http + grpc + fetch;
     return [
-      { what: '… the look alone, p50', ours: whole(quantile(times, 0.5), 'ms') },
+      { what: '… the observation alone, p50', ours: whole(quantile(times, 0.5), 'ms') },
       {
         what: '… requests over the network: HTTP + gRPC',
         ours: `${http + fetch} + ${grpc}`,
         cke: '5 new SSH connections, 38 remote commands',
         goal: '≤ 2 a node',
       },
-      { what: '… a node', ours: (all / nodes).toFixed(1) },
-      { what: '… with the first look (logins, certificates)', ours: `${first.http + first.fetch} + ${first.grpc}` },
+      { what: '… requests per node', ours: (all / nodes).toFixed(1) },
+      {
+        what: '… requests of the first observation (includes logins, certificates)',
+        ours: `${first.http + first.fetch} + ${first.grpc}`,
+      },
     ];
   } finally {
     views.close();

@@ -31,7 +31,12 @@ export async function replacement(site: Site): Promise<Figure[]> {
       goal: '< 30 s',
     },
     { what: 'a control plane loses its power: until status says so', ours: seconds(noticed) },
-    { what: 'replacement of a dead control plane, as status shows it', ours: seconds(dead), cke, goal: '< 40 s' },
+    {
+      what: 'replacement of a dead control plane, ordered once status shows the failure',
+      ours: seconds(dead),
+      cke,
+      goal: '< 40 s',
+    },
     { what: '… then from its power-on until its machine is clean', ours: seconds(cleaned) },
   ];
 }

@@ -6,7 +6,7 @@ import { manyObjects } from '../e2e/manifests.ts';
 import { seconds, spread, whole, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
-/** Times applying a file of user-defined objects, then reconciles that find them unchanged. The objects stay in the cluster. */
+/** Measures how long it takes to apply user-defined objects, and to reconcile them when unchanged. The objects stay in the cluster. */
 export async function resources(site: Site, rounds: number): Promise<Figure[]> {
   await site.settled();
   const objects = manyObjects();
@@ -22,12 +22,12 @@ export async function resources(site: Site, rounds: number): Promise<Figure[]> {
   for (let round = 0; round < rounds; round++) walls.push(await site.reconcile());
   return [
     {
-      what: `${objects.length} objects of users, from the file into the cluster`,
+      what: `${objects.length} user-defined objects, from the file into the cluster`,
       ours: seconds(applied),
       goal: '< 10 s',
     },
     {
-      what: '… a pass that finds them as defined, p50 / p95',
+      what: '… a reconcile that finds them unchanged, p50 / p95',
       ours: spread(walls, (milliseconds) => whole(milliseconds, 'ms')),
       goal: '< 1 s',
     },

@@ -29,9 +29,9 @@ const number = (text: string): number => Number(text);
 
 const options = new Command('bench:scale')
   .description(
-    'Measures large clusters of hollow nodes: what a worker computes, its looks over SSH, and the whole program',
+    'Measures large clusters of hollow nodes: what a worker computes, its observations over SSH, and the whole program',
   )
-  .addHelpText('after', '\nThe program needs root, and takes 20 minutes for 1,000 nodes on 2 CPUs.')
+  .addHelpText('after', '\nThe part `program` needs root, and takes 20 minutes for 1,000 nodes on 2 CPUs.')
   .addOption(new Option('--only <parts...>', 'what to measure').choices(parts).default([...parts]))
   .option('--nodes <n>', 'size of the fleet', number, 1000)
   .option(
@@ -39,11 +39,16 @@ const options = new Command('bench:scale')
     'how many workers share the cluster in the part `program`, one count after the other',
     ['1'],
   )
-  .option('--rounds <n>', 'how often containers are killed there; five times as many looks are taken', number, 20)
-  .option('--latency <ms>', 'most milliseconds that a node takes for an answer', number, 20)
+  .option(
+    '--rounds <n>',
+    'container kills in the part `program`; its memory measurement runs five times as many reconciles',
+    number,
+    20,
+  )
+  .option('--latency <ms>', 'maximum response time of a node', number, 20)
   .option('--silent <n>', 'how many nodes accept connections and say nothing', number, 0)
-  .option('--closed <n>', 'on how many nodes nobody listens', number, 0)
-  .option('--seed <n>', 'which node takes how long', number, 1)
+  .option('--closed <n>', 'how many nodes refuse connections', number, 0)
+  .option('--seed <n>', 'random seed for each node’s response time', number, 1)
   .parse()
   .opts<Options>();
 

@@ -12,7 +12,7 @@ export async function simulation(): Promise<Figure[]> {
   const rate = (seeds.count * 1e6) / (user + system);
   return [
     {
-      what: `simulated schedules of faults per second and core, of ${seeds.count}; violating`,
+      what: `simulation of ${seeds.count} fault schedules: schedules per CPU second; schedules with a violation`,
       ours: `${Math.round(rate)}; ${violating}`,
       goal: '0 violating',
     },

@@ -26,14 +26,14 @@ export async function upgrade(site: Site): Promise<Figure[]> {
   const shares = sharesOf(minor.operations);
   const slowest = Math.max(...shares.map(({ began, ended }) => ended - began));
   return [
-    { what: 'upgrade of 3 + 2 nodes by a minor of Kubernetes, no drain', ours: seconds(minor.took), goal: '< 2 min' },
+    { what: 'Kubernetes minor upgrade, 3 + 2 nodes, no drain', ours: seconds(minor.took), goal: '< 2 min' },
     {
       what: '… its kubelets and kube-proxies, first to last; slowest node',
       ours: `${seconds(nodesTook(shares))}; ${seconds(slowest)}`,
       goal: `⌈5/10⌉ × slowest + 10 s = ${seconds(slowest + 10_000)}`,
     },
     { what: '… requests through rivers: all, tried again, failed', ours: asked(minor.requests), goal: '0 failed' },
-    { what: 'upgrade of etcd by a minor, three members', ours: seconds(member.took) },
+    { what: 'etcd minor upgrade, three members', ours: seconds(member.took) },
     { what: '… requests through rivers: all, tried again, failed', ours: asked(member.requests), goal: '0 failed' },
     {
       what: '… write gaps of a client of etcd: p50 / p99 / longest',

@@ -26,9 +26,9 @@ async function powerLost() {
     await until('the new member', async () => (await memberNames()).find((name) => name.startsWith(free)), patience);
     load.excuse(off);
     await lab.node(off).powerOff();
-    await until('a status that names it', () => saysMissing(off), patience);
+    await until('status reports the powered-off node', () => saysMissing(off), patience);
     const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
-    expect(nodes, 'nobody is taken out meanwhile').toEqual([goes, ...stays, free].sort());
+    expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
     await lab.node(off).powerOn();
     await replacing;
     await untilSettled([...stays, free], [goes]);

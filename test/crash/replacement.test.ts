@@ -25,12 +25,13 @@ test('the list in boundaries.ts matches the activities that a replacement calls'
 
 describe('a healthy control plane is replaced, and the worker dies', () => {
   test('at every activity boundary', async () =>
-    survivesEach('a healthy one', boundariesOf.healthy, await healthyOne()));
+    survivesEach('replacing a healthy control plane', boundariesOf.healthy, await healthyOne()));
   test.each(healthy)('$at', async ({ run }) => survives(run, await healthyOne()));
 });
 
 describe('a dead control plane is replaced and comes back later, and the worker dies', () => {
-  test('at every activity boundary', async () => survivesEach('a dead one', boundariesOf.dead, await deadOne()));
+  test('at every activity boundary', async () =>
+    survivesEach('replacing a dead control plane', boundariesOf.dead, await deadOne()));
   test.each(dead)('$at', async ({ run }) => survives(run, await deadOne()));
 });
 

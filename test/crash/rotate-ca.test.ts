@@ -72,19 +72,20 @@ describe('CAs are rotated while workers die and components keep communicating', 
     figure(`rotation of ${of}`, seconds(performance.now() - begun));
     const [answered, { samples, talks, away, disbelief }] = [await client.stop(), await sampler.stop()];
     figure(`requests answered during the rotation of ${of}`, answered);
-    figure('samples, talks, nobody there', [samples, talks, away].join(', '));
+    figure('samples, connections accepted, connections unanswered', [samples, talks, away].join(', '));
     expect(answered).toBeGreaterThan(0);
     expect(client.failed, 'requests that no retry saved').toEqual([]);
-    expect(talks, 'talks between components').toBeGreaterThan(away);
-    expect([...disbelief], 'components that did not believe each other').toEqual([]);
+    expect(talks, 'accepted connections between components').toBeGreaterThan(away);
+    expect([...disbelief], 'components that rejected each other’s credentials').toEqual([]);
     expect(await issuersOf(of)).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     await prepareKubectl();
     for (const { what, isBelieved } of await showings(of))
-      expect(await isBelieved(), `${what}, by the new`).toBe('yes');
-    for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, by the old`).not.toBe('yes');
+      expect(await isBelieved(), `${what}, with the new credentials`).toBe('yes');
+    for (const { what, isBelieved } of before)
+      expect(await isBelieved(), `${what}, with the old credentials`).not.toBe('yes');
     if (of === 'kubernetes') await podsKnowTheNewCaOnly(old);
   });
 });

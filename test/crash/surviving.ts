@@ -31,7 +31,7 @@ export async function survives(run: readonly Boundary[], story: Story): Promise<
   const begun = performance.now();
   const what = run.map(boundaryText).join(', ');
   await underLoad(what, (load) => withDeaths(run, () => story(load)));
-  figure('… with the recovery', seconds(performance.now() - begun));
+  figure('… duration, including recovery', seconds(performance.now() - begun));
   await expectWholeAgain();
 }
 

@@ -58,16 +58,20 @@ describe('approval of risky steps, saved plans, and pausing', () => {
     expect((await cke('status', '--cluster', cluster)).stdout).toContain(`cke-client approve ${question?.fingerprint}`);
     expect(await nodeNames()).toContain(leaver);
     const deliveries = (calls = told) => calls.map(({ headers }) => headers['cke-delivery']);
-    await until('the refused story again', () => deliveries().lastIndexOf(deliveries()[0]) > 0 || undefined, {
-      seconds: 60,
-    });
+    await until(
+      'the refused notification is sent again',
+      () => deliveries().lastIndexOf(deliveries()[0]) > 0 || undefined,
+      {
+        seconds: 60,
+      },
+    );
     for (const { headers, body } of told) {
       const [, at, signature] = /^t=(\d+),v1=(\w+)$/u.exec(String(headers['cke-signature'])) ?? [];
       expect(signature).toBe(signatureOf({ signingKey, at: Number(at), body }));
     }
     expect(await reconcile()).toMatchObject({ outcome: 'waiting', done: [] });
     const questions = told.filter(({ headers }) => headers['cke-event'] === 'approval-needed');
-    expect(new Set(deliveries(questions)).size, 'stories about the question').toBe(1);
+    expect(new Set(deliveries(questions)).size, 'distinct notifications about the approval request').toBe(1);
   });
 
   test('a rejection blocks the removal and shows who rejected it and why, until the declaration is applied again', async () => {
@@ -143,7 +147,7 @@ function declared(verbosity: number, change: (document: Document) => void = () =
 }
 
 async function fingerprint(): Promise<string> {
-  return until('a question', async () => (await status()).status?.lastReport?.pending?.[0]?.fingerprint, {
+  return until('an approval request', async () => (await status()).status?.lastReport?.pending?.[0]?.fingerprint, {
     seconds: 60,
   });
 }

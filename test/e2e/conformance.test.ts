@@ -27,7 +27,7 @@ import { standingCluster } from './standing.ts';
 import { kubectl, lab, until } from './story.ts';
 
 let opened: Api | undefined;
-const api = (): Api => opened ?? expect.fail('the cluster does not stand');
+const api = (): Api => opened ?? expect.fail('the cluster was not set up');
 
 async function run({ run: check, labels }: Check): Promise<void> {
   const place = await openPlace(api(), labels);

@@ -51,7 +51,7 @@ export async function looks(options: FleetOptions): Promise<string[][]> {
     return String(Object.entries(nodes).filter(([name, { state }]) => state !== 'observed' && !down.has(name)).length);
   };
 
-  await measure('first look, beside the start of the watch', async () => {
+  await measure('first look, while the watch starts', async () => {
     worker.watch();
     return look();
   });
@@ -60,7 +60,7 @@ export async function looks(options: FleetOptions): Promise<string[][]> {
     return '';
   });
   for (const what of ['second look', 'third look']) await measure(what, look);
-  await measure('a look between full looks', () => look(worker.lookAtChanged));
+  await measure('a look at changed nodes only', () => look(worker.lookAtChanged));
   const observation = await worker.look();
   for (const what of ['first decision', 'second decision'])
     await measure(what, async () => {

@@ -122,8 +122,8 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
   }
   return [
     [`${count(workers, 'new worker')}, until serving`, seconds(serving), ''],
-    ['… and until all nodes are followed', seconds(performance.now() - begun - serving), '< 30 s'],
-    ['… reports of nodes as unreachable that are up', String(unreachable.size), '0'],
+    ['… and until all nodes are watched', seconds(performance.now() - begun - serving), '< 30 s'],
+    ['… false reports of unreachable nodes', String(unreachable.size), '0'],
   ];
 }
 
@@ -172,7 +172,7 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
   return [
     [`killed container, while ${all.length} other nodes are sick, p50 / p95`, died, 'as above'],
     ['… more reads of Vault and etcd than before', `${more.toFixed(1)} a second`, '< 5'],
-    ['… most memory of a worker until then', whole(most, 'MB'), ''],
+    ['… peak memory of a worker so far', whole(most, 'MB'), ''],
   ];
 }
 

@@ -52,12 +52,20 @@ export const access: Check[] = [
       expect(await statusWith(place, token)).toBe(403);
       await place.create('Role', 'read-pods', { rules: [readPods] });
       await bind(place, 'reader', 'Role', 'read-pods');
-      await until('it may', async () => (await statusWith(place, token)) === 200 || undefined, patience);
+      await until(
+        'the account may list pods',
+        async () => (await statusWith(place, token)) === 200 || undefined,
+        patience,
+      );
       expect(await statusWith(place, token, '/api/v1/namespaces/kube-system/pods')).toBe(403);
       const deletion = await place.api.ask({ method: 'DELETE', path: `${podsPath(place)}/any`, token });
       expect(deletion.status).toBe(403);
       await place.remove('RoleBinding', 'reader-read-pods');
-      await until('it may not', async () => (await statusWith(place, token)) === 403 || undefined, patience);
+      await until(
+        'the account may no longer list pods',
+        async () => (await statusWith(place, token)) === 403 || undefined,
+        patience,
+      );
     },
   },
   {
@@ -67,11 +75,15 @@ export const access: Check[] = [
       const matchLabels = { [`check.example.com/${place.namespace}`]: 'yes' };
       await place.create('ClusterRole', name, { aggregationRule: { clusterRoleSelectors: [{ matchLabels }] } });
       await place.create('ClusterRole', place.named('part'), { metadata: { labels: matchLabels }, rules: [readPods] });
-      await place.untilIs('ClusterRole', name, 'put together', ({ rules }) => rules?.[0]?.resources?.[0] === 'pods');
+      await place.untilIs('ClusterRole', name, 'aggregated', ({ rules }) => rules?.[0]?.resources?.[0] === 'pods');
       await place.create('ServiceAccount', 'viewer', {});
       await bind(place, 'viewer', 'ClusterRole', 'view');
       const token = await tokenOf(place, 'viewer');
-      await until('it may', async () => (await statusWith(place, token)) === 200 || undefined, patience);
+      await until(
+        'the account may list pods',
+        async () => (await statusWith(place, token)) === 200 || undefined,
+        patience,
+      );
       expect(await statusWith(place, token, `/api/v1/namespaces/${place.namespace}/secrets`)).toBe(403);
     },
   },
@@ -103,7 +115,7 @@ export const access: Check[] = [
         roleRef: { apiGroup: rbac, kind: 'Role', name: 'read-pods' },
         subjects: [{ kind: 'User', name: 'alice', apiGroup: rbac }],
       });
-      await until('alice may', async () => (await ask()).status.allowed || undefined, patience);
+      await until('alice may get pods', async () => (await ask()).status.allowed || undefined, patience);
       expect((await place.api.ask({ path: podsPath(place), headers: as('alice') })).status).toBe(200);
       expect((await place.api.ask({ path: '/api/v1/nodes', headers: as('alice') })).status).toBe(403);
     },
@@ -119,10 +131,10 @@ export const access: Check[] = [
       const accepted = await review(place, token, ['shop']);
       expect(accepted?.user?.username).toBe(`system:serviceaccount:${place.namespace}:default`);
       expect((await review(place, token))?.authenticated ?? false).toBe(false);
-      expect(await statusWith(place, token), 'the API is another audience').toBe(401);
+      expect(await statusWith(place, token), 'the API server is not the token’s audience').toBe(401);
       await place.remove('Pod', 'holder');
       const invalid = async () => !((await review(place, token, ['shop']))?.authenticated ?? false) || undefined;
-      await until('the token has ended with its pod', invalid, patience);
+      await until('the deleted pod’s token is invalid', invalid, patience);
     },
   },
   {
@@ -138,7 +150,11 @@ export const access: Check[] = [
       expect(claims).toContain('"iss":"https://kubernetes.default.svc.cluster.local"');
       const published = (await place.read('ConfigMap', 'kube-root-ca.crt')).data?.['ca.crt'];
       expect(authority.join('\n')).toBe(published?.trim());
-      await until('it may', async () => (await statusWith(place, token)) === 200 || undefined, patience);
+      await until(
+        'the account may list pods',
+        async () => (await statusWith(place, token)) === 200 || undefined,
+        patience,
+      );
     },
   },
   {
