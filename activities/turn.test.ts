@@ -18,7 +18,7 @@ describe('an activity attempt keeps its turn, which is its right to act (E-04)',
   test.each<[string, number[], string]>([
     ['while heartbeats are regular', [2, 4, 6, 8], 'kept'],
     ['when a heartbeat is slightly late', [2, 8], 'kept'],
-    ['not after it was frozen', [2, 30], 'lost'],
+    ['not after the worker was frozen', [2, 30], 'lost'],
     ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
   ])('%s', async (_, seconds, wanted) => expect(await askedAt(...seconds)).toBe(wanted));
 

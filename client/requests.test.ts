@@ -24,7 +24,7 @@ interface Started {
   options: { workflowId?: string; workflowIdConflictPolicy?: string };
 }
 
-test('an entity that runs is asked, and never ended or doubled (E-01)', async () => {
+test('a running cluster workflow gets the request, and is never terminated or started twice (E-01)', async () => {
   const { client, starts } = noting();
   const request = { requestedBy: 'alice', because: 'a test' };
   await askToReconcile(client, { cluster: 'demo', request, onNoWorker: () => undefined });
@@ -47,7 +47,7 @@ test('a request to the cluster workflow is retried when the worker has only just
   expect(told).toEqual(['no worker picked this up yet; waiting up to 60 s for one']);
 });
 
-test('a campaign that runs is found, and never ended or doubled (E-01)', async () => {
+test('a running campaign is found, and is never terminated or started twice (E-01)', async () => {
   const { client, starts } = noting();
   await startCampaign(client, 'replaceNode', { cluster: 'demo', workflowId: 'one', input: {}, summary: 'a test' });
   expect(starts).toMatchObject([{ workflowId: 'one', workflowIdConflictPolicy: 'USE_EXISTING' }]);

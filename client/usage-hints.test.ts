@@ -4,7 +4,7 @@ import { program } from './program.ts';
 afterEach(() => void vi.restoreAllMocks());
 
 test.each([
-  ['approve', 'fingerprint: as status shows it'],
+  ['approve', 'fingerprint: the step’s fingerprint from status'],
   ['status prod', '--cluster prod'],
   ['get nodes', 'Did you mean nodes?'],
 ])('cke-client %s fails with the hint: %s', async (line, hint) => {

@@ -56,7 +56,7 @@ test.each<[string[], RegExp]>([
     ],
     /got +there is no such folder\n/,
   ],
-  [['apply', '--plan', missing], /not a plan file from plan --out[^]*got +there is no such file\n/],
+  [['apply', '--plan', missing], /cannot be read as a saved plan[^]*got +there is no such file\n/],
   [['approve', '3f9c'], /first 8 digits/],
   [['reject', 'the-first-one', '--reason', 'x'], /first 8 digits/],
   [['certificates', 'rotate', '--kind', 'x'], /Allowed choices/],

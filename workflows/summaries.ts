@@ -35,7 +35,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   advanceRotation: ({ of, stage }) => `${of}: ${stage} is complete, begin the next stage`,
   settleHolders: ({ of }) => `update pods and extension servers to the current CAs of ${of}`,
 
-  view: () => 'observe the cluster for a cke-client command',
+  view: () => 'observe the cluster for a client',
   certificates: () => 'list the certificates on the nodes',
   checkFiles: () => 'check whether the installed files on the nodes have changed',
   askForRenewal: ({ cluster }) => `record the request to renew certificates of ${cluster}`,

@@ -73,7 +73,7 @@ function sceneWith(scene: Scene = {}) {
 const volume = '/var/lib/etcd-cke';
 
 describe('restoring a data directory from a snapshot', () => {
-  test('the directory is built under a temporary name and renamed when complete; that of before is not touched (W-09)', async () => {
+  test('the directory is built under a temporary name and renamed when complete; the previous directory is not touched (W-09)', async () => {
     const { ports, happened } = sceneWith();
     await restoreDirectory(ports, mandate);
     expect(happened).toEqual([

@@ -86,7 +86,7 @@ test('a health check that the worker can’t run does not mark the machine as un
   expect(repair.view()).toMatchObject({
     stage: 'postponed',
     needs: 'person',
-    because: expect.stringMatching(/health_check_command failed.*no such program.*fix install it/u) as string,
+    because: expect.stringMatching(/health_check_command failed.*no such program.*fix install/u) as string,
   });
 });
 

@@ -123,7 +123,7 @@ test('HTTP 403 on login is reported as a temporary lockout', async () => {
   const { refusals, use } = fakeVault();
   refusals.push(deny());
   await expect(use()).rejects.toMatchObject({
-    complaint: { message: expect.stringContaining('for now'), remedy: 'retry' },
+    complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
   });
   refusals.pop();
   expect(await use()).toBe('t1');

@@ -190,7 +190,7 @@ describe('etcd', () => {
     expect(container.command).toContain('--initial-cluster-token=t0k3n');
   });
 
-  test('a settled member is not in the initial cluster that it names', () => {
+  test('after its first start, a member’s --initial-cluster does not list the member', () => {
     const { container } = spec(declare(), 'etcd', settled);
     expect(container.restart).toBe('always');
     const initial = container.command.filter((text) => text.startsWith('--initial-cluster'));
@@ -198,7 +198,7 @@ describe('etcd', () => {
     expect(initial[0]).not.toContain('10.0.0.11');
   });
 
-  test('a missing data directory keeps it from starting', () => {
+  test('etcd does not start without its data directory', () => {
     expect(spec(declare(), 'etcd', settled).container.mounts[0]).toEqual({
       source: '/var/lib/etcd-cke/m-1',
       destination: '/var/lib/etcd',

@@ -115,7 +115,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     [],
   ],
   [
-    'two are outdated and die again and again: these API servers are replaced one at a time, since each may recover',
+    'two are outdated and in a crash loop: these API servers are replaced one at a time, since each may recover',
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
       dying('kube-apiserver', 'cp-1', 'cp-2'),

@@ -154,5 +154,5 @@ describe('the Kubernetes components of a leaving control plane whose etcd member
     ['a declared API server is unhealthy', unhealthy('kube-apiserver', 'cp-2')],
     ['a declared control plane is unreachable', unreachable('cp-2')],
     ['the removal of the control plane needs approval', asking],
-  ])('they stay: %s', (_, change) => expect(stops(change(leaving()))).toEqual([]));
+  ])('no container is stopped: %s', (_, change) => expect(stops(change(leaving()))).toEqual([]));
 });

@@ -170,7 +170,7 @@ describe('which member is added or removed next', () => {
         leaves: ['cp-2'],
         but: all(failed('cp-2'), members(['cp-2'], { sinceSeconds: 3 })),
         steps: [],
-        says: /3 s of the 10 s/,
+        says: /down for 3 s; its grace period is 10 s/,
       },
     ],
     [
@@ -233,7 +233,7 @@ describe('which member is added or removed next', () => {
     ],
     ['nothing is done when the members are as declared', { from: 3, to: 3, steps: [] }],
     [
-      'a learner that nobody of us added blocks every change (I-13)',
+      'a learner that this program did not add blocks every change (I-13)',
       {
         from: 3,
         to: 5,
@@ -248,7 +248,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a voter on no declared node is left to a person (I-13)',
+      'a voter on an undeclared node is left for a person to handle (I-13)',
       {
         from: 3,
         to: 3,

@@ -5,7 +5,7 @@ import type { UpOptions } from '../../lab/up.ts';
 import { allContainers } from './containers.ts';
 import { olderVersion, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { apply, cluster, kubectl, lab, run, until, untilConverged } from './story.ts';
+import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } from './story.ts';
 
 /**
  * Recreates the lab with bare nodes and fresh servers, and prepares Vault and the credentials. No worker runs yet. The nodes are spread
@@ -41,7 +41,7 @@ export async function freshSpare(): Promise<void> {
 
 /** Writes a kubeconfig for kubectl, waits until all Nodes are Ready, and adds the lab's routes to the pods. */
 export async function prepareKubectl(): Promise<void> {
-  writeAtomically(lab.paths.kubeconfig, await run('cke-client', 'kubeconfig', '--cluster', cluster), 0o600);
+  writeAtomically(lab.paths.kubeconfig, await kubeconfig(), 0o600);
   await kubectl('wait', 'nodes', '--all', '--for=condition=Ready', '--timeout=120s');
   await lab.routes();
 }

@@ -22,7 +22,7 @@ const sources = shipped.flatMap((room) =>
 
 test.each([
   [
-    'members are added as learners: there is no other way (I-05)',
+    'members are only ever added as learners (I-05)',
     '.memberAdd(',
     /memberAdd\(\{ [^}]*isLearner: true \}\)/,
   ],
@@ -35,10 +35,10 @@ test.each([
 });
 
 test.each([
-  ['a member’s peer URL is never changed: older servers would promote a learner by it (I-16)', 'memberUpdate'],
-  ['no member is defragmented, so that nothing has to wait for that (I-15)', 'defragment'],
+  ['a member’s peer URL is never changed: on older servers the change would promote a learner (I-16)', 'memberUpdate'],
+  ['no member is defragmented, so no step has to wait for a defragmentation (I-15)', 'defragment'],
   [
-    'no cluster is made of one member’s data, so that no directory of before has to be kept (W-09)',
+    'no cluster is created from one member’s data, so no previous directory has to be kept (W-09)',
     '--force-new-cluster',
   ],
 ])('%s', (_, forbidden) => expect(linesWith(forbidden)).toEqual([]));

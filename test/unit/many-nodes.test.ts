@@ -43,7 +43,9 @@ function cpuOf(run: () => unknown): number {
 /** Returns the factor by which CPU time grows for eight times as many nodes: 8 if growth is linear, 64 if it is quadratic. */
 function growth<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
   const [a, b] = [prepare(few), prepare(many)];
-  return cpuOf(() => run(b)) / cpuOf(() => run(a));
+  // Both measurements take about equally long, so a busy machine disturbs both alike.
+  const eightSmallRuns = () => Array.from({ length: 8 }, () => run(a));
+  return (8 * cpuOf(() => run(b))) / cpuOf(eightSmallRuns);
 }
 
 /** Makes a third of the workers unreachable, and records a failed step for another third. */

@@ -106,7 +106,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
     });
   });
 
-  test('an operation that a person cancels ends, the entity does not', async () => {
+  test('a cancelled operation ends, and the cluster’s workflow continues', async () => {
     const performance = perform({
       look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
       step: async () => Context.current().cancelled,

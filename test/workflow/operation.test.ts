@@ -14,7 +14,7 @@ const broken = (node: string) =>
 const nodes = (count: number) => Array.from({ length: count }, (_, index) => `node-${index + 1}`);
 
 describe('an operation', () => {
-  test('that is paused does nothing and says so', async () => {
+  test('on a paused cluster does nothing and reports the pause', async () => {
     const paused = { by: 'alice', because: 'a move of the data centre' };
     const performance = perform({ look: () => ({ ...toDo(attributes(['cp-1'])), paused }) });
     await onStage('paused', performance, async (stage) => {

@@ -36,7 +36,7 @@ describe('a member is removed right away', () => {
 describe('a member is not removed', () => {
   test.each<[string, Removal, Partial<Scene>, string]>([
     [
-      'when the id is that of a member on another node (I-11)',
+      'when the id belongs to a member on another node (I-11)',
       { node: 'cp-8', memberId: '9', manner: 'failed-voter' },
       {},
       'member 9 does not belong to cp-8',

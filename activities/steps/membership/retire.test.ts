@@ -24,7 +24,7 @@ describe('cleaning up after a removed member', () => {
     ['while a container uses the directory (W-07)', { container: 'running' }],
     ['when the directory cannot be observed', { directory: 'unknown' }],
     [
-      'when its member is not on record as removed (W-08)',
+      'when its member is not recorded as removed (W-08)',
       { memberships: { [node]: { ...removed, state: 'settled' } } },
     ],
   ])('its directory stays %s', async (_, change) => {

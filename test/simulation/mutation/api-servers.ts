@@ -70,7 +70,7 @@ export const apiServerGuards: Mutant[] = [
     {
       project: 'unit',
       file: 'cluster/decide/departing.test.ts',
-      name: 'they stay',
+      name: 'no container is stopped',
     },
     [
       [
@@ -86,7 +86,7 @@ export const apiServerGuards: Mutant[] = [
   ),
   // Schedules caught this only once in millions of runs: both API servers must recover at the very moment they are stopped.
   ...inTest(
-    { project: 'unit', file: 'cluster/decide/api-servers.test.ts', name: 'two are outdated and die again and again' },
+    { project: 'unit', file: 'cluster/decide/api-servers.test.ts', name: 'two are outdated and in a crash loop' },
     [
       [
         'A-03',

@@ -13,7 +13,7 @@ export const dataSeenByTests: Mutant[] = [
     {
       project: 'unit',
       file: 'cluster/destruction.test.ts',
-      name: 'W-01: may the data of a member that counts be given up?',
+      name: 'W-01: may the data of a current etcd member be discarded?',
     },
     [
       [
@@ -31,7 +31,7 @@ export const dataSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/steps/destruction.test.ts', name: 'the data of a cluster that is given up' },
+    { project: 'unit', file: 'activities/steps/destruction.test.ts', name: 'the data of a destroyed cluster' },
     [
       [
         'W-02',
@@ -44,7 +44,7 @@ export const dataSeenByTests: Mutant[] = [
     {
       project: 'unit',
       file: 'activities/steps/etcd-restart.test.ts',
-      name: 'when it was made for a first start (W-06)',
+      name: 'when its container was created for the bootstrap (W-06)',
     },
     [
       [
@@ -58,14 +58,14 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...specs, name: 'a missing data directory keeps it from starting' }, [
+  ...inTest({ ...specs, name: 'etcd does not start without its data directory' }, [
     [
       'W-06',
       'a member does not start without its directory',
       { file: etcd, find: "source_kind: 'required'", put: "source_kind: 'created'" },
     ],
   ]),
-  ...inTest({ ...specs, name: 'a settled member is not in the initial cluster that it names' }, [
+  ...inTest({ ...specs, name: 'after its first start, a member’s --initial-cluster does not list the member' }, [
     [
       'W-06',
       'a settled member can’t come up on an empty directory',
@@ -91,7 +91,7 @@ export const dataSeenByTests: Mutant[] = [
       { file: retire, find: 'demand(isNoMember(etcd, mandate.node, membership),', put: 'demand(allowed,' },
     ],
   ]),
-  ...inTest({ ...leftovers, name: 'when its member is not on record as removed (W-08)' }, [
+  ...inTest({ ...leftovers, name: 'when its member is not recorded as removed (W-08)' }, [
     [
       'W-08',
       'a directory is put away after its member is recorded as removed only',
@@ -103,7 +103,7 @@ export const dataSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/steps/etcd-restore.test.ts', name: 'that of before is not touched (W-09)' },
+    { project: 'unit', file: 'activities/steps/etcd-restore.test.ts', name: 'the previous directory is not touched (W-09)' },
     [
       [
         'W-09',
@@ -117,7 +117,7 @@ export const dataSeenByTests: Mutant[] = [
     ],
   ),
   ...inTest(
-    { project: 'unit', file: 'test/unit/etcd-calls.test.ts', name: 'no cluster is made of one member’s data' },
+    { project: 'unit', file: 'test/unit/etcd-calls.test.ts', name: 'no cluster is created from one member’s data' },
     [
       [
         'W-09',
@@ -130,7 +130,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...taking, name: 'is not relied on, nor kept (W-10)' }, [
+  ...inTest({ ...taking, name: 'is rejected and not kept (W-10)' }, [
     [
       'W-10',
       'a snapshot that can’t be relied on counts as none',

@@ -12,7 +12,7 @@ const looks = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as co
 
 /** Mutants of the membership guards that the model does not simulate: how etcd is called, and how its responses are interpreted. */
 export const membersSeenByTests: Mutant[] = [
-  ...inTest({ ...calls, name: 'members are added as learners: there is no other way (I-05)' }, [
+  ...inTest({ ...calls, name: 'members are only ever added as learners (I-05)' }, [
     ['I-05', 'nothing can add a voter', { file: gateway, find: 'isLearner: true', put: 'isLearner: false' }],
   ]),
   ...inTest({ ...removals, name: 'when its node is declared again (I-09)' }, [
@@ -26,7 +26,7 @@ export const membersSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...removals, name: 'when the id is that of a member on another node (I-11)' }, [
+  ...inTest({ ...removals, name: 'when the id belongs to a member on another node (I-11)' }, [
     [
       'I-11',
       'the member is that of the node that is meant',
@@ -34,7 +34,7 @@ export const membersSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/etcd/steadiness.test.ts', name: 'so does a learner that comes, or goes' },
+    { project: 'unit', file: 'activities/etcd/steadiness.test.ts', name: 'adding or removing a learner restarts all timers' },
     [
       [
         'I-12',
@@ -47,7 +47,7 @@ export const membersSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...decisions, name: 'a learner that nobody of us added blocks every change (I-13)' }, [
+  ...inTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
     [
       'I-13',
       'a learner that somebody else added is left to a person, as decided',
@@ -59,14 +59,14 @@ export const membersSeenByTests: Mutant[] = [
       { file: 'cluster/etcd/removal.ts', find: 'isOurs(member, recorded), ', put: '' },
     ],
   ]),
-  ...inTest({ ...decisions, name: 'a voter on no declared node is left to a person (I-13)' }, [
+  ...inTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
       'a voter that somebody else added is left to a person, as decided',
       { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
-  ...inTest({ ...looks, name: 'one lists other members' }, [
+  ...inTest({ ...looks, name: 'one member reports a different member list' }, [
     [
       'I-14',
       'nothing is known while members tell different lists',
@@ -89,7 +89,7 @@ export const membersSeenByTests: Mutant[] = [
       { file: observe, find: 'if (rival === undefined)', put: 'if (best !== undefined)' },
     ],
   ]),
-  ...inTest({ ...looks, name: 'only a cluster with none of our members answers' }, [
+  ...inTest({ ...looks, name: 'the only cluster that answers has none of our members' }, [
     [
       'I-14',
       'a cluster without our members is not ours',
@@ -104,7 +104,7 @@ export const membersSeenByTests: Mutant[] = [
       { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
     ],
   ]),
-  ...inTest({ ...calls, name: 'no member is defragmented, so that nothing has to wait for that (I-15)' }, [
+  ...inTest({ ...calls, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' }, [
     [
       'I-15',
       'members are never defragmented: put in',
@@ -115,7 +115,7 @@ export const membersSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...calls, name: 'older servers would promote a learner by it (I-16)' }, [
+  ...inTest({ ...calls, name: 'on older servers the change would promote a learner (I-16)' }, [
     [
       'I-16',
       'peer URLs are never updated: put in',
@@ -126,7 +126,7 @@ export const membersSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...rules, name: 'may etcd rest at' }, [
+  ...inTest({ ...rules, name: 'may etcd end up with' }, [
     [
       'I-18',
       'only 1, 3, 5 or 7 members are rested at',

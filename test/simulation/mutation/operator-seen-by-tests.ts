@@ -12,7 +12,7 @@ const stored = { project: 'integration', file: 'test/integration/store.test.ts' 
  * activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
  */
 export const operatorSeenByTests: Mutant[] = [
-  ...inTest({ ...asked, name: 'an entity that runs is asked, and never ended or doubled (E-01)' }, [
+  ...inTest({ ...asked, name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)' }, [
     [
       'E-01',
       'the entity that runs is not ended by a request',
@@ -28,7 +28,7 @@ export const operatorSeenByTests: Mutant[] = [
       { file: 'client/requests.ts', find: 'workflowId: clusterWorkflowId(cluster)', put: 'workflowId: randomUUID()' },
     ],
   ]),
-  ...inTest({ ...asked, name: 'a campaign that runs is found, and never ended or doubled (E-01)' }, [
+  ...inTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
     [
       'E-01',
       'the campaign that runs is not ended by another',
@@ -40,7 +40,7 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'workflow', file: 'test/workflow/operation.test.ts', name: 'that is paused does nothing and says so' },
+    { project: 'workflow', file: 'test/workflow/operation.test.ts', name: 'on a paused cluster does nothing and reports the pause' },
     [
       [
         'E-07',
@@ -50,7 +50,7 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ),
   ...inTest(
-    { project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'an operation that a person cancels ends' },
+    { project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' },
     [
       [
         'E-01',
@@ -63,7 +63,7 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...fences, name: 'when a newer operation has begun (E-02)?' }, [
+  ...inTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
     [
       'E-02',
       'an older epoch may do nothing',
@@ -113,28 +113,28 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...fences, name: 'in its last five seconds (E-04)?' }, [
+  ...inTest({ ...fences, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
     [
       'E-04',
       'an attempt does nothing in its last seconds',
       { file: fence, find: 'info.startToCloseTimeoutMs - marginMilliseconds)', put: 'info.startToCloseTimeoutMs)' },
     ],
   ]),
-  ...inTest({ ...fences, name: 'when it was cancelled (E-04)?' }, [
+  ...inTest({ ...fences, name: 'may not act after it was cancelled (E-04)' }, [
     [
       'E-04',
       'an attempt that was cancelled does nothing',
       { file: fence, find: '!cancellationSignal.aborted && ', put: '' },
     ],
   ]),
-  ...inTest({ ...turns, name: 'not after it was frozen' }, [
+  ...inTest({ ...turns, name: 'not after the worker was frozen' }, [
     [
       'E-04',
       'an attempt that was frozen does nothing',
       { file: 'activities/turn.ts', find: 'at - state.last > longestSilenceMs', put: 'false as boolean' },
     ],
   ]),
-  ...inTest({ ...fences, name: 'when it grew too old while the epoch was read (E-04)?' }, [
+  ...inTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
     [
       'E-04',
       'its age is looked at again behind the last read',
@@ -142,7 +142,7 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/operation.test.ts', name: 'every look reads whether the cluster is paused' },
+    { project: 'unit', file: 'activities/operation.test.ts', name: 'every observation reads whether the cluster is paused' },
     [
       [
         'E-07',
