@@ -33,7 +33,7 @@ describe('destroying a cluster', () => {
     expect((await allContainers()).map(({ id }) => id).sort()).toEqual(before.map(({ id }) => id).sort());
   });
 
-  test('every reachable node is cleaned although the worker is killed halfway; an unreachable node is reported', async () => {
+  test('every reachable node is cleaned although the Temporal worker is killed halfway; an unreachable node is reported', async () => {
     await lab.node(away).powerOff();
     const begun = performance.now();
     // The first call is for the worker node, the second for one of the control planes.
@@ -41,7 +41,7 @@ describe('destroying a cluster', () => {
       [{ activity: 'stopCondemnedMember', when: 'after', nth: 2 }],
       () => cke('destroy', '--cluster', cluster, '--confirm', cluster, '--output', 'json'),
     );
-    figure('destroy 3+2, the worker killed, a node off', seconds(performance.now() - begun));
+    figure('destroy 5 nodes, with the Temporal worker killed and one node off', seconds(performance.now() - begun));
     expect(code, stderr).toBe(3);
     const { cleaned, left } = fromJson<DestructionProgress>(stdout);
     expect(cleaned.toSorted()).toEqual(declaredNames.filter((name) => name !== away).toSorted());

@@ -56,7 +56,7 @@ describe('DNS and networking inside a cluster', () => {
   test('status reports how many DNS pods are ready', async () => {
     const whole = { cluster: { ready: 2, wanted: 2 }, nodes: { ready: 5, wanted: 5 } };
     await until(
-      'DNS that serves',
+      'status reports all DNS pods ready',
       async () => JSON.stringify((await status()).view?.dns) === JSON.stringify(whole) || undefined,
       { seconds: 120, everyMilliseconds: 2000 },
     );

@@ -58,7 +58,7 @@ const asked: Knock = async (url, identity) => {
   return answer === 200 ? 'yes' : String(answer);
 };
 
-/** Captures a client certificate. Each check verifies the server with the current CAs, so only the client can be rejected. */
+/** Captures a client certificate. Each check verifies the server with the current CAs, so only the client certificate can fail. */
 async function client(url: string, identity: () => Promise<Identity>, door: Knock): Promise<Showing> {
   const { cert, key } = await identity();
   return {

@@ -26,7 +26,7 @@ describe('a component that is killed is back at once, without waiting for the in
   afterAll(() => {
     for (const [how, times] of Object.entries(took)) {
       const [p50, p95] = [percentile(times, 0.5), percentile(times, 0.95)];
-      figure(`${how} to running, ${times.length} components`, `p50 ${seconds(p50)}, p95 ${seconds(p95)}`);
+      figure(`recovery time after ${how}, ${times.length} components`, `p50 ${seconds(p50)}, p95 ${seconds(p95)}`);
     }
   });
 

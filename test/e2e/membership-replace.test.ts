@@ -28,13 +28,13 @@ describe('another machine replaces a control plane while clients write', () => {
       await replace(goes, free);
       await expectMembers([...stays, free]);
       // Check the disk before the machine is powered on, because the manager may then clean it immediately.
-      expect(readdirSync(join(lab.node(goes).disk, 'docker/containers')), 'it comes back with what it had').not.toEqual(
+      expect(readdirSync(join(lab.node(goes).disk, 'docker/containers')), 'containers left on the disk').not.toEqual(
         [],
       );
       await lab.node(goes).powerOn();
       const begun = performance.now();
       await untilClean(goes);
-      figure('power on to a clean machine, without a hand', seconds(performance.now() - begun));
+      figure('from power-on until the machine is cleaned automatically', seconds(performance.now() - begun));
       await untilConverged(300);
       await expectStanding();
     });

@@ -40,7 +40,7 @@ describe('a control plane loses its power', () => {
     await untilReady(off, 'True');
     await untilWell();
     await untilEtcdService({ ready: [off, ...others], notReady: [] });
-    figure('power on to healthy, without a hand', seconds(performance.now() - begun));
+    figure('from power-on until the node recovers automatically', seconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
@@ -48,7 +48,7 @@ describe('a control plane loses its power', () => {
 /** Waits until the cluster has converged and all components on the node `off` are healthy. */
 async function untilWell(): Promise<void> {
   await until(
-    'a status without obstacles',
+    'a converged cluster with a healthy node',
     async () => {
       const { status: entity, view } = await status();
       const node = view?.nodes.find(({ name }) => name === off);

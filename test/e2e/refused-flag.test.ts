@@ -28,7 +28,7 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     before.ids = await containerIds();
     const begun = performance.now();
     const report = await apply(writeDeclaration((document) => giveFlag(document, option)));
-    figure(`refused argument of ${component}: apply to its report`, seconds(performance.now() - begun));
+    figure(`refused argument of ${component}: duration of apply`, seconds(performance.now() - begun));
     expect(report.outcome).toMatch(/^(failed|blocked)$/);
     const [tried, ...more] = await withFlag(component);
     expect(more, 'tried on more than one node').toEqual([]);
@@ -71,7 +71,7 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     const changed = replaced(before.ids, await containerIds());
     expect(changed).toHaveLength(1);
     expect(changed[0]).toMatch(new RegExp(`/${component}$`));
-    await until('a status without obstacles', clear, { seconds: 60, everyMilliseconds: 1000 });
+    await until('a converged report without blockers', clear, { seconds: 60, everyMilliseconds: 1000 });
   });
 });
 

@@ -69,7 +69,7 @@ describe('user-defined Kubernetes objects', () => {
     await cke('resource', 'set', write([configMap('last', {})]), '--prune', '--cluster', cluster);
     await cke('resource', 'delete', 'configmap', 'last', '--cluster', cluster);
     await until(
-      'nothing of the story',
+      'the test’s objects are deleted',
       async () => {
         await approveAll();
         return (await reconcile()).outcome === 'converged' || undefined;
@@ -108,7 +108,7 @@ describe('user-defined Kubernetes objects', () => {
     const before = await list('configmap');
     const began = Date.now();
     const report = await reconcile();
-    figure('a look at 500 objects that are as defined, with its operation', seconds(Date.now() - began));
+    figure('reconciliation of 500 unchanged objects', seconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', done: [] });
     expect((await cke('resource', 'diff', write(objects), '--cluster', cluster)).code).toBe(0);
     const after = await list('configmap');

@@ -6,8 +6,8 @@ export async function whileSealed(sealedSeconds: number, meanwhile: () => Promis
   await lab.sealVault();
   const sealed = performance.now();
   try {
-    await until('status that speaks of the seal', saysSealed, { seconds: 120, everyMilliseconds: 1000 });
-    figure('Vault sealed to status', seconds(performance.now() - sealed));
+    await until('status reports that Vault is sealed', saysSealed, { seconds: 120, everyMilliseconds: 1000 });
+    figure('from sealing Vault until status reports it', seconds(performance.now() - sealed));
     await sleep(Math.max(0, sealedSeconds * 1000 - (performance.now() - sealed)));
     await meanwhile();
   } finally {

@@ -29,7 +29,7 @@ describe('the manager’s Vault and Temporal become unavailable during a bootstr
     const unsealed = performance.now();
     // These activities run only after the etcd members have received their certificates from Vault.
     await underWay('concludeBootstrap', 'restartMember', 'enableEtcdAuthentication');
-    figure('unsealed to a running etcd', seconds(performance.now() - unsealed));
+    figure('from unsealing Vault until etcd runs', seconds(performance.now() - unsealed));
     await lab.stopServer('temporal', 'kill');
     const { temporal } = lab.record().ports;
     await until('a closed port', async () => !(await accepts('127.0.0.1', temporal)) || undefined, { seconds: 10 });

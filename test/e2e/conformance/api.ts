@@ -43,7 +43,7 @@ export interface Api {
 }
 
 export function openApi(address: string, { ca, cert, key }: Identity): Api {
-  // Close idle connections first: an API server closes them after 90 s, and a request sent at that moment would fail.
+  // Close idle connections before the API server does (after 90 s): a request sent just as it closes one would fail.
   const kept = { keepAlive: true, timeout: 30_000 };
   const known = new Agent({ ca, cert, key, ...kept, maxSockets: 32 });
   const nobody = new Agent({ ca, ...kept, maxSockets: 8 });

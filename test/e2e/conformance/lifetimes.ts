@@ -34,7 +34,7 @@ export const lifetimes: Check[] = [
       await place.untilIs(
         'ConfigMap',
         'foreground-child',
-        'is to go',
+        'marked for deletion',
         ({ metadata }) => metadata?.deletionTimestamp !== undefined,
       );
       expect((await place.read('ConfigMap', 'foreground')).metadata?.finalizers).toEqual(['foregroundDeletion']);

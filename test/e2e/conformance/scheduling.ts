@@ -25,7 +25,7 @@ async function withThings(place: Place, node: string, thing: string): Promise<vo
     body: [{ op: 'add', path: `/status/capacity/${thing.replace('/', '~1')}`, value: '2' }],
     contentType: 'application/json-patch+json',
   });
-  await place.untilIs('Node', node, 'has them', ({ status }) => status?.allocatable?.[thing] === '2');
+  await place.untilIs('Node', node, 'offers the resource', ({ status }) => status?.allocatable?.[thing] === '2');
 }
 
 const withoutThings = (place: Place, node: string, thing: string) =>

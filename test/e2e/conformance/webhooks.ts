@@ -98,7 +98,7 @@ export const webhooks: Check[] = [
         const name = place.named('colours');
         await place.create('MutatingWebhookConfiguration', name, { webhooks: [hook(place, at('/colour'))] });
         await until(
-          'a map that was given its colour',
+          'the mutating webhook adds a colour',
           async () => (await made(place, { size: '1' })).text.includes('"colour":"red"') || undefined,
           patience,
         );
@@ -107,7 +107,7 @@ export const webhooks: Check[] = [
           const { status, text } = await made(place, { size: '1' });
           return (status === 418 && text.includes('no more red')) || undefined;
         };
-        await until('a map that is refused for the colour that it was given', refused, patience);
+        await until('the validating webhook refuses the added colour', refused, patience);
         const blue = await made(place, { colour: 'blue' });
         expect(blue.status).toBe(201);
         expect(String(blue.headers['warning'])).toContain('of one');
