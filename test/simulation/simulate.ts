@@ -8,9 +8,9 @@ import { isSubject, subjects, type Subject } from './subjects.ts';
 
 const usage = `npm run simulate -- [--schedules 200000] [--from 1] [--length 120] [--lanes CORES] [--about fleet|rotations]
     plays schedules of faults by their seeds; Ctrl-C ends it with a summary
-    from ${firstUpkeepSeed} on versions and roles change, too, and people answer
+    with seeds from ${firstUpkeepSeed} up, versions and roles also change, and operators answer approval requests
 npm run simulate -- [--about rotations] --replay 7,2318,…
-    plays one, and tells what happens`;
+    plays one schedule and prints its events`;
 
 /** Stop after this many violating schedules: by then it is clear that something is wrong. */
 const enough = 5;

@@ -26,7 +26,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     await standingCluster();
     const begun = performance.now();
     const { outcome } = await apply(shortLived());
-    figure(`all recreated with a short life: ${outcome}`, seconds(performance.now() - begun));
+    figure(`switch to short-lived certificates: ${outcome}`, seconds(performance.now() - begun));
   });
   afterAll(async () => {
     await apply(writeDeclaration());
@@ -42,7 +42,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
       const counts = [...serials.values()].map(({ size }) => size);
       figure(
         `after ${minute} min`,
-        `${samples} samples, ${expired.size} expired, ${Math.min(...counts)} to ${Math.max(...counts)} certificates a place`,
+        `${samples} samples, ${expired.size} expired, ${Math.min(...counts)} to ${Math.max(...counts)} serials per node and kind`,
       );
     }
     const [requests, values, seen] = [await api.stop(), await etcd.stop(), await sampler.stop()];
@@ -57,7 +57,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     const seldom = [...seen.serials].filter(([, { size }]) => size <= minutes / lifetimeMinutes);
     expect(
       seldom.map(([place]) => place),
-      'places that were renewed too seldom',
+      'certificates that were renewed too rarely',
     ).toEqual([]);
     await untilConverged(300);
   });

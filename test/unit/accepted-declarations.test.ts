@@ -7,7 +7,7 @@ import { openDeclaration, parseDeclaration } from '../../cluster/declaration/par
 import { corednsDeployment } from '../../cluster/resources/built-in/coredns-deployment.ts';
 
 /**
- * Holds declarations that release 0.1.0 accepted, each next to the Declaration that this release parsed it into. `fields.json` lists
+ * Holds declarations that release 0.1.0 accepted, each next to the Declaration that 0.1.0 parsed it into. `fields.json` lists
  * the fields and choices of that release's schema. Never change these files; a later release adds its own.
  */
 const directory = new URL('../fixtures/accepted-declarations/', import.meta.url);

@@ -64,7 +64,7 @@ describe('documented commands are run by a test, or the page says why not', () =
   test('each block of commands is assigned to a test or marked as not run', () => {
     const forgotten = ofCommands.filter((block) => block.notRun === undefined && !isTyped(block));
     const help =
-      'have a test in test/long type it, and name it in typedBy of test/long/guide.ts; or write in the line above it: <!-- not run: needs … -->';
+      'run this block from test/long and list its chapter in typedBy (test/long/guide.ts); or put above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
   });
 

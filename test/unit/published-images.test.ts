@@ -17,7 +17,7 @@ test('each default image has an entry in publishedImages', () => {
 test.each(imageNames)('every lab has the default image %s, built from its entry in publishedImages', (name) => {
   const image = defaultImages(defaultKubernetesVersion)[name];
   const recipe = [...imageRecipes, ...moreImages['kms too']].find((one) => one.name === image);
-  expect(recipe?.facts, `${image}: make lab/versions.ts and lab/images.ts follow`).toEqual(facts[name]);
+  expect(recipe?.facts, `${image}: update lab/versions.ts and lab/images.ts to match`).toEqual(facts[name]);
 });
 
 test.each(Object.values(minors))('a lab with all Kubernetes versions has the images for $tested', ({ tested }) => {

@@ -149,7 +149,7 @@ describe('an approval that was used', () => {
     });
   });
 
-  test('is kept when its step failed', async () => {
+  test('stays valid if its step failed', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
     const performance = perform({
       look: (look) => (look === 1 ? toDo(remove) : {}),

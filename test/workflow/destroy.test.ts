@@ -81,7 +81,7 @@ describe('destroying a cluster', () => {
       const handle = await destroy(stage);
       await until('it is under way', async () => performance.calls[0]);
       await stage.request();
-      await until('the entity has ended', async () =>
+      await until('the cluster workflow has ended', async () =>
         (await stateOf(stage, clusterWorkflowId(stage.cluster))) === 'RUNNING' ? undefined : true,
       );
       done.open();

@@ -8,7 +8,7 @@ import { record } from './record.ts';
 
 /** Waits until there have been `count` observations. Tests use this to wait for operations that the cluster workflow starts on its own. */
 const looked = (performance: Performance, count: number) =>
-  until(`${count} looks`, async () => (performance.looks.length >= count ? count : undefined));
+  until(`${count} observations`, async () => (performance.looks.length >= count ? count : undefined));
 
 /** Waits long enough for an unexpected operation to show up. */
 const quiet = () => new Promise((resolve) => setTimeout(resolve, 700));

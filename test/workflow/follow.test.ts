@@ -17,7 +17,10 @@ test('following a request reports the steps of every operation, and does not kee
     const handles = vi.spyOn(client.workflow, 'getHandle');
     const asked = (id: string) => handles.mock.calls.filter(([one]) => one === id).length;
     const severalLooks = (before = asked(operationWorkflowId(cluster))) =>
-      until('there were several looks', async () => asked(operationWorkflowId(cluster)) > before + 6 || undefined);
+      until(
+        'the operation was polled several times',
+        async () => asked(operationWorkflowId(cluster)) > before + 6 || undefined,
+      );
     const following = follow(client, cluster, await stage.request('a person'));
     await severalLooks();
     expect(asked(clusterWorkflowId(cluster))).toBe(1);

@@ -39,7 +39,7 @@ test('a blocker and its end are each notified once, and a failing webhook does n
     await stage.done(await stage.request());
     const last = await stage.done(await stage.request());
     expect(last.lastReport?.outcome).toBe('converged');
-    await until('both stories are told', async () => (told.length === 2 ? told : undefined));
+    await until('both notifications are sent', async () => (told.length === 2 ? told : undefined));
     const stories = told.map(({ webhook, story }) => `${webhook}: ${story.event}: ${story.lines.join()}`).sort();
     expect(stories).toEqual([
       'chat: blocked: 1 of 3 voters is in sync — bring cp-2 back',

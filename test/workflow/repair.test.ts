@@ -36,7 +36,7 @@ test('a repair is recorded once, triggers a reconcile, and is polled until it is
     const handle = await repair(stage);
     expect(await handle.result()).toEqual({ stage: 'failed', because: 'no power' });
     expect(asked).toEqual(['worker-1']);
-    await until('an operation because of it', async () => performance.looks[1]);
+    await until('the repair triggers an operation', async () => performance.looks[1]);
   });
 });
 
@@ -52,7 +52,9 @@ test('a person who cancels the workflow cancels the repair', async () => {
   await onStage('repair-cancelled', performance, async (stage) => {
     await stage.done(await stage.request());
     const handle = await repair(stage);
-    await until('a look', async () => ((await handle.query(repairProgress)).stage === 'queued' ? true : undefined));
+    await until('the repair is queued', async () =>
+      (await handle.query(repairProgress)).stage === 'queued' ? true : undefined,
+    );
     await handle.cancel();
     await expect(handle.result()).rejects.toBeInstanceOf(WorkflowFailedError);
     expect(cancelled).toEqual(['worker-1']);
@@ -78,7 +80,7 @@ test('a reboot or repair that is requested again while its previous workflow sti
     for (const times of [1, 2]) {
       await startReboot(client, { cluster, node: 'w-1', by: 'alice' });
       await startRepair(client, { cluster, machine: 'w-2', operation: 'reset', machineType: 'a', by: 'alice' });
-      await until('both wishes', async () => (asked.length === 2 * times ? true : undefined));
+      await until('both requests are recorded', async () => (asked.length === 2 * times ? true : undefined));
     }
     expect(asked.toSorted()).toEqual(['reboot w-1', 'reboot w-1', 'repair w-2', 'repair w-2']);
     expect(await stateOfCampaign(client, workflowId)).toBe('running');

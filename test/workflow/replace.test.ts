@@ -42,7 +42,7 @@ describe('a replacement that a person cancels', () => {
       const attempts = asked;
       await stage.done(await stage.request());
       expect(asked, 'tried again').toBe(attempts);
-      expect(performance.looks, 'looks for another request than ours').toHaveLength(1);
+      expect(performance.looks, 'only our own request causes an observation').toHaveLength(1);
     });
   });
 
@@ -52,7 +52,7 @@ describe('a replacement that a person cancels', () => {
     await onStage('cancelled-late', performance, async (stage) => {
       await stage.done(await stage.request());
       const handle = await replace(stage);
-      await until('an operation because of it', async () => performance.looks[1]);
+      await until('the replacement triggers an operation', async () => performance.looks[1]);
       expect(await handle.query(replacementProgress)).toMatchObject({ stage: 'reconciling', revision: 2 });
       await cancelled(handle);
       const { requestedTicket } = await stage.status();

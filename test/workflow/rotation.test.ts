@@ -124,7 +124,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('updates Vault before a stage is complete for the KMS plugins’ CA, but only afterwards for another CA', async () => {
+  test('updates Vault during each stage if it is the KMS plugins’ CA, and otherwise only after each stage', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],

@@ -18,7 +18,7 @@ declare module 'vitest' {
 }
 
 /**
- * Settings for the Temporal server that, like the workflow bundle, is shared by all workflow tests. A cluster workflow's history
+ * Settings for the Temporal server. All workflow tests share this server and the workflow bundle. A cluster workflow's history
  * counts as long after only a few events, so that tests can see continue-as-new.
  */
 const serverSettings = [

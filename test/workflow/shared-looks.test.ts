@@ -22,7 +22,7 @@ function largeCluster() {
   return { performance, queues };
 }
 
-test('all Temporal workers observe shares of a large cluster’s nodes, and the worker that watches the cluster decides', async () => {
+test('observing a large cluster is split among Temporal workers; the worker that watches the cluster makes the plan', async () => {
   const { performance, queues } = largeCluster();
   await onStage('shared', performance, async (stage) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });

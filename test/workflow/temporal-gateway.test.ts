@@ -53,8 +53,10 @@ test('a viewer may observe a cluster and plan from its inventory, but may start 
   expect(await start(client, 'replaceNode', 'cluster/gate/observe/0123abcd')).toEqual(refused('vera'));
   const plan = 'cluster/gate/inventory/plan/0123abcd';
   expect(await start(client, 'planFromInventory', plan)).toBe('started');
-  expect(await start(client, 'planFromTemplate', plan), 'a command of hers on the manager').toEqual(refused('vera'));
-  expect(await start(client, 'observeWorkflow', 'cluster/gate/operation'), 'the lock of operations').toEqual(
+  expect(await start(client, 'planFromTemplate', plan), 'it would run her command on the manager').toEqual(
+    refused('vera'),
+  );
+  expect(await start(client, 'observeWorkflow', 'cluster/gate/operation'), 'it would block operations').toEqual(
     refused('vera'),
   );
   const approving = client.workflow
@@ -77,7 +79,7 @@ test('an operator may change a cluster, but only an administrator may destroy it
   expect(await start(client, 'replaceNode', 'cluster/gate/replace/worker-1')).toBe('started');
   expect(await start(client, 'planFromTemplate', 'cluster/gate/inventory/plan/0123abce')).toBe('started');
   expect(await start(client, 'destroyCluster', 'cluster/gate/destroy')).toEqual(refused('otto'));
-  expect(await start(client, 'batch', 'cluster/gate/batch'), 'steps without an approval').toEqual(refused('otto'));
+  expect(await start(client, 'batch', 'cluster/gate/batch'), 'it would bypass approvals').toEqual(refused('otto'));
   const action = { type: 'startWorkflow', workflowType: 'destroyCluster', taskQueue: 'nobody', args: [] } as const;
   const scheduling = client.schedule.create({ scheduleId: 'gate', spec: {}, action });
   expect(await scheduling.then(String, explainFailure)).toEqual(refused('otto'));

@@ -38,7 +38,7 @@ test('a client without the encryption key can neither start work nor affect a ru
     ).rejects.toThrow();
     await stranger.close();
     await stage.done(await stage.request('the manager asked'));
-    expect(performance.looks, 'looks for others than the manager').toHaveLength(2);
+    expect(performance.looks, 'only the manager’s requests cause observations').toHaveLength(2);
     expect(accepted).toEqual([]);
   };
   await onStage('strangers', performance, play, codec);
