@@ -27,7 +27,7 @@ export async function standingCluster(): Promise<void> {
   // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
   if (report.outcome !== 'converged')
     await untilConverged(300).catch((error: unknown) => {
-      throw new Error(`the cluster does not stand: ${JSON.stringify(report, null, 2)}`, { cause: error });
+      throw new Error(`the cluster did not converge: ${JSON.stringify(report, null, 2)}`, { cause: error });
     });
   await prepareKubectl();
 }

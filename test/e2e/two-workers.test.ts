@@ -37,7 +37,7 @@ describe('two workers run at once, and one is killed during an operation', () =>
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(replaced(before, await containerIds())).toEqual(wanted);
     expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((place) => [place, 1])));
-    expect(report.done.toSorted(), 'a step stands twice in the report').toEqual([...new Set(report.done)].sort());
+    expect(report.done.toSorted(), 'a step appears twice in the report').toEqual([...new Set(report.done)].sort());
   });
 
   test('the remaining worker continues alone', async () => {

@@ -47,10 +47,10 @@ export async function underLoad<T>(what: string, story: (load: Load) => Promise<
   const samples = await sampler.stop();
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);
-  const counts = `${acknowledged} acknowledged, ${refused} refused, ${unknown} unanswered, ${reads} reads, ${samples.length} looks at the members`;
+  const counts = `${acknowledged} acknowledged, ${refused} refused, ${unknown} unanswered, ${reads} reads, ${samples.length} etcd samples`;
   figure(what, `${counts}; longest time without a write ${seconds(longestGap)}`);
-  expect(checkHistory(history), 'what a store must not do').toEqual([]);
-  expect(checkMembers(samples), 'members that were out').toEqual([]);
+  expect(checkHistory(history), 'violations of linearizability').toEqual([]);
+  expect(checkMembers(samples), 'unsafe states of the etcd members').toEqual([]);
   if (failure !== undefined) throw failure;
   expect(acknowledged, 'the workload did nothing').toBeGreaterThan(20);
   return result as T;

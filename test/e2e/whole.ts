@@ -62,15 +62,15 @@ async function expectPairs(containers: readonly Container[], setsLost: number): 
   ).flat();
   expect(
     pairs.filter(({ fits }) => !fits),
-    'certificates beside another one’s key',
+    'certificates that do not match their key',
   ).toEqual([]);
   const labelled = containers.flatMap((container) => certificatesOf(container).map(({ serial }) => bare(serial)));
-  expect(unique(pairs.map(({ serial }) => serial)), 'pairs on the nodes are those on the labels').toEqual(
+  expect(unique(pairs.map(({ serial }) => serial)), 'the certificates on disk match the container labels').toEqual(
     unique(labelled),
   );
   for (const container of containers) {
     const kinds = certificatesOf(container).map(({ kind }) => kind);
-    expect(kinds, `kinds of ${container.name} on ${container.node}`).toEqual([...new Set(kinds)]);
+    expect(kinds, `certificate kinds of ${container.name} on ${container.node}`).toEqual([...new Set(kinds)]);
   }
   const issued = unique(await serialsForNodes());
   const unused = issued.filter((serial) => !labelled.includes(serial));

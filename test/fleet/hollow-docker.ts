@@ -139,7 +139,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
       return create(searchParams.get('name') ?? '', (await json(request)) as Docker.ContainerCreateOptions);
     const container = containers.get(key) ?? [...containers.values()].find(({ id }) => id === key);
     const call = calls[`${request.method} ${verb}`];
-    if (call === undefined) return { status: 500, body: { message: `${request.method} ${pathname} is not played` } };
+    if (call === undefined) return { status: 500, body: { message: `${request.method} ${pathname} is not simulated` } };
     return container === undefined ? gone : call(container, request, searchParams.get('path') ?? '');
   };
 

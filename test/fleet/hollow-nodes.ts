@@ -54,7 +54,7 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
         response.on('close', () => streams.delete(response));
         return response.writeHead(200, { 'Content-Type': 'application/json' }).flushHeaders();
       }
-      if (!request.url?.includes('/containers/json')) return response.writeHead(404).end('{"message":"not played"}');
+      if (!request.url?.includes('/containers/json')) return response.writeHead(404).end('{"message":"not simulated"}');
       counts.lists += 1;
       return response.writeHead(200, { 'Content-Type': 'application/json' }).end(containersOf(fleet.observation, name));
     };

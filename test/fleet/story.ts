@@ -27,7 +27,7 @@ async function recovery(node: string): Promise<number> {
 }
 
 /**
- * Checks that a full observation is split into two shares, and that the worker that watches the cluster makes the decision.
+ * Checks that a full observation is split into two shares (groups of nodes), and that the worker that watches the cluster decides.
  * Retries, because on a busy machine another worker sometimes decides instead.
  */
 async function demandSharedLook(): Promise<void> {

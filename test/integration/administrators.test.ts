@@ -29,7 +29,7 @@ const url = () => `https://${server.address}:6443`;
 test('a kubeconfig of cke:administrators has the rights that its binding gives, and no others', async () => {
   const servers = { cluster: 'demo', addresses: [server.address], credentials: master };
   const [object] = administratorsBinding({ defaults: 2 });
-  if (object === undefined) throw new Error('the second defaults have no binding');
+  if (object === undefined) throw new Error('version 2 of the defaults has no binding');
 
   expect(await missingRights(url(), bound)).toContain('ClusterRoleBinding cke:administrators is missing');
   await kubernetes.apply({ ...servers, object });

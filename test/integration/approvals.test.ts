@@ -260,9 +260,10 @@ describe('a policy that requires approval by another person', () => {
     expect(await approve('alice', fingerprint)).toBe('no error');
     expect(await missingForRotation(rotation)).toBeUndefined();
     const plan = { phase: 'converged' as const, steps: [], blockers: [], waits: [] };
-    expect(obsoleteApprovals(await store.approvals.list(cluster), plan, now), 'taken away before it begins').toEqual(
-      [],
-    );
+    expect(
+      obsoleteApprovals(await store.approvals.list(cluster), plan, now),
+      'the approval is kept until the rotation begins',
+    ).toEqual([]);
   });
 
   test('a rejected rotation does not begin, and a rotation in progress needs no approval', async () => {

@@ -48,7 +48,7 @@ test('nothing but the destruction itself may change a cluster that is being dest
   expect(await codeOf(store.epochs.assertCurrent(cluster, epoch))).toBe('no error');
   expect(
     await store.destructions.begin(cluster, { ...order, by: 'carol' }),
-    'one that goes on is adopted',
+    'a second request joins the destruction in progress',
   ).toMatchObject({
     by: 'alice',
     epoch,
@@ -81,10 +81,10 @@ test('a destroyed cluster loses its records but keeps its host keys, and its nam
       by: 'bob',
       expectedRevision: 0,
     }),
-    'revisions go on',
+    'revision numbers keep increasing',
   ).toBe(2);
   expect(await store.destructions.get(cluster)).toBeUndefined();
-  expect(await store.epochs.acquire(cluster), 'epochs go on').toBeGreaterThan(epoch);
+  expect(await store.epochs.acquire(cluster), 'epochs keep increasing').toBeGreaterThan(epoch);
   expect(await store.declarations.clusters()).toContain(cluster);
 });
 
@@ -96,9 +96,10 @@ test('a node that a destruction left behind stays on record until it is cleaned 
   expect(Object.keys((await store.records.all(cluster)).nodes ?? {})).toEqual(['cp-1']);
   const second = await store.destructions.begin(cluster, order);
   expect(second).toMatchObject({ left, epoch: first.epoch + 1, revision: 1 });
-  expect(await codeOf(store.destructions.conclude(cluster, { left: [], epoch: first.epoch })), 'the older one').toBe(
-    'Fenced',
-  );
+  expect(
+    await codeOf(store.destructions.conclude(cluster, { left: [], epoch: first.epoch })),
+    'the first destruction',
+  ).toBe('Fenced');
   await store.destructions.conclude(cluster, { left, epoch: second.epoch });
   await store.declarations.put(cluster, 'name: b', { kubernetesVersion, defaults: 1, by: 'bob' });
   expect((await store.records.all(cluster)).nodes).toEqual({});

@@ -48,7 +48,7 @@ const places = (cluster: string) => ({ cluster, vault, address: server.address, 
 function campaign(cluster: string) {
   const state: { trust?: AuthorityTrust } = {};
   const rotation = (): Rotation => {
-    if (state.trust === undefined || state.trust.stage === 'settled') throw new Error('it is not rotated');
+    if (state.trust === undefined || state.trust.stage === 'settled') throw new Error('no rotation is in progress');
     return state.trust;
   };
   const place = () => ({ declaration: { name: cluster }, rotation: rotation() });

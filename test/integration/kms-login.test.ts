@@ -50,7 +50,7 @@ async function complaintOf(call: Promise<unknown>): Promise<CkeError['complaint'
     (reason: unknown) => reason,
   );
   if (error instanceof CkeError) return error.complaint;
-  throw new Error(`no complaint, but ${String(error)}`);
+  throw new Error(`expected a CkeError, got ${String(error)}`);
 }
 
 describe('init', () => {

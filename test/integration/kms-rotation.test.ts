@@ -97,7 +97,7 @@ function unnoticed(version: number): Promise<string | undefined> {
   return whyNotNoticed({ declaration, version, without: [], kubernetes, credentials: own });
 }
 
-describe('Secrets whose data keys Vault wraps', () => {
+describe('Secrets with data keys wrapped by Vault', () => {
   test('are written and read by every API server, small ones and large ones', async () => {
     await write(servers[0], 'small');
     await write(servers[1], 'large', 500_000);

@@ -48,7 +48,7 @@ async function complaintOf(call: Promise<unknown>): Promise<CkeError> {
     (thrown: unknown) => thrown,
   );
   if (error instanceof CkeError) return error;
-  throw new Error(`no complaint, but ${String(error)}`);
+  throw new Error(`expected a CkeError, got ${String(error)}`);
 }
 
 describe('the readiness probe of an API server', () => {

@@ -15,7 +15,7 @@ import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startGreetingTemporal } from '../fixtures/greeting-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
 
-/** The time limit for a command that docs/client.md promises. */
+/** docs/client.md promises that a command exits within this time when a server does not respond. */
 const limitMs = 120_000;
 
 const file = new URL('../../examples/production.yaml', import.meta.url).pathname;

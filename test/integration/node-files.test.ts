@@ -121,7 +121,7 @@ describe('a set of files', () => {
     await files.installFileSet(pair('other', 'x'));
     expect(await inNode('docker logs cke-files 2>&1 | tail -n 1')).toContain('..gen-harmed is damaged');
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('good');
-    expect(await inNode('cat /etc/kubernetes/pki/other.key'), 'others are published all the same').toBe('x');
+    expect(await inNode('cat /etc/kubernetes/pki/other.key'), 'other sets are still published').toBe('x');
     await files.installFileSet(pair('kubelet', 'better'));
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('better');
   });
@@ -207,7 +207,7 @@ describe('the data directory of etcd', () => {
     expect(await inNode(`stat -c '%a %U' ${old}`)).toBe('700 root\n');
     expect(await files.directoryState(old)).toBe('empty');
     await inNode(`mkdir -p ${old}/member/wal ${old}/member/snap`);
-    expect(await files.directoryState(old), 'a directory for a log is no log').toBe('empty');
+    expect(await files.directoryState(old), 'a wal directory without a WAL file counts as empty').toBe('empty');
     await inNode(`truncate -s 64M ${old}/member/wal/0000000000000000-0000000000000000.wal`);
     expect(await files.directoryState(old)).toBe('intact');
     expect(await files.renamePath({ from: old, to: trash })).toBe('renamed');
