@@ -3,13 +3,13 @@ import { defineConfig } from 'vitest/config';
 import { FailuresAtOnce } from './test/run-all/failures-at-once.ts';
 import { Order } from './test/run-all/order.ts';
 
-/** Where `npm test` wants the report of one project. */
+/** The file to write the JSON report to. `npm test` sets this for each project. */
 const report = env['CKE_TEST_REPORT'];
 
-/** Unless told, vitest leaves one processor out: half of a small machine. */
+/** By default, vitest leaves one CPU unused, which is half of a two-CPU machine. */
 const maxWorkers = '100%';
 
-/** Milliseconds for a test that `npm test` runs at a low priority, with the CPU time that the stories leave. */
+/** Timeout in milliseconds for tests that `npm test` runs at a low priority. They get only the CPU time that the e2e tests leave. */
 const lowPriorityTimeout = 1_200_000;
 
 /** Tests beside the code they test are unit tests; everything that needs servers lives under test/. */
@@ -27,7 +27,7 @@ export default defineConfig({
             'test/{unit,workload}/**/*.test.ts',
           ],
           testTimeout: lowPriorityTimeout,
-          // To load the modules anew for each of 250 files takes longer than the tests.
+          // Reloading the modules for each of 250 files would take longer than running the tests.
           isolate: false,
           maxWorkers,
           setupFiles: ['test/run-all/fresh-modules.ts'],
@@ -66,7 +66,7 @@ export default defineConfig({
       },
       {
         test: {
-          // Hours: `npm run test:crash`, no part of `npm test`.
+          // Takes hours. Run by `npm run test:crash`, not by `npm test`.
           name: 'crash',
           include: ['test/crash/**/*.test.ts'],
           globalSetup: ['test/e2e/global-setup.ts'],
@@ -77,7 +77,7 @@ export default defineConfig({
       },
       {
         test: {
-          // `npm run test:soak`, twenty minutes or as many as `CKE_SOAK_MINUTES` says; no part of `npm test`.
+          // Takes `CKE_SOAK_MINUTES` minutes (default 20). Run by `npm run test:soak`, not by `npm test`.
           name: 'soak',
           include: ['test/soak/**/*.test.ts'],
           globalSetup: ['test/e2e/global-setup.ts'],
@@ -88,7 +88,7 @@ export default defineConfig({
       },
       {
         test: {
-          // Stories that take long or want a quiet machine: `npm run test:long`, no part of `npm test`.
+          // End-to-end tests that are slow or need an idle machine. Run by `npm run test:long`, not by `npm test`.
           name: 'long',
           include: ['test/long/**/*.test.ts'],
           globalSetup: ['test/e2e/global-setup.ts'],

@@ -16,17 +16,17 @@ export function drainGauges(registry: Registry) {
   const gauge = (name: string, help: string, ...more: string[]) =>
     new Gauge({ name, help, labelNames: ['cluster', 'node', ...more], registers: [registry] });
   const start = gauge('cke_drain_start_timestamp_seconds', 'When the drain of a node began');
-  const refused = gauge('cke_drain_refused_pods', 'Pods of a node that could not be evicted at the last attempt');
+  const refused = gauge('cke_drain_refused_pods', 'Number of pods that the last attempt could not evict from a node');
   const firstRefused = gauge(
     'cke_drain_refused_pod_info',
-    'Names the first pod of a node that could not be evicted; always 1',
+    'Names the first pod that could not be evicted from a node; always 1',
     'pod',
   );
   const postponed = gauge(
     'cke_drain_postponements',
     'Number of abandoned attempts to drain a node for a reboot or a repair',
   );
-  /** For each cluster, the functions that remove its exported series. Each function removes metric series. */
+  /** For each cluster, the functions that remove its exported series. */
   const seriesRemovers = new Map<string, (() => void)[]>();
 
   return ({ declaration, observation: { records } }: ObservedCluster): void => {

@@ -73,7 +73,7 @@ function withKillAtEachBoundary<T extends object>(activities: T, file: string, d
   return Object.fromEntries(wrapped) as T;
 }
 
-/** Kills this process (SIGKILL), or freezes it until it gets SIGCONT (SIGSTOP). */
+/** Kills this process with SIGKILL, or freezes it with SIGSTOP until it gets SIGCONT. */
 async function signalOwnProcess(signal: KillAtOne['signal']): Promise<void> {
   process.kill(process.pid, signal);
   if (signal === 'SIGKILL') await new Promise(() => undefined);

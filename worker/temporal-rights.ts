@@ -34,8 +34,8 @@ const readOnlyWorkflows = [
 ];
 
 /**
- * Matches the ids of read-only workflows. Every other workflow id acts as a lock. A read-only workflow that was started under such an id
- * would block the workflow that the id belongs to.
+ * Matches the ids of read-only workflows. Every other workflow id acts as a lock, so a read-only workflow started under one of those other
+ * ids would block the workflow that the id belongs to.
  */
 const readOnlyWorkflowId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;

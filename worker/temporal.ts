@@ -31,7 +31,7 @@ export async function connectTemporal({ address, tls }: TemporalSettings): Promi
 }
 
 /**
- * An operation keeps no state that a new observation would not find. So if new code can't replay an operation that older code started, the
+ * All of an operation's state can be rebuilt by observing again. So if new code can't replay an operation that older code started, the
  * operation may safely fail. The cluster's long-running workflow (`clusterWorkflow`) then starts a new operation with a higher fencing
  * epoch. `clusterWorkflow` itself must stay replayable.
  */

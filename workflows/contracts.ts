@@ -16,7 +16,7 @@ import type { PlannedChange } from '../cluster/saved-plan.ts';
 /** The names in this file must not change, because workflow histories record them and people type them. */
 export const taskQueue = 'cke';
 
-/** The task queue of the single worker that runs the watch workflow's activity for a large cluster. */
+/** The task queue of the one Temporal worker that is watching a large cluster (see watch.workflow.ts). */
 export const watchQueue = (cluster: string): string => `cke/watch/${cluster}`;
 
 export const clusterWorkflowId = (cluster: string): string => `cluster/${cluster}`;

@@ -7,7 +7,7 @@ import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.
 /** Number of shares that are observed in parallel. A share is a subset of the worker nodes of a large cluster. */
 const parallelShares = 5;
 
-/** If the worker that watches the cluster does not pick up an observation, any worker may observe for this many milliseconds. */
+/** If the Temporal worker that watches the cluster does not pick up a task, observations go to any worker for this many milliseconds. */
 const unwatchedMilliseconds = 60_000;
 
 /**

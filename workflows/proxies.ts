@@ -27,7 +27,7 @@ import { summaryOf, type ActivityPlace } from './summaries.ts';
 const heartbeatTimeout = '10 seconds';
 
 /**
- * The retry policy of activities. `maximumAttempts` is high because an attempt also counts if its worker crashed. If an activity throws an
+ * The retry policy of activities. `maximumAttempts` is high because a worker crash also uses up an attempt. If an activity throws an
  * error, `asActivities` stops the retries much sooner. Errors with the remedy `never` are not retried at all.
  */
 const retry = {
@@ -45,7 +45,7 @@ type LookingActivities = OperationActivities &
   VaultUpkeepActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
-/** A new worker needs about a minute for its first observation of 5,000 nodes. Logins take most of that time. */
+/** A new worker needs about a minute for its first observation of 5,000 nodes. SSH logins take most of that time. */
 const observationProxy = proxyActivities<LookingActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,

@@ -147,7 +147,7 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
     revision: decision.revision,
     epoch: decision.epoch,
   };
-  // An operation that an event triggered is always recorded. This reports a crash even if Docker has already restarted the container.
+  // Always record an operation triggered by an event, so that the history shows a container crash even if Docker has since restarted it.
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);

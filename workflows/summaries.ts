@@ -59,7 +59,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   restoreDirectory: ({ node }) => `copy the snapshot to ${node}, and restore the data directory from it`,
   renewSecretId: () => 'replace the secret-id of this machine, if it expires soon',
   beginKeyChange: () => 'create a new key for Secrets in Vault, and record the key change',
-  advanceKeyChange: () => 'check whether all API servers have the keys of this stage, and enter the next one',
+  advanceKeyChange: () => 'check whether all API servers have the keys of this stage, and begin the next stage',
   rewriteSecrets: () => 'rewrite the Secrets in etcd that are still encrypted with the old key',
 
   ensureEtcdUser: () => 'create an etcd user for an application',

@@ -3,8 +3,8 @@ import { lookingActivities } from './proxies.ts';
 
 /**
  * Runs the daily Vault maintenance for one cluster, and then ends. Started by the Temporal Schedule `cluster/<name>/vault`, which
- * `cke-client init` and `cke-client apply` create. The CAs are tidied one at a time: each request only starts a job that Vault runs in the
- * background.
+ * `cke-client init` and `cke-client apply` create. The tidy requests for the CAs are sent one at a time. That is fast enough, because each
+ * request only starts a background job in Vault.
  */
 export async function vaultUpkeep({ cluster }: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }> {
   const renewal = await lookingActivities.renewSecretId({ cluster });

@@ -47,9 +47,9 @@ async function rewriteAll(
     pass = { ...next, after: next.after };
   } while (pass.after !== undefined);
   tell({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
-  // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
-  // had the keys of this stage right before the pass began.
   if (pass.rewritten > 0) return 'busy';
+  // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
+  // had the keys of this stage right before the pass began (`open` means that this was not confirmed).
   if (look.servers === 'open') {
     tell({ because: look.because });
     return look.state === 'moved' ? 'busy' : 'idle';
