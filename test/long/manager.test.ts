@@ -93,7 +93,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await declare(manager);
     const apply = 'rm id_ed25519\ncke-client apply cluster.yaml';
     const applied = await typedThere(apply, { answers: { 'Are they right? Type yes': 'yes' } });
-    expect(applied, 'control planes get no keys before somebody has confirmed who they are').toMatch(
+    expect(applied, 'control planes get no keys until a person has confirmed their host keys').toMatch(
       /cp-1 .* SHA256:/u,
     );
     expect(applied).toContain('converged');

@@ -25,7 +25,7 @@ describe('the Temporal worker is killed right after it has made a change, before
 
   test('new workers detect the changes already made, and finish replacing a control plane', async () => {
     const { goes, stays, free } = await cast();
-    await underLoad('replacement with a death after each change', async () => {
+    await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();
       await withDeaths(boundaries, async () => {
         await replaceThroughDeaths(goes, free);

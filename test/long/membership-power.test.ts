@@ -21,10 +21,10 @@ describe('a control plane is replaced, while clients write', () => {
       });
       load.excuse(off);
       await lab.node(off).powerOff();
-      await until('a status that names it', () => saysMissing(off), { seconds: 300, everyMilliseconds: 1000 });
+      await until('a blocker for the dead node', () => saysMissing(off), { seconds: 300, everyMilliseconds: 1000 });
       await replacing;
       const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
-      expect(nodes, 'nobody is taken out meanwhile').toEqual([goes, ...stays, free].sort());
+      expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
       await lab.node(off).powerOn();
       const wanted = [...stays, free].sort().join();
       await until('three members', async () => (await memberNames()).join() === wanted || undefined, {

@@ -49,7 +49,7 @@ describe('extra arguments, binds and environment variables for every component, 
     const begun = performance.now();
     const report = await apply(writeDeclaration(withEverything));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    figure('another option for every component: apply', seconds(performance.now() - begun));
+    figure('apply with extra options for every component', seconds(performance.now() - begun));
     const ours = await ourContainers();
     expect(new Set(ours.map(({ name }) => name))).toEqual(new Set(components.filter((one) => one !== 'vault-kms')));
     for (const one of ours) await expectAdditions(one);

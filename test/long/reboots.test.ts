@@ -144,12 +144,12 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
   expect(names.filter((name) => after[name] === before[name])).toEqual([]);
   expect(started.slice(0, 5).toSorted(), 'started first').toEqual(['worker-1', 'worker-2', ...more]);
   expect(started.slice(5).toSorted(), 'started last').toEqual(['cp-1', 'cp-2', 'cp-3']);
-  expect([...beside], 'off beside a control plane').toEqual([]);
+  expect([...beside], 'machines that were off at the same time as a control plane').toEqual([]);
   const updated = async () => (await kubectl('get', 'pods', '-l', 'release=b', '--output=name')).trim().split('\n');
   // The node that rebooted last may still be replacing its pod.
   await until('updated pods', async () => (await updated()).length === names.length || undefined, { seconds: 120 });
   const answers = available.filter((count) => count !== undefined);
-  figure('samples of the budget, answered', `${available.length}, ${answers.length}`);
+  figure('queries for available pods (sent, answered)', `${available.length}, ${answers.length}`);
   expect(answers.length).toBeGreaterThan(available.length * 0.9);
   expect(Math.min(...answers)).toBeGreaterThanOrEqual(replicas - 1);
   expect(await kubectl('get', 'job/sum', '--output=jsonpath={.status.succeeded}')).toBe('1');
@@ -203,7 +203,7 @@ test('after a power loss, boot taints are on the node before its kubelet is Read
   expect(await apply(file)).toMatchObject({ outcome: 'converged' });
   const path = '--output=jsonpath={.status.conditions[?(@.type=="Ready")].status} {.spec.taints[*].key}';
   const seen = async () => (await kubectl('get', 'node', 'worker-2', path)).split(' ');
-  expect(await seen(), 'a kubelet that was only replaced').not.toContain(taint.key);
+  expect(await seen(), 'replacing the kubelet without a reboot adds no boot taint').not.toContain(taint.key);
   dead.add('worker-2');
   await lab.node('worker-2').powerOff();
   await until('a worker-2 that is not Ready', async () => (await seen())[0] !== 'True' || undefined, { seconds: 120 });

@@ -66,7 +66,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
       await until('a restore that is on record', isOrdered, { seconds: 300, everyMilliseconds: 1000 });
       await until('an operation that finds nothing to do', nothingLeft, { seconds: 900, everyMilliseconds: 2000 });
     });
-    figure('restore, with the deaths', seconds(performance.now() - begun));
+    figure('restore while the worker is killed repeatedly', seconds(performance.now() - begun));
     expect(await memberNames()).toEqual(controlPlanes);
   });
 

@@ -40,8 +40,8 @@ describe('CAs are rotated while a client sends requests and retries failures', {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     const after = await showings(of);
-    for (const { what, isBelieved } of after) expect(await isBelieved(), `${what}, by the new`).toBe('yes');
-    for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, by the old`).not.toBe('yes');
+    for (const { what, isBelieved } of after) expect(await isBelieved(), `${what}, new credentials`).toBe('yes');
+    for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, old credentials`).not.toBe('yes');
   });
 
   test('a rotation is rolled back while both the old and the new CA are trusted', async () => {

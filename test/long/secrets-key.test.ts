@@ -39,7 +39,7 @@ describe('the encryption key is rotated while 500 Secrets are read and written',
     await lab.unsealVault();
 
     await keyChanged();
-    figure('another key for 500 Secrets, worker killed and Vault sealed', seconds(performance.now() - going.begun));
+    figure('key rotation for 500 Secrets, worker killed and Vault sealed', seconds(performance.now() - going.begun));
   });
 
   test('every sampled read of a Secret succeeded on every API server', async () => {

@@ -23,7 +23,7 @@ const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 export function managers(): [LabNode, LabNode, LabNode] {
   const [first, second, third] = lab.nodes().filter(({ name }) => name.startsWith('manager-'));
   if (first === undefined || second === undefined || third === undefined)
-    throw new Error('there are no three managers');
+    throw new Error('the lab has fewer than three manager machines');
   return [first, second, third];
 }
 
@@ -150,7 +150,7 @@ export async function setUpAndUnseal(commands: string): Promise<void> {
 
 export async function allIsWell(machine: LabNode): Promise<void> {
   await until(
-    `a doctor on ${machine.name} who finds that all is well`,
+    `"All is well" from cke-client doctor on ${machine.name}`,
     async () => (await type(machine, blocksOf(page, '4.').join(''))).includes('All is well') || undefined,
     { seconds: 180, everyMilliseconds: 3000 },
   );

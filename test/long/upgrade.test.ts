@@ -98,7 +98,7 @@ describe('a cluster is upgraded while clients use it', () => {
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');
     await etcdctl('downgrade', 'enable', '3.6');
     await until('data that etcd 3.6 reads', dataOf36, { seconds: 60 });
-    await withClients('etcd back by a minor', () => upgradeTo(`etcd ${previous.etcd}`, file));
+    await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previous.etcd}`, file));
     await expectEtcd(previous.etcd);
     await expectNoDrift();
   });

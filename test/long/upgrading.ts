@@ -33,7 +33,7 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
     figure(`${what}: requests through rivers`, `${asked.length}, ${again.length} tried again, ${failed.length} failed`);
     expect(asked.length).toBeGreaterThan(100);
     expect(failed, 'requests that failed').toEqual([]);
-    expect(several, 'more than one did not run').toEqual([]);
+    expect(several, 'nodes on which the same component was down at the same time').toEqual([]);
     return result;
   });
 }

@@ -31,7 +31,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     });
     const { code, stderr } = await going;
     expect(code, stderr).toBe(0);
-    figure('all leaves anew, Vault sealed in the middle', seconds(performance.now() - begun));
+    figure('rotation of all leaf certificates, Vault sealed in the middle', seconds(performance.now() - begun));
     await client.stop();
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     const after = await allPairs();
@@ -48,7 +48,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     await underWay('installFiles');
     await whileSealed(sealedSeconds, async () => expect(await stageNow()).toBe('reissue'));
     const { from, to } = await going;
-    figure('rotation of server, Vault sealed in the middle', seconds(performance.now() - begun));
+    figure('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
     await client.stop();
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     expect(await issuersOf('server')).toEqual([to]);

@@ -11,7 +11,7 @@ export class FailuresAtOnce implements Reporter {
   }
 
   onTestSuiteResult(suite: TestSuite): void {
-    tell(`around ${suite.fullName}`, suite.errors());
+    tell(`setup or teardown of ${suite.fullName}`, suite.errors());
   }
 
   onTestModuleEnd(module: TestModule): void {

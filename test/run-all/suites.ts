@@ -17,8 +17,8 @@ export interface Suite {
 export const waitingSuites: readonly Suite[] = [{ name: 'integration' }, { name: 'workflow' }];
 
 /**
- * The stories take longest. They leave a third of the CPU time unused, but no suite with deadlines may run beside them: a cluster that
- * lacks CPU time retries, which takes more CPU time still.
+ * The end-to-end tests ("stories") take longest. They leave a third of the CPU time unused, but no suite with deadlines may run beside
+ * them: when a cluster is short of CPU time, it retries, and the retries take even more CPU time.
  */
 export const stories: Suite = { name: 'e2e' };
 

@@ -71,7 +71,7 @@ export function createCalls(world: World): Calls {
           end: (ending) => {
             pending.splice(pending.indexOf(call), 1);
             if (ending !== 'not sent' && run.epoch < world.epoch)
-              violate(world, 'P5', `${what} happened by epoch ${run.epoch} when ${world.epoch} held`);
+              violate(world, 'P5', `"${what}" from epoch ${run.epoch} took effect in epoch ${world.epoch}`);
             if (ending === 'not sent' || (host && !isReachable(host))) return reject(unreachable(what));
             try {
               const result = act();

@@ -54,7 +54,7 @@ async function comeToRest(simulation: Simulation, people: People): Promise<void>
     const finished = await operateFairly(simulation, deadline);
     if (world.violations.length > 0) return;
     if (!finished)
-      return violate(world, 'P13', `not in order ${convergesWithin} s after the last fault: ${whyNot(simulation)}`);
+      return violate(world, 'P13', `not converged ${convergesWithin} s after the last fault: ${whyNot(simulation)}`);
     if (fresh && isAtRest(simulation, people)) return;
     if (people === 'say yes in the end') approveAll(world);
   }
@@ -65,8 +65,7 @@ function checkRest(simulation: Simulation): void {
   const { world, memory, lastReport } = simulation;
   const told = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
   const lack = whyRestDiffers(world, memory);
-  if (lack !== undefined)
-    violate(world, 'P11', `a rejection holds up more than what it is about: ${lack}; ${whyNot(simulation)}`);
+  if (lack !== undefined) violate(world, 'P11', `a rejection blocks unrelated work: ${lack}; ${whyNot(simulation)}`);
   if (!told && lastReport?.outcome !== 'converged')
     violate(world, 'P16', `something is rejected, and nobody is told: ${whyNot(simulation)}`);
 }
@@ -106,7 +105,8 @@ function whyNot({ world, memory, lastReport }: Simulation): string {
     ...lastReport.blockers.map(({ because }) => because),
     ...lastReport.waits.map(({ on, because }) => `${on}: ${because}`),
   ];
-  return `${whyNotConverged(world, memory) ?? 'in truth it is'}; the last operation ended ${lastReport?.outcome}: ${told?.join('; ')}`;
+  const truth = whyNotConverged(world, memory) ?? 'the cluster has in fact converged';
+  return `${truth}; the last operation ended ${lastReport?.outcome}: ${told?.join('; ')}`;
 }
 
 /** After the faults, the cluster must have converged, or be blocked only by etcd members that lost their data. */
@@ -114,14 +114,18 @@ function checkEnd(simulation: Simulation): void {
   const { world, lastReport, memory } = simulation;
   const lost = lostMembers(world);
   if (lost.length === 0 && lastReport?.outcome !== 'converged')
-    return violate(world, 'P16', `nothing is broken any more, and the operation ends ${whyNot(simulation)}`);
+    return violate(
+      world,
+      'P16',
+      `nothing is broken any more, but the operation does not converge: ${whyNot(simulation)}`,
+    );
   if (lost.length === 0) {
     const lack = whyNotConverged(world, memory) ?? whyNodesRemain(world);
-    if (lack !== undefined) violate(world, 'converged', `it is reported, and ${lack}`);
+    if (lack !== undefined) violate(world, 'converged', `the operation reports convergence, but ${lack}`);
     return;
   }
   if (lastReport?.outcome === 'converged' && lost.some((name) => !isMemberUp(world, name)))
-    violate(world, 'W-05', `the data of ${lost.join(', ')} are gone, and all is called well`);
+    violate(world, 'W-05', `the data of ${lost.join(', ')} are gone, but the operation reports convergence`);
   for (const name of lost)
     if (!isMemberUp(world, name) && !lastReport?.blockers.some(({ gate, node }) => node === name && gate === 'W-05'))
       violate(world, 'W-05', `the data of ${name} are gone, and nobody is told: ${whyNot(simulation)}`);

@@ -103,7 +103,7 @@ async function played(story: Story, fatal = Infinity) {
     check: () => {
       vi.setSystemTime(world.now * 1000);
       machines.goOn();
-      if ((postponed()?.times ?? 0) > 1) violate(world, 'postponed', 'once is counted as twice');
+      if ((postponed()?.times ?? 0) > 1) violate(world, 'postponed', 'one postponement is counted twice');
       const live = world.kubernetes.nodes.get(node);
       if (live) live.volumesInUse = world.now < volumesUntil ? 1 : 0;
     },

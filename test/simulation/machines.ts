@@ -36,7 +36,7 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
     tell: (name) => {
       say(world, `${name} is told to reboot`);
       if (world.kubernetes.nodes.get(name)?.schedulable !== 'no')
-        violate(world, 'drained', `${name} was told to reboot while it takes pods`);
+        violate(world, 'drained', `${name} was told to reboot while it was not cordoned`);
       told.push(name);
       orders.push({ name, at: world.now });
     },

@@ -14,11 +14,11 @@ export function modelMemberships(simulation: Simulation, run: Run): Memberships 
   const { world, calls, watch } = simulation;
   /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
   const change = <T>(what: string, act: () => T) => {
-    if (!hasQuorum(world)) violate(world, 'I-01', `to ${what} was asked of an etcd without a quorum`);
+    if (!hasQuorum(world)) violate(world, 'I-01', `"${what}" was requested while etcd had no quorum`);
     return calls.effect({ what, run, act, delay: 'none' });
   };
   const safely = <T>(what: string, act: () => T) => {
-    if (watch.snapshot === 'none') violate(world, 'snapshot', `to ${what} was asked, and no snapshot was taken before`);
+    if (watch.snapshot === 'none') violate(world, 'snapshot', `"${what}" was requested without a prior snapshot`);
     watch.snapshot = 'none';
     return change(what, act);
   };
