@@ -72,7 +72,7 @@ test('the drill passes if the restored snapshot has the cluster’s keys, and le
 
 test('keys that are missing after the restore fail the drill', async () => {
   const counted = record.counted;
-  if (counted === undefined) throw new Error('the test before it counts');
+  if (counted === undefined) throw new Error('no key counts: the previous test must record them');
   record = { ...record, counted: { ...counted, keys: { ...counted.keys, '/registry/pods/': 3 } } };
   const failure = {
     message: expect.stringContaining('has different key counts'),

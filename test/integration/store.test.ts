@@ -139,7 +139,10 @@ describe('fencing', () => {
     const postponed = { times: 1, because: 'no such program', until: '2126-01-01T00:00:00.000Z', told };
     await reboots.update(cluster, 'n', { ...wish, postponed }, { epoch });
     const hurried = await reboots.ask(cluster, 'n', 'bob');
-    expect(hurried, 'asked for again').toMatchObject({ ...wish, postponed: { times: 1, told } });
+    expect(hurried, 'a repeated request ends the postponement').toMatchObject({
+      ...wish,
+      postponed: { times: 1, told },
+    });
     expect(Date.parse(hurried.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
     expect((await records.all(cluster)).reboots).toEqual({ n: hurried });
     await reboots.update(cluster, 'n', begun, { epoch });
@@ -165,10 +168,13 @@ describe('fencing', () => {
     expect(await repairs.change(cluster, wish.address, next, { epoch })).toEqual({ ...asked, step: 1 });
     const postponed = { times: 1, because: 'a budget', until: '2126-01-01T00:00:00.000Z' };
     await repairs.change(cluster, wish.address, (record) => ({ ...record, postponed }), { epoch });
-    expect(await repairs.ask(cluster, { ...wish, operation: 'c' }), 'another one').toMatchObject({ postponed });
+    expect(
+      await repairs.ask(cluster, { ...wish, operation: 'c' }),
+      'a request for another operation keeps the postponement',
+    ).toMatchObject({ postponed });
     const hurried = await repairs.ask(cluster, wish);
     expect(Date.parse(hurried.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
-    expect(await repairs.delete(cluster, wish.address), 'it is not over').toBeUndefined();
+    expect(await repairs.delete(cluster, wish.address), 'an unfinished repair is not deleted').toBeUndefined();
     expect(await repairs.cancel(cluster, wish.address, 'bob')).toMatchObject({ over: { result: 'cancelled' } });
     expect(await repairs.change(cluster, wish.address, next, { epoch })).toBeUndefined();
     expect((await records.all(cluster)).repairs).toMatchObject({ '10.0.0.9': { step: 1, by: 'alice' } });
@@ -184,7 +190,7 @@ describe('fencing', () => {
     expect(await ask(['10.0.0.1', '10.0.0.2'], 1)).toEqual({ added: [], tooMany: 1 });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 2)).toEqual({ added: ['10.0.0.1', '10.0.0.2'], tooMany: 0 });
     await repairs.cancel(cluster, '10.0.0.1', 'alice');
-    expect(await ask(['10.0.0.1'], 1), 'known already').toEqual({ added: [], tooMany: 0 });
+    expect(await ask(['10.0.0.1'], 1), 'the machine already has an entry').toEqual({ added: [], tooMany: 0 });
     await repairs.delete(cluster, '10.0.0.1');
     expect(await ask(['10.0.0.1'], 2)).toEqual({ added: ['10.0.0.1'], tooMany: 0 });
   });

@@ -74,7 +74,7 @@ test('in a setup with three managers, the worker’s certificate can log in and 
     return { addresses: connection.addresses, caFile, certFile, keyFile };
   };
   const before = { caFile, certFile: connection.certFile, boundCidrs: [] };
-  // Set up the login as earlier releases did, without this restriction.
+  // Set up the login as earlier releases did: it accepts every certificate from the CA.
   await ensureManagerLogin({ client: server.operator, token: server.rootToken, cluster: 'alpha' }, before);
   expect(await readsWith(of('temporal'))).toBe('no error');
   await initialiseByCertificate({ ...of('manager'), token: server.rootToken, cluster: 'alpha' });

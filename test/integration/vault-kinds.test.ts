@@ -53,7 +53,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   const where = (name: string, only: () => Promise<void>) =>
     test(name, async (context) => {
-      if (program === undefined) context.skip(`${kind} cannot be had here`);
+      if (program === undefined) context.skip(`${kind} is not available here`);
       await only();
     });
 

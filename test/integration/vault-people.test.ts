@@ -38,7 +38,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   const where = (name: string, only: (manager: TestManager) => Promise<void>) =>
     test(name, async (context) => {
-      if (manager === undefined) return context.skip(`${kind} cannot be had here`);
+      if (manager === undefined) return context.skip(`${kind} is not available here`);
       await only(manager);
     });
 
@@ -149,39 +149,42 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a manager without secret-ids gives every person a role, using the ports meant for people', async (own) => {
-    const { server, cke } = own;
-    const home = server.directory;
-    const { certificate, privateKey } = await makeClientCertificate({
-      authority: home,
-      commonName: 'manager',
-      days: 1,
-    });
-    writeFileSync(join(home, 'own.crt'), certificate);
-    writeFileSync(join(home, 'own.key'), privateKey);
-    const files = { certFile: join(home, 'own.crt'), keyFile: join(home, 'own.key'), caFile: server.caFile };
-    await initialiseByCertificate({ addresses: [server.address], ...files, token: server.rootToken, cluster });
-    const forPeople = readFileSync(join(home, 'cke.yaml'), 'utf8');
-    const { vault, ...others } = JSON.parse(forPeople);
-    const byCertificate = { ...vault, cert_file: files.certFile, key_file: files.keyFile };
-    writeFileSync(join(home, 'three.yaml'), JSON.stringify({ ...others, vault: byCertificate }));
-    const three = { CKE_CONFIG: join(home, 'three.yaml') };
-    const without = await cke(['login-file', 'pia', '--role', 'viewer', '--ca', join(home, 'ca')], three);
-    expect(without.stderr).toContain('this manager can’t limit what one person reads in Vault');
+  where(
+    'a manager that logs in by certificate needs --people to create login files, and their roles are enforced',
+    async (own) => {
+      const { server, cke } = own;
+      const home = server.directory;
+      const { certificate, privateKey } = await makeClientCertificate({
+        authority: home,
+        commonName: 'manager',
+        days: 1,
+      });
+      writeFileSync(join(home, 'own.crt'), certificate);
+      writeFileSync(join(home, 'own.key'), privateKey);
+      const files = { certFile: join(home, 'own.crt'), keyFile: join(home, 'own.key'), caFile: server.caFile };
+      await initialiseByCertificate({ addresses: [server.address], ...files, token: server.rootToken, cluster });
+      const forPeople = readFileSync(join(home, 'cke.yaml'), 'utf8');
+      const { vault, ...others } = JSON.parse(forPeople);
+      const byCertificate = { ...vault, cert_file: files.certFile, key_file: files.keyFile };
+      writeFileSync(join(home, 'three.yaml'), JSON.stringify({ ...others, vault: byCertificate }));
+      const three = { CKE_CONFIG: join(home, 'three.yaml') };
+      const without = await cke(['login-file', 'pia', '--role', 'viewer', '--ca', join(home, 'ca')], three);
+      expect(without.stderr).toContain('this manager can’t limit what one person reads in Vault');
 
-    const { vault: pias } = await laptopOf(own, 'pia', ['--people', join(home, 'cke.yaml')], three);
-    expect(await pias.sshPrivateKey({ cluster, address: '10.0.0.1' }), 'an administrator').toBe(sshPrivateKey);
-    const { vault: noras } = await laptopOf(
-      own,
-      'nora',
-      ['--people', join(home, 'cke.yaml'), '--role', 'viewer'],
-      three,
-    );
-    await expect(noras.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
-    const ended = await cke(['vault', 'revoke-access', '--login', 'nora'], three);
-    expect(ended.stdout).toContain('management etcd and Temporal: deleted the user nora');
-    await expect(noras.payloadKeys({ cluster, namespace: 'default' })).rejects.toThrow();
-  });
+      const { vault: pias } = await laptopOf(own, 'pia', ['--people', join(home, 'cke.yaml')], three);
+      expect(await pias.sshPrivateKey({ cluster, address: '10.0.0.1' }), 'an administrator').toBe(sshPrivateKey);
+      const { vault: noras } = await laptopOf(
+        own,
+        'nora',
+        ['--people', join(home, 'cke.yaml'), '--role', 'viewer'],
+        three,
+      );
+      await expect(noras.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
+      const ended = await cke(['vault', 'revoke-access', '--login', 'nora'], three);
+      expect(ended.stdout).toContain('management etcd and Temporal: deleted the user nora');
+      await expect(noras.payloadKeys({ cluster, namespace: 'default' })).rejects.toThrow();
+    },
+  );
 
   where('revoke-access --login permanently revokes one person’s logins', async (own) => {
     const { type } = await laptopOf(own, 'lea', ['--role', 'operator']);

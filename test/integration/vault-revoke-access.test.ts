@@ -31,7 +31,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   const where = (name: string, only: (manager: TestManager) => Promise<void>) =>
     test(name, async (context) => {
-      if (manager === undefined) return context.skip(`${kind} cannot be had here`);
+      if (manager === undefined) return context.skip(`${kind} is not available here`);
       await only(manager);
     });
 

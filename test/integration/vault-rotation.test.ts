@@ -51,7 +51,7 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
     expect(from).toBe('root-1');
     await vault.prepareIssuer({ cluster, of, name: to });
     await vault.prepareIssuer({ cluster, of, name: to });
-    expect(await vault.currentIssuer({ cluster, of }), 'who signs is unchanged').toBe(from);
+    expect(await vault.currentIssuer({ cluster, of }), 'the default issuer is unchanged').toBe(from);
 
     const both = await vault.authorityBundle({ cluster, authority: of, issuers: [from, to] });
     expect(new Set(certificatesOf(both).map(({ subject }) => subject)).size).toBe(2);
@@ -96,7 +96,7 @@ test('the token signing key is rotated: both pairs are available for verificatio
   await vault.retireIssuer({ cluster, of, name: from, successor: 'key-2' });
   await vault.retireIssuer({ cluster, of, name: from, successor: 'key-2' });
   expect(await vault.serviceAccountKeys({ cluster, names: ['key-2'] })).toEqual([two]);
-  expect(await vault.serviceAccountKeys({ cluster }), 'what is used without a pin').toEqual([two]);
+  expect(await vault.serviceAccountKeys({ cluster }), 'the keys used when no names are given').toEqual([two]);
 });
 
 describe('the worker has no more rights than rotations need', () => {

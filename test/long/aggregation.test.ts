@@ -172,7 +172,7 @@ describe('an aggregated API server', () => {
         if (code !== 0) throw new Error(stderr);
         return stdout.trim();
       };
-      expect(await until(`reports by ${name}`, listed, patient)).toBe(`report.${group}/today`);
+      expect(await until(`a list of reports through ${name}`, listed, patient)).toBe(`report.${group}/today`);
     }
     expect(await kubectl('api-resources', `--api-group=${group}`)).toContain('Report');
   });
@@ -187,7 +187,7 @@ describe('an aggregated API server', () => {
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('cannot list resource "reports"')]);
     expect(
       askers.map(({ user }) => user),
-      'who may not ask is not handed on',
+      'an unauthorised request is not forwarded',
     ).not.toContain('bob');
   });
 

@@ -53,7 +53,7 @@ describe('no secret leaks to places that people and programs can read', () => {
     const rotated = await cke('certificates', 'rotate', '--node', 'cp-1', '--cluster', cluster);
     expect(rotated.code, rotated.stderr).toBe(0);
     seen.refusals = await refusals();
-    await until('a webhook that is told', () => told.length > 1 || undefined, { seconds: 120 });
+    await until('two calls to the webhook', () => told.length > 1 || undefined, { seconds: 120 });
     const known = await knownSecrets();
     secrets.push(...known.secrets);
     seen.own = known.own;
@@ -82,13 +82,16 @@ describe('no secret leaks to places that people and programs can read', () => {
     ['the dump of the management etcd', managementEtcd, /^cke\/story\//m],
     ['the dump of the cluster’s etcd', clusterEtcd, /\/registry\/secrets\/default\/canary/],
     ['the command lines and environments of all processes', commandLines, /kube-apiserver/],
-    ['what webhooks are told', () => seen.told.join('\n'), /"event":/],
-    ['what people are told of refusals', () => seen.refusals, /canary-refused/],
+    ['the requests sent to webhooks', () => seen.told.join('\n'), /"event":/],
+    ['the output of refused commands', () => seen.refusals, /canary-refused/],
   ])('%s', async (what, read, marker) => {
     const text = await read();
     figure(`searched ${what}`, `${Math.round(text.length / 1024)} KiB`);
     expect(marker.test(text), `${marker} in what was searched`).toBe(true);
     for (const { what: secret, needles } of secrets) expect(hits(text, needles), `${secret} in ${what}`).toBe(0);
-    expect(/hvs\.[\w-]{20,}|PRIVATE KEY-----/.exec(text)?.[0], `the look of a secret in ${what}`).toBeUndefined();
+    expect(
+      /hvs\.[\w-]{20,}|PRIVATE KEY-----/.exec(text)?.[0],
+      `text that looks like a secret in ${what}`,
+    ).toBeUndefined();
   });
 });

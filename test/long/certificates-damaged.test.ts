@@ -27,7 +27,7 @@ interface Case {
 
 const cases: readonly Case[] = [
   {
-    what: 'an expired one of an API server',
+    what: 'an expired API server certificate',
     node: 'cp-2',
     path: `${kubernetes}/pki/apiserver`,
     damage: ({ address }) =>
@@ -35,7 +35,7 @@ const cases: readonly Case[] = [
     because: /kube-apiserver on cp-2.*pki\/apiserver\.crt has expired at 20/u,
   },
   {
-    what: 'one of a kubelet that is not valid yet',
+    what: 'a kubelet certificate that is not valid yet',
     node: 'worker-1',
     path: `${kubernetes}/pki/kubelet`,
     damage: ({ address }) =>
@@ -43,14 +43,14 @@ const cases: readonly Case[] = [
     because: /kubelet on worker-1.*pki\/kubelet\.crt is not valid before 2050-/u,
   },
   {
-    what: 'one of an etcd peer by another CA',
+    what: 'an etcd peer certificate from another CA',
     node: 'cp-3',
     path: `${etcd}/peer`,
     damage: ({ address }) => byStranger({ commonName: 'cp-3', addresses: ['127.0.0.1', address] }),
     because: /etcd on cp-3.*pki\/peer\.crt was not issued by the etcd-peer CA/u,
   },
   {
-    what: 'one of an etcd server with the names of another node',
+    what: 'an etcd server certificate with the names of another node',
     node: 'cp-1',
     path: `${etcd}/server`,
     damage: () =>
@@ -63,7 +63,7 @@ const cases: readonly Case[] = [
     because: /etcd on cp-1.*pki\/server\.crt names others than it should/u,
   },
   {
-    what: 'a key of a kubelet that is not its certificate’s',
+    what: 'a kubelet key that does not match its certificate',
     node: 'worker-2',
     path: `${kubernetes}/pki/kubelet`,
     damage: async ({ address }) => {
@@ -73,7 +73,7 @@ const cases: readonly Case[] = [
     because: /kubelet on worker-2.*pki\/kubelet\.key is not the key of its certificate/u,
   },
   {
-    what: 'a certificate of a scheduler that is cut off',
+    what: 'a truncated scheduler certificate',
     node: 'cp-1',
     path: `${kubernetes}/scheduler/scheduler`,
     damage: async ({ read }) => ({ certificate: (await read('crt')).slice(0, 400) }),
@@ -122,7 +122,7 @@ describe('certificates on nodes', () => {
     });
     expect(await unfittingPairs()).toEqual([]);
     expect(await client.stop()).toBeGreaterThan(0);
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
   });
 
   test('are all recreated when a person requests it, and no API request is lost', async () => {
@@ -134,10 +134,10 @@ describe('certificates on nodes', () => {
       const said = await cke('certificates', 'rotate', '--cluster', cluster);
       expect(said.code, said.stderr).toBe(0);
     });
-    figure('all certificates of 3+2 anew', seconds(performance.now() - begun));
+    figure('renewal of all certificates on 3 control planes and 2 workers', seconds(performance.now() - begun));
     figure('Vault requests for each certificate', `${(requests / issued).toFixed(2)} (${requests} for ${issued})`);
     figure('requests answered meanwhile', await client.stop());
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
     const after = await serials();
     expect(after.length).toBe(before.length);
     expect(

@@ -24,7 +24,7 @@ const byVault = (document: Document): void => {
 const ours = async (): Promise<Container[]> =>
   (await allContainers()).filter(({ name, running }) => running && components.some((component) => component === name));
 
-/** The file sets of which at least one file is visible inside the container. */
+/** Names every file set that has a file visible inside the container. */
 async function visibleSets({ node, pid }: Container): Promise<string[]> {
   const roots = ['kubernetes', 'etcd', 'rivers'].map((name) => `/proc/${pid}/root/etc/${name}`).join(' ');
   const found = await lab.node(node).exec(['sh', '-c', `find ${roots} -type f 2>/dev/null || true`]);
@@ -68,7 +68,7 @@ describe('a cluster with defaults 1', () => {
     );
     const begun = performance.now();
     expect(await apply(writeDeclaration(second))).toMatchObject({ outcome: 'converged', failed: [] });
-    figure('second defaults for 3 control planes and 2 workers', seconds(performance.now() - begun));
+    figure('switch to defaults 2 for 3 control planes and 2 workers', seconds(performance.now() - begun));
     await expectWalls();
   });
 

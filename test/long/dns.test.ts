@@ -34,7 +34,7 @@ describe('names outside of the cluster', () => {
     // Use a new name for each run, because the caches remember the names of earlier runs.
     const external = `www-${Date.now()}.example.org`;
     const before = await restarts();
-    expect(await lookUp(await somePod(), external), 'nobody has told of an upstream').toBeUndefined();
+    expect(await lookUp(await somePod(), external), 'no upstream DNS server is declared yet').toBeUndefined();
     const file = writeDeclaration((document) => document.set('dns_servers', [outsideAddress()]));
     const changed = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
@@ -46,7 +46,7 @@ describe('names outside of the cluster', () => {
       const found = await until(`${external} on ${pod.spec.nodeName}`, () => lookUp(pod, external), untilMounted);
       expect(found.addresses).toEqual([externalAddress]);
     }
-    figure('other dns_servers on all nodes', `${seconds(performance.now() - begun)} after apply`);
+    figure('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
     expect(await restarts()).toEqual(before);
   });
 });

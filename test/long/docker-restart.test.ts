@@ -36,7 +36,7 @@ describe('Docker is restarted on a node', () => {
     await lab.node(node).startService('dockerd');
     for (const name of ['rivers', 'kubelet', 'kube-proxy'])
       await until(`${name} after the restart`, () => runs(name), { seconds: 60 });
-    figure('restart of Docker to running components, without a worker', seconds(performance.now() - begun));
+    figure('from Docker’s restart until the components run, without a worker', seconds(performance.now() - begun));
     await untilReady(node, 'True');
     expect(await container()).toEqual(before);
     expect(await processOf(before.id)).toBe(pid);

@@ -224,7 +224,7 @@ test('a control plane is replaced (nodes.md)', story, async () => {
   const [replace = ''] = blocksOf('nodes.md', 'Replace a node', 1);
   const { address } = await lab.addNode('cp-7', { system });
   const said = await typed(replace, { instead: [{ guide: '10.0.0.17', here: address }], answers: yes });
-  expect(said, 'a control plane gets no keys before somebody has confirmed who it is').toMatch(/cp-7 .* SHA256:/u);
+  expect(said, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
   expect(said).toContain('converged');
   editNode('cp-2', { address, hostname: 'cp-7' });
   expect(await typed('cke-client plan cluster.yaml')).toContain('Nothing to do');
@@ -304,7 +304,7 @@ async function declareProd(create: string): Promise<void> {
   const { options } = parseDocument(readFileSync(at('cluster.yaml'), 'utf8')).toJS() as { options: unknown };
   edit((document) => {
     document.set('options', options);
-    // The backup directory would be a directory on this machine.
+    // Turn off backups, which would write to a directory on the machine that runs this test.
     document.delete('etcd_backup');
   }, 'prod/cluster.yaml');
 }
@@ -386,7 +386,7 @@ test(
   },
 );
 
-/** Tolerates exit code 3: something that a container had to wait for may still be blocking. It is gone by the next operation. */
+/** Tolerates exit code 3 (blocked): the operation may end while a container still has to wait. That wait is over by the next operation. */
 const orAgain = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
 const snapshot = { place: '' };

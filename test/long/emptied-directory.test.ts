@@ -24,15 +24,18 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
       const etcd = dockerOf(lab.node(victim)).getContainer('etcd');
       const started = Date.parse((await etcd.inspect()).State.StartedAt);
       const killed = Date.now();
-      await until('a status that blames rule W-05', saysW05, { seconds: 90, everyMilliseconds: 1000 });
-      figure('directory emptied to status', seconds(Date.now() - killed));
+      await until('a status that reports the empty data directory (W-05)', saysW05, {
+        seconds: 90,
+        everyMilliseconds: 1000,
+      });
+      figure('from emptying the directory until the status reports it', seconds(Date.now() - killed));
       expect((await reconcile()).blockers.map(({ gate, node: where }) => `${gate} ${where}`)).toContain(
         `W-05 ${victim}`,
       );
       expect((await reconcile()).outcome).toBe('blocked');
       const { State } = await etcd.inspect();
-      expect(State.Running, 'the member runs on nothing').toBe(false);
-      expect(Date.parse(State.StartedAt), 'it was started meanwhile').toBe(started);
+      expect(State.Running, 'the member must not run without its data').toBe(false);
+      expect(Date.parse(State.StartedAt), 'the member must not have been restarted').toBe(started);
     }));
 
   test('the member refuses to start without its data, even when it is started by hand', async () => {

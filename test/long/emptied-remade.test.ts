@@ -14,17 +14,20 @@ describe('the data directory of an etcd member is emptied and never put back', (
     underLoad('an emptied data directory that is given up', async (load) => {
       load.excuse(victim);
       const [members, lost] = [await memberNames(), await loseData(victim)];
-      const fingerprint = await until('a question', questionOfVictim, { seconds: 120, everyMilliseconds: 1000 });
-      expect(await dataDirectory(victim), 'nothing is given up before').toBe(lost);
+      const fingerprint = await until('a request to approve the data loss', questionOfVictim, {
+        seconds: 120,
+        everyMilliseconds: 1000,
+      });
+      expect(await dataDirectory(victim), 'the data directory is kept until the approval').toBe(lost);
       const begun = performance.now();
       expect(await cke('approve', fingerprint, '--cluster', cluster)).toMatchObject({ code: 0 });
       await until(
-        'the members that there were, on data of its own',
+        `the same members as before, with a new data directory on ${victim}`,
         async () =>
           ((await memberNames()).join() === members.join() && (await dataDirectory(victim)) !== lost) || undefined,
         { seconds: 300, everyMilliseconds: 2000 },
       );
-      figure('approved to a voter again', seconds(performance.now() - begun));
+      figure('from the approval until the node is a voter again', seconds(performance.now() - begun));
       await untilConverged(180);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
       await expectStanding();

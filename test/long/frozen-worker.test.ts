@@ -36,7 +36,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
     await underLoad('replacement with a worker that adds the member late', async () => {
       await withFrozen(['addLearner'], async (frozen) => {
         const replacing = replaceThroughDeaths(goes, free);
-        await until('a member that another has added', () => isMember(free), { seconds: 400, everyMilliseconds: 500 });
+        await until('a member added by another worker', () => isMember(free), { seconds: 400, everyMilliseconds: 500 });
         wake(frozen);
         await replacing;
         await untilClean(goes);

@@ -115,7 +115,7 @@ test(
           .map((pair) => pair.split('=')),
       ),
     );
-    // Docker drops packets that its own rules do not forward. Flannel adds the same rules.
+    // Docker drops packets that its own rules do not forward, so accept pod traffic here, as Flannel would.
     const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
     for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
     const answer = await follow('7.', '~/cluster', [

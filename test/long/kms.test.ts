@@ -80,7 +80,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-1:":\d+}$/);
   });
 
-  test('the plugin’s port is open to every host, and only to its own node after it is closed as docs/security.md describes', async () => {
+  test('the plugin’s port is open to every host, until the commands in docs/security.md restrict it to its own node', async () => {
     const [close = ''] = blocksOf('security.md', 'Close the port of', 1);
     for (const name of masters) {
       const node = lab.node(name);
@@ -143,8 +143,9 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await issuersOf('vault-kms')).toEqual([to]);
     expect(replaced(ids, await containerIds())).toEqual(masters.map((name) => `${name}/vault-kms`));
     for (const { what, isBelieved } of await showings('vault-kms'))
-      expect(await isBelieved(), `${what}, by the new`).toBe('yes');
-    for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, by the old`).not.toBe('yes');
+      expect(await isBelieved(), `${what}, signed by the new CA`).toBe('yes');
+    for (const { what, isBelieved } of before)
+      expect(await isBelieved(), `${what}, signed by the old CA`).not.toBe('yes');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     const { stdout } = await cke(
@@ -174,7 +175,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     const node = lab.node('cp-3');
     await dockerOf(node).getContainer('kube-apiserver').restart({ t: 5 });
     await until(
-      'what the API server waits for',
+      'a status that says the API server waits for its KMS plugin',
       async () => {
         const seen = (await status()).view?.nodes.find(({ name }) => name === node.name);
         const server = seen?.components.find(({ component }) => component === 'kube-apiserver');

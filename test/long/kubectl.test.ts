@@ -65,7 +65,7 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
     await lab.run('kubectl', [...here, 'attach', '-i', podOn(node), '-c', 'main'], 'attached\n');
     const heard = async () =>
       (await kubectl(...here, 'logs', podOn(node), '-c', 'main')).includes('heard attached') || undefined;
-    await until('what attach said', heard, patient);
+    await until('the attached input in the container’s log', heard, patient);
   });
 
   test('port-forward reaches a pod on every node, and a Service', async () => {
