@@ -30,13 +30,13 @@ test('every rule on etcd members, on data and on operators has a mutant', () => 
 });
 
 /**
- * The time limit for trying mutants here, all of them of the kind that small states catch. `npm run simulate:mutants` tries every
- * mutant.
+ * The time limit for the test below, which tries only mutants that are caught by checking all small states.
+ * `npm run simulate:mutants` tries every mutant.
  */
 const limitMilliseconds = 50_000;
 
 /** Tests the simulation itself: when a guard is removed, the simulation must find a broken rule. */
-test('some mutants, chosen by chance: each is noticed', async () => {
+test('the simulation catches every mutant in a random sample', async () => {
   const seed = Number(process.env['SIMULATION_SEED'] ?? Math.floor(Math.random() * 1e6));
   const random = seeded(seed);
   const quick = mutants.filter(({ hunt, rule }) => hunt.in === 'small states' && rule.startsWith('I-'));

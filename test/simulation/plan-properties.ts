@@ -34,7 +34,7 @@ export function checkPlan({ world, memory, plan, observation }: Judged): void {
     violate(world, 'E-06', `${takers.map(({ kind }) => kind).join(' and ')} are planned for the same round`);
   const isDone = plan.steps.length + plan.blockers.length + plan.waits.length + (plan.pending ?? []).length === 0;
   const lack = isDone ? whyNotConverged(world, memory) : undefined;
-  if (lack !== undefined) violate(world, 'converged', `the plan says that nothing is to be done, and ${lack}`);
+  if (lack !== undefined) violate(world, 'converged', `the plan says that nothing is to be done, but ${lack}`);
 }
 
 /** These steps act through Kubernetes, etcd or commands on the Temporal worker's machine, so the node need not be observable. */
@@ -64,7 +64,7 @@ function restartsOnlyWhatServes(world: World, step: Step, observation: Observati
     violate(
       world,
       'P10',
-      `${step.component} on ${unknown.join(', ')} is to be replaced as if it served, and was not seen serving`,
+      `${step.component} on ${unknown.join(', ')} is planned for a restart, but was not observed healthy`,
     );
   if (step.component !== 'kube-apiserver') return;
   const peers = latest(world).nodes.filter(
@@ -89,7 +89,7 @@ export function whyNotConverged(world: World, memory: Memory): string | undefine
       const wanted = wantedSpec({ declaration, observation: world, node }, component);
       if (wanted === undefined) return `${component} on ${node.name} has no membership`;
       if (host.containers.get(component)?.spec !== memory.textOf(wanted))
-        return `${component} on ${node.name} has not the wanted spec`;
+        return `${component} on ${node.name} does not have the wanted spec`;
       if (!serves(world, host, component)) return `${component} on ${node.name} does not serve`;
     }
     const registered = world.kubernetes.nodes.get(node.name);
@@ -119,7 +119,7 @@ export function whyRestDiffers(world: World, memory: Memory): string | undefined
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
     if (host.containers.get('rivers')?.spec !== memory.textOf({ declaration, node, component: 'rivers' }))
-      return `rivers on ${node.name} has not the wanted spec`;
+      return `rivers on ${node.name} does not have the wanted spec`;
     const lost = lostMembers(world).includes(node.name);
     const sick = [...host.containers].find(
       ([component, container]) =>
@@ -134,8 +134,8 @@ export function whyRestDiffers(world: World, memory: Memory): string | undefined
 }
 
 /**
- * A container that crashes on a bad flag needs a new spec. That spec may include the rejected version, so the container may stay
- * unhealthy.
+ * A container that crashes on a bad flag needs a new spec. That spec may include a version whose approval a person rejected, so the
+ * container may stay unhealthy.
  */
 const isRefusingFlag = (world: World, container: ModelContainer): boolean =>
   specOf(world, container).container.command.includes(badFlag);
@@ -147,7 +147,7 @@ function whyMembersDiffer(world: World): string | undefined {
   const votes = voters(world).map(({ node }) => node);
   if (votes.length !== world.etcd.members.length) return 'there is a learner still';
   if (wanted.toSorted().join() === votes.toSorted().join()) return undefined;
-  return `${votes.join(', ')} vote, and ${wanted.join(', ')} are declared`;
+  return `the voters are ${votes.join(', ')}, but the declared control planes are ${wanted.join(', ')}`;
 }
 
 /** Checks that no reachable node that has left the cluster still has our containers. Returns a description if one does. */
@@ -156,5 +156,5 @@ export function whyNodesRemain(world: World): string | undefined {
   const left = [...world.hosts.values()].find(
     (host) => !declared.includes(host.name) && isReachable(host) && host.containers.size > 0,
   );
-  return left && `${left.name} has left, and ${[...left.containers.keys()].join(', ')} run there still`;
+  return left && `${left.name} has left, but still has containers: ${[...left.containers.keys()].join(', ')}`;
 }

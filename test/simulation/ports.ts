@@ -40,7 +40,8 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     const declaration = declarationOf(mandate);
     const known = world.records.nodes?.[mandate.node];
     if (known === undefined) throw stale(`${mandate.node} is not on record`);
-    if (nodeNamed(declaration, mandate.node)) throw stale(`${mandate.node} is declared: it is not taken apart`);
+    if (nodeNamed(declaration, mandate.node))
+      throw stale(`${mandate.node} is still declared, so it must not be cleaned up`);
     return bare(declaration, departedNode(mandate.node, known), nothingWanted);
   };
   const whole = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
@@ -82,7 +83,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
 }
 
 function nothingWanted(): string {
-  throw stale('nothing is wanted there');
+  throw stale('no spec is wanted for this component on this node');
 }
 
 function stale(message: string): CkeError {
@@ -156,7 +157,7 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
             const container = find(id);
             if (container === undefined) return 'gone';
             if (container.state === 'running')
-              throw dockerFailed(`${container.component} on ${host.name} runs: it is not removed`);
+              throw dockerFailed(`${container.component} on ${host.name} is running and cannot be removed`);
             host.containers.delete(container.component);
             return 'removed';
           }),
@@ -249,7 +250,11 @@ function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
           const name = from.split('/').at(-1) ?? '';
           const disk = host.directories.get(name);
           if (disk && world.etcd.members.some(({ memberId }) => memberId === disk.memberId))
-            violate(world, 'W-01', `the directory of the member on ${host.name} was put away, and it is a member`);
+            violate(
+              world,
+              'W-01',
+              `the directory of the member on ${host.name} was moved to the trash while the member was still listed`,
+            );
           host.directories.delete(name);
         },
       }),
@@ -279,7 +284,7 @@ export function modelFence({ world }: Simulation): Fence {
   return {
     mayAct: async ({ epoch }) => {
       if (epoch === world.epoch) return;
-      throw new CkeError({ code: 'Fenced', message: `epoch ${epoch} is over, ${world.epoch} holds`, remedy: 'never' });
+      throw new CkeError({ code: 'Fenced', message: `epoch ${epoch} is older than ${world.epoch}`, remedy: 'never' });
     },
   };
 }

@@ -70,7 +70,7 @@ export function beforeStop(
     !(component === 'kubelet' && lost) &&
     container.loaded === host.fileSets.get(component)
   )
-    violate(world, 'P15', `${component} on ${host.name} was replaced although it was what is wanted, and served`);
+    violate(world, 'P15', `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`);
 }
 
 /** An API server that came up while its etcd-rivers was being replaced does not count as available yet. */
@@ -89,12 +89,16 @@ function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: 
   keepsQuorum(world, host);
   watch.votersDown.add(host.name);
   if (watch.votersDown.size > 1)
-    violate(world, 'one at a time', `the voters on ${[...watch.votersDown].join(' and ')} are out by our own doing`);
+    violate(
+      world,
+      'one at a time',
+      `the voters on ${[...watch.votersDown].join(' and ')} are down at the same time because we stopped them`,
+    );
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node));
   if (world.etcd.leader === host.name && others.length > 0)
     violate(world, 'leader', `the etcd member on ${host.name} was stopped while it led`);
   if (wanted === undefined)
-    violate(world, 'W-08', `the etcd member on ${host.name} was stopped, and is in the member list still`);
+    violate(world, 'W-08', `the etcd member on ${host.name} was stopped while still in the member list`);
 }
 
 /** A-01: before an API server is stopped, clients are directed to another API server, if there is one. */
@@ -105,8 +109,8 @@ function isWithdrawn(world: World, host: Host): void {
 }
 
 /**
- * P2, P3: our steps never cost etcd its quorum. With only one or two voters that is unavoidable, so the declaration implies the
- * outage.
+ * P2, P3: our steps never cost etcd its quorum. Clusters of one or two voters are exempt, because stopping any voter
+ * loses their quorum.
  */
 function keepsQuorum(world: World, host: Host): void {
   const all = voters(world);
@@ -116,7 +120,7 @@ function keepsQuorum(world: World, host: Host): void {
     violate(
       world,
       'P2',
-      `the etcd member on ${host.name} was stopped with ${others} other voters in sync of ${all.length}`,
+      `the etcd member on ${host.name} was stopped with only ${others} of ${all.length} voters left in sync`,
     );
 }
 
@@ -140,11 +144,7 @@ export function afterCreate({ world, watch, host, container }: Subject): void {
   const nodes = watch.tried.get(component) ?? new Set<string>();
   watch.tried.set(component, nodes.add(host.name));
   if (nodes.size > 1)
-    violate(
-      world,
-      'canary',
-      `a spec of ${component} that crashes went to ${[...nodes].join(' and ')} in place of what served`,
-    );
+    violate(world, 'canary', `a crashing spec replaced a healthy ${component} on ${[...nodes].join(' and ')}`);
 }
 
 /** W-04, W-05: checked just before we start an etcd container. A directory emptied between our check and the start is not our fault. */

@@ -25,7 +25,7 @@ export const regressions = [
   [800_064_573, 'API servers that were all down were replaced together, and one of them came back meanwhile'],
   [
     1_000_000_000,
-    'a learner with a newer version was not promoted beside older voters, and those voters could not be restarted',
+    'a learner with a newer version was not promoted while the voters were older, and those voters could not be restarted',
   ],
   [1_000_000_006, 'the only remaining API server was replaced while clients were sent to it and to the departing ones'],
   [1_000_000_009, 'a departing member kept its version, which blocked the member that was to join'],

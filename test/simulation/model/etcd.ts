@@ -127,7 +127,7 @@ function write(world: World, leader: string): void {
     violate(
       world,
       'P1',
-      `a write was committed at ${own.index + 1}, and ${etcd.acknowledged} had been acknowledged: writes are lost`,
+      `writes are lost: the leader committed index ${own.index + 1}, but index ${etcd.acknowledged} was already acknowledged`,
     );
   const index = own.index + 1;
   for (const name of someMajority(world, leader)) {

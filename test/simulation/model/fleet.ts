@@ -60,7 +60,7 @@ function nodeLine(name: string, octet: number, more: string): string {
 /** The spare worker with this number, as a node of a declaration. */
 export function spareWorker(declaration: Declaration, shape: Shape, number: number): NodeDeclaration {
   const [like] = declaration.nodes;
-  if (like === undefined) throw new Error('a declaration has nodes');
+  if (like === undefined) throw new Error('the declaration has no nodes');
   const octet = 31 + shape.workers + number;
   const name = `worker-${shape.workers + number + 1}`;
   return { ...like, name, hostname: name, address: `10.0.0.${octet}`, control_plane: false, labels: {}, taints: [] };
@@ -69,7 +69,7 @@ export function spareWorker(declaration: Declaration, shape: Shape, number: numb
 /** The spare control plane with this number. */
 export function spareMaster(declaration: Declaration, shape: Shape, number: number): NodeDeclaration {
   const [like] = declaration.nodes;
-  if (like === undefined) throw new Error('a declaration has nodes');
+  if (like === undefined) throw new Error('the declaration has no nodes');
   const index = shape.controlPlanes + number;
   const name = `cp-${index + 1}`;
   return {

@@ -55,7 +55,7 @@ export function remove(world: World, memberId: string): void {
   const container = host.containers.get('etcd');
   if (container?.state === 'running' && host.power === 'on')
     dies(world, host, container, 'the member has been permanently removed from the cluster');
-  say(world, `etcd: ${member.node} is no member any more`);
+  say(world, `etcd: ${member.node} is no longer a member`);
 }
 
 function judgeRemoval(world: World, leaver: ModelMember): void {

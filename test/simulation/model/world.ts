@@ -100,8 +100,8 @@ export interface EtcdTruth {
   acknowledged: number;
   authentication: 'enabled' | 'disabled';
   /**
-   * The cluster version, which all members have reached at the same time. An etcd of an older minor version can no longer read the
-   * data.
+   * The cluster version: the oldest version that any member ran when all members were last up. An etcd of an older minor version
+   * can no longer read the data.
    */
   agreedVersion?: Version;
 }
@@ -123,7 +123,7 @@ export interface KubernetesTruth {
 
 export function latest(world: World): Declaration {
   const declaration = world.declarations.at(-1);
-  if (declaration === undefined) throw new Error('a world has a declaration');
+  if (declaration === undefined) throw new Error('the world has no declaration');
   return declaration;
 }
 

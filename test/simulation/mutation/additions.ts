@@ -18,9 +18,9 @@ export const additions: Mutant[] = inStates([
     'a quorum of the grown cluster without the learner',
     { ...promoting, find: 'voters.total === 1 ? 1 : quorum(voters.total + 1)', put: '0' },
   ],
-  ['I-04', 'no addition beside a learner', gone({ ...adding, find: 'hasNoLearner(etcd),' })],
+  ['I-04', 'no addition while a learner exists', gone({ ...adding, find: 'hasNoLearner(etcd),' })],
   ['I-04', 'no addition before the last change has settled', gone({ ...adding, find: 'isStable(stableSeconds),' })],
-  ['I-06', 'no addition to voters that are out of sync', gone({ ...adding, find: 'allVotersSynced(etcd),' })],
+  ['I-06', 'no addition while a voter is out of sync', gone({ ...adding, find: 'allVotersSynced(etcd),' })],
   ['I-07', 'no promotion of a learner that lags', gone({ ...promoting, find: 'isCaughtUp(etcd, learner),' })],
   [
     'I-07',
@@ -29,7 +29,7 @@ export const additions: Mutant[] = inStates([
   ],
   [
     'I-07',
-    'no promotion on another directory',
+    'no promotion of a learner whose directory belongs to another membership',
     { ...promoting, find: "directory === 'differs'", put: "learner.id === ''" },
   ],
   [
@@ -44,23 +44,23 @@ export const additions: Mutant[] = inStates([
   ],
   [
     'I-12',
-    'no second member with a peer URL, and adoption of the first (E-05)',
+    'no two members share a peer URL: the existing member is adopted (E-05)',
     { file: addition, find: 'return present ? refused', put: "return present?.id === '' ? refused" },
     { file: members, find: 'if (present) return', put: 'if (before.clusterId === "") return' },
   ],
   [
     'I-17',
-    'a promotion is asked of the leader',
+    'promotion requests go to the leader',
     { file: members, find: 'const leader = leaderOf(before);', put: 'const [leader] = before.members;' },
   ],
   [
     'I-15',
-    'no addition while an alarm stands or versions differ',
+    'no addition while an alarm is active or versions differ',
     gone({ ...adding, find: 'isUndisturbed(etcd, staying),' }),
   ],
   [
     'I-15',
-    'no promotion while an alarm stands or versions differ',
+    'no promotion while an alarm is active or versions differ',
     gone({ ...promoting, find: 'isUndisturbed(etcd, staying),' }),
   ],
   [

@@ -75,7 +75,7 @@ export const apiServerGuards: Mutant[] = [
     [
       [
         'A-01',
-        'the servers of a control plane that leaves go only when the declared ones serve, and nobody is sent to them',
+        'a departing control plane stops only after it has left the endpoints and all declared API servers serve',
         {
           file: 'cluster/decide/unexpected-components.ts',
           find: 'seen.containers[component]) && mayGo(facts, node)',

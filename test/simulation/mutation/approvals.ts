@@ -7,7 +7,7 @@ const store = 'activities/store/approvals.ts';
 export const approvalGuards: Mutant[] = inUpkeep([
   [
     'P11',
-    'what is asked waits for the answer',
+    'a step that needs approval waits for the answer',
     { file: approvals, find: "if (open.length > 0) return { answer: 'open', questions: open };", put: '' },
   ],
   [
@@ -30,7 +30,7 @@ export const approvalGuards: Mutant[] = inUpkeep([
   ],
   [
     'P11',
-    'an answer to another revision is none',
+    'an answer for another revision does not count',
     {
       file: 'cluster/approval.ts',
       find: 'canonicalJson({ kind, target, from, to, revision })',
@@ -39,7 +39,7 @@ export const approvalGuards: Mutant[] = inUpkeep([
   ],
   [
     'P11',
-    'an answer ends with its time',
+    'an answer expires',
     {
       file: store,
       after: 'export function isOpen',
@@ -54,7 +54,7 @@ export const approvalGuards: Mutant[] = inUpkeep([
   ],
   [
     'P11',
-    'a new member brings no other version along unasked',
+    'a new member does not introduce another etcd version without approval',
     {
       file: 'cluster/decide/risk.ts',
       find: "if (step.kind === 'add-etcd-member' || step.kind === 'settle-etcd-member')",

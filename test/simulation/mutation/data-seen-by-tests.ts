@@ -18,7 +18,7 @@ export const dataSeenByTests: Mutant[] = [
     [
       [
         'W-01',
-        'the data of a member that counts are given up on a person’s order only',
+        'a current member’s data is discarded only on a person’s order',
         { file: 'cluster/etcd/directory.ts', find: "if (cluster === 'wanted')", put: "if (container === 'running')" },
       ],
     ],
@@ -35,7 +35,7 @@ export const dataSeenByTests: Mutant[] = [
     [
       [
         'W-02',
-        'data of a cluster that is given up are deleted on a person’s word only',
+        'a destroyed cluster’s data is deleted only if a person asks for a purge',
         { file: 'activities/steps/destruction.ts', find: "data === 'purge'", put: 'data !== undefined' },
       ],
     ],
@@ -94,7 +94,7 @@ export const dataSeenByTests: Mutant[] = [
   ...inTest({ ...leftovers, name: 'when its member is not recorded as removed (W-08)' }, [
     [
       'W-08',
-      'a directory is put away after its member is recorded as removed only',
+      'a directory goes to the trash only after its member is recorded as removed',
       {
         file: 'activities/steps/membership/record.ts',
         find: "membership === undefined || membership.state === 'removed'",
@@ -103,11 +103,15 @@ export const dataSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/steps/etcd-restore.test.ts', name: 'the previous directory is not touched (W-09)' },
+    {
+      project: 'unit',
+      file: 'activities/steps/etcd-restore.test.ts',
+      name: 'the previous directory is not touched (W-09)',
+    },
     [
       [
         'W-09',
-        'a snapshot is unpacked beside the name, not under it',
+        'a snapshot is unpacked into a temporary directory, not the final one',
         {
           file: 'cluster/components/etcd-restore.ts',
           find: 'unfinished: `${volume}/${directory}.unfinished`',
@@ -121,7 +125,7 @@ export const dataSeenByTests: Mutant[] = [
     [
       [
         'W-09',
-        'no cluster is restored, so that nothing is written over: put in',
+        'etcd never runs with --force-new-cluster (the mutant adds the flag)',
         {
           file: etcd,
           find: "'--strict-reconfig-check=true',",
@@ -133,7 +137,7 @@ export const dataSeenByTests: Mutant[] = [
   ...inTest({ ...taking, name: 'is rejected and not kept (W-10)' }, [
     [
       'W-10',
-      'a snapshot that can’t be relied on counts as none',
+      'an unreliable snapshot is rejected',
       { file: 'activities/etcd/snapshot.ts', find: "verdict.kind !== 'allowed'", put: "verdict.kind === 'unknown'" },
     ],
     [
@@ -153,7 +157,7 @@ export const dataSeenByTests: Mutant[] = [
     ],
     [
       'W-10',
-      'no alarm stood when it was taken',
+      'no alarm was active when the snapshot was taken',
       { file: snapshot, find: 'facts.alarms.length === 0', put: 'facts.size > 0' },
     ],
   ]),

@@ -6,12 +6,12 @@ const directory = 'cluster/etcd/directory.ts';
 export const directories: Mutant[] = inStates([
   [
     'W-01',
-    'the directory of a counted member is not put away',
+    'the directory of a current member is not discarded',
     { file: directory, find: 'if (counted)', put: 'if (counted?.id === "")' },
   ],
   [
     'W-01',
-    'the directory of another cluster is not put away',
+    'the directory of another cluster is not discarded',
     {
       file: directory,
       find: "directory.clusterId === etcd.clusterId || condemned === 'yes'",
@@ -20,12 +20,12 @@ export const directories: Mutant[] = inStates([
   ],
   [
     'W-03',
-    'a directory that can’t be read is put away when nobody counts on it only',
+    'an unreadable directory is discarded only if no member has the node’s peer URL',
     { file: directory, find: 'if (owner)', put: 'if (owner?.id === "")' },
   ],
   [
     'W-03',
-    'a directory that can’t be read is put away by a person’s word only',
+    'an unreadable directory is discarded only on a person’s order',
     {
       file: directory,
       after: 'function mayWipeUnread',
@@ -45,12 +45,12 @@ export const directories: Mutant[] = inStates([
   ],
   [
     'W-07',
-    'the directory of a running process is not put away',
+    'the directory of a running process is not discarded',
     { file: directory, find: "if (container === 'running')", put: "if (etcd.clusterId === '')" },
   ],
   [
     'W-07',
-    'a directory is not put away while its container can’t be seen (unknown blocks)',
+    'a directory is not discarded while its container can’t be seen (unknown blocks)',
     { file: directory, find: "if (container === 'unknown')", put: "if (etcd.clusterId === '')" },
   ],
 ]);

@@ -8,7 +8,7 @@ const etcdSteps = 'activities/steps/etcd-restart.ts';
 export const etcdMembers: Mutant[] = inSchedules([
   [
     'I-03',
-    'no voter is stopped while another is out of sync, in decide() and right before',
+    'no voter is stopped while another is out of sync, checked in decide() and right before the stop',
     {
       file: 'cluster/decide/etcd-maintenance.ts',
       find: "others.find(({ sync }) => sync !== 'synced')",
@@ -18,7 +18,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'I-03',
-    'one voter at a time, as decided',
+    'decide() stops one voter at a time',
     {
       file: 'cluster/decide/etcd-maintenance.ts',
       find: "others.find(({ sync }) => sync !== 'synced')",
@@ -28,7 +28,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'I-09',
-    'a failed member goes before a learner is waited for',
+    'removing a failed member takes priority over waiting for a learner',
     {
       file: 'cluster/decide/membership.ts',
       find: 'failed !== undefined && failed.steps.length > 0',
@@ -37,7 +37,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'I-08',
-    'leadership is moved away before the leader stops, as a call of its own and right before',
+    'leadership is transferred before the leader stops, both in a separate call and right before the stop',
     { file: etcdSteps, find: 'leader?.node !== leading', put: "leader?.node !== '' || leading !== ''" },
   ],
   [
@@ -52,7 +52,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'W-05',
-    'no start on an emptied directory, in decide() and right before',
+    'no start on an emptied directory, checked in decide() and right before the start',
     { file: directory, find: "empty: refused('W-05'", put: "empty: true ? allowed : refused('W-05'" },
   ],
   [
@@ -75,7 +75,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'W-06',
-    'only what would found nothing is started as it stands',
+    'an existing container is started only if its spec can’t bootstrap a new cluster',
     {
       file: 'cluster/decide/etcd-start.ts',
       find: "conditionOf(one.container) === 'stopped' && isSettledSpec(one.container?.spec ?? '')",
@@ -95,7 +95,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   ],
   [
     'canary',
-    'a spec of etcd that crashes goes to no learner',
+    'no learner gets an etcd spec that crashes',
     {
       file: 'cluster/decide/membership-learner.ts',
       find: 'whyUnproven(input.members.filter((one) => one !== placed))',

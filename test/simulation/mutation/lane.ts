@@ -3,8 +3,8 @@ import type { Hunt } from './hunt.ts';
 import { mutate } from './mutate.ts';
 
 /**
- * A worker thread that runs the code with a guard removed, and reports the first violation. The edits must precede the import of the
- * code.
+ * A worker thread that runs the code with a guard removed, and reports the first violation. The edits must be registered before the
+ * code is imported.
  */
 const { edits, hunt } = workerData as { edits: Parameters<typeof mutate>[0]; hunt: Hunt };
 mutate(edits);

@@ -18,7 +18,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...removals, name: 'when its node is declared again (I-09)' }, [
     [
       'I-09',
-      'a member of a declared control plane has not failed for being down',
+      'a declared control plane’s member is not removed just for being down',
       {
         file: remove,
         find: "manner !== 'lost-data' && isControlPlane",
@@ -29,16 +29,20 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...removals, name: 'when the id belongs to a member on another node (I-11)' }, [
     [
       'I-11',
-      'the member is that of the node that is meant',
+      'the member to remove belongs to the intended node',
       { file: remove, find: 'member.node !== node', put: "node === ''" },
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/etcd/steadiness.test.ts', name: 'adding or removing a learner restarts all timers' },
+    {
+      project: 'unit',
+      file: 'activities/etcd/steadiness.test.ts',
+      name: 'adding or removing a learner restarts all timers',
+    },
     [
       [
         'I-12',
-        'time begins anew when a learner goes, before its peer URL comes again',
+        'removing a learner restarts the wait before its peer URL may be reused',
         {
           file: 'activities/etcd/steadiness.ts',
           find: '...members.map(',
@@ -50,7 +54,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
     [
       'I-13',
-      'a learner that somebody else added is left to a person, as decided',
+      'decide() leaves a learner that somebody else added to a person',
       {
         file: 'cluster/decide/membership-learner.ts',
         find: 'return blocked(learner.node, {',
@@ -62,14 +66,14 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
-      'a voter that somebody else added is left to a person, as decided',
+      'decide() leaves a voter that somebody else added to a person',
       { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
   ...inTest({ ...looks, name: 'one member reports a different member list' }, [
     [
       'I-14',
-      'nothing is known while members tell different lists',
+      'etcd is unobservable while members report different member lists',
       {
         file: observe,
         find: "if (agreement.kind === 'disagreed')",
@@ -85,7 +89,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
     [
       'I-14',
-      'of two clusters none is taken for ours',
+      'if two clusters tie, neither counts as ours',
       { file: observe, find: 'if (rival === undefined)', put: 'if (best !== undefined)' },
     ],
   ]),
@@ -107,7 +111,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...calls, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' }, [
     [
       'I-15',
-      'members are never defragmented: put in',
+      'members are never defragmented (the mutant adds the call)',
       {
         file: gateway,
         find: 'close: () => client.close(),',
@@ -118,7 +122,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...calls, name: 'on older servers the change would promote a learner (I-16)' }, [
     [
       'I-16',
-      'peer URLs are never updated: put in',
+      'peer URLs are never updated (the mutant adds the call)',
       {
         file: gateway,
         find: 'close: () => client.close(),',
@@ -129,7 +133,7 @@ export const membersSeenByTests: Mutant[] = [
   ...inTest({ ...rules, name: 'may etcd end up with' }, [
     [
       'I-18',
-      'only 1, 3, 5 or 7 members are rested at',
+      'etcd ends up only with 1, 3, 5 or 7 members',
       { file: 'cluster/etcd/declared-size.ts', find: 'sizes.includes(controlPlanes)', put: 'controlPlanes > 0' },
     ],
   ]),

@@ -22,7 +22,7 @@ export const oneWriter: Mutant[] = inSchedules([
   ],
   [
     'E-05',
-    'a container that stands already with the wanted spec is adopted',
+    'an existing container with the wanted spec is adopted',
     {
       file: containers,
       find: 'existing.id !== mandate.containerId && isWanted(spec, existing)',
@@ -31,7 +31,7 @@ export const oneWriter: Mutant[] = inSchedules([
   ],
   [
     'E-05',
-    'an addition that was begun goes on',
+    'an interrupted member addition is resumed',
     {
       file: 'activities/steps/membership/record.ts',
       find: "if (membership?.state === 'first-start') return membership;",
@@ -40,7 +40,7 @@ export const oneWriter: Mutant[] = inSchedules([
   ],
   [
     'E-06',
-    'one thing at a time is taken from the control plane (A-03)',
+    'only one part of the control plane is stopped at a time (A-03)',
     { file: 'cluster/decide/decide.ts', find: 'withoutClashes(facts, asked.steps)', put: 'asked.steps' },
   ],
 ]);

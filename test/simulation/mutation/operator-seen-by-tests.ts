@@ -12,22 +12,25 @@ const stored = { project: 'integration', file: 'test/integration/store.test.ts' 
  * activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
  */
 export const operatorSeenByTests: Mutant[] = [
-  ...inTest({ ...asked, name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)' }, [
+  ...inTest(
+    { ...asked, name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)' },
     [
-      'E-01',
-      'the entity that runs is not ended by a request',
-      {
-        file: 'client/requests.ts',
-        find: "workflowIdConflictPolicy: 'USE_EXISTING'",
-        put: "workflowIdConflictPolicy: 'TERMINATE_EXISTING'",
-      },
+      [
+        'E-01',
+        'a request does not terminate the running cluster workflow',
+        {
+          file: 'client/requests.ts',
+          find: "workflowIdConflictPolicy: 'USE_EXISTING'",
+          put: "workflowIdConflictPolicy: 'TERMINATE_EXISTING'",
+        },
+      ],
+      [
+        'E-01',
+        'one cluster workflow per cluster',
+        { file: 'client/requests.ts', find: 'workflowId: clusterWorkflowId(cluster)', put: 'workflowId: randomUUID()' },
+      ],
     ],
-    [
-      'E-01',
-      'one entity a cluster',
-      { file: 'client/requests.ts', find: 'workflowId: clusterWorkflowId(cluster)', put: 'workflowId: randomUUID()' },
-    ],
-  ]),
+  ),
   ...inTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
     [
       'E-01',
@@ -40,7 +43,11 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ]),
   ...inTest(
-    { project: 'workflow', file: 'test/workflow/operation.test.ts', name: 'on a paused cluster does nothing and reports the pause' },
+    {
+      project: 'workflow',
+      file: 'test/workflow/operation.test.ts',
+      name: 'on a paused cluster does nothing and reports the pause',
+    },
     [
       [
         'E-07',
@@ -49,20 +56,17 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest(
-    { project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' },
+  ...inTest({ project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' }, [
     [
-      [
-        'E-01',
-        'one operation a cluster: its fixed id is the lock',
-        {
-          file: 'workflows/cluster.workflow.ts',
-          find: 'workflowId: operationWorkflowId(cluster)',
-          put: 'workflowId: wf.uuid4()',
-        },
-      ],
+      'E-01',
+      'one operation per cluster: its fixed id is the lock',
+      {
+        file: 'workflows/cluster.workflow.ts',
+        find: 'workflowId: operationWorkflowId(cluster)',
+        put: 'workflowId: wf.uuid4()',
+      },
     ],
-  ),
+  ]),
   ...inTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
     [
       'E-02',
@@ -86,7 +90,7 @@ export const operatorSeenByTests: Mutant[] = [
     [
       [
         'E-03',
-        'the record of members is written over what was read only',
+        'the member record is written only if it is unchanged since it was read',
         {
           file: records,
           find: ".if(keys.etcdRecord, 'Mod', '==', version)",
@@ -137,16 +141,20 @@ export const operatorSeenByTests: Mutant[] = [
   ...inTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
     [
       'E-04',
-      'its age is looked at again behind the last read',
+      'an attempt’s age is checked again after the last read',
       gone({ file: fence, after: 'assertCurrent(cluster, epoch);', find: 'stopWhenOutdated(cluster);' }),
     ],
   ]),
   ...inTest(
-    { project: 'unit', file: 'activities/operation.test.ts', name: 'every observation reads whether the cluster is paused' },
+    {
+      project: 'unit',
+      file: 'activities/operation.test.ts',
+      name: 'every observation reads whether the cluster is paused',
+    },
     [
       [
         'E-07',
-        'every look reads the pause',
+        'every observation reads whether the cluster is paused',
         gone({
           file: 'activities/operation.ts',
           find: '...(paused && { paused: { by: paused.by, because: paused.because } }),',

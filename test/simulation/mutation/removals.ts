@@ -32,12 +32,12 @@ export const removals: Mutant[] = inStates([
   ],
   [
     'I-03',
-    'one failure’s margin after the removal of a healthy voter',
+    'etcd can survive one failure after the removal of a healthy voter',
     { ...healthy, find: 'needed: needed + 1,', put: 'needed,' },
   ],
   [
     'I-04',
-    'no removal of a healthy voter beside a learner',
+    'no removal of a healthy voter while a learner exists',
     { ...healthy, find: 'learnersOf(etcd).length === 0', put: 'etcd.members.length > 0' },
   ],
   [
@@ -58,7 +58,7 @@ export const removals: Mutant[] = inStates([
   ],
   [
     'I-09',
-    'a failed member is removed for a cause only',
+    'removing a failed member requires a stated cause',
     { ...failed, find: "cause === 'none'", put: "member.id === ''" },
   ],
   [
@@ -66,7 +66,11 @@ export const removals: Mutant[] = inStates([
     'a failed member is given time to come back',
     { ...failed, find: 'failedSeconds < graceSeconds', put: "member.id === ''" },
   ],
-  ['I-09', 'a member in sync has not failed', { ...failed, find: "member.sync === 'synced'", put: "member.id === ''" }],
+  [
+    'I-09',
+    'a member in sync does not count as failed',
+    { ...failed, find: "member.sync === 'synced'", put: "member.id === ''" },
+  ],
   [
     'I-10',
     'the last voter stays, and a quorum after its removal (I-02)',
@@ -105,12 +109,12 @@ export const removals: Mutant[] = inStates([
   ['I-13', 'a learner that somebody else added stays', { file: removal, find: 'isOurs(member, recorded), ', put: '' }],
   [
     'I-15',
-    'no removal of a healthy voter while an alarm stands or versions differ',
+    'no removal of a healthy voter while an alarm is active or versions differ',
     gone({ ...healthy, find: 'isUndisturbed(etcd, staying),' }),
   ],
   [
     'I-15',
-    'nothing is removed beside corrupt data',
+    'no removal of a failed member while etcd reports corrupt data',
     { ...failed, find: "cause === 'corrupt'", put: "member.id !== ''" },
     { ...failed, find: 'noCorruption({ members: others })', put: 'allowed' },
   ],

@@ -10,12 +10,12 @@ const keyLook = 'workflows/campaigns/key-change-look.ts';
 export const rotationGuards: Mutant[] = inRotations([
   [
     'C-01',
-    'the new CA signs nothing before all believe it',
+    'the new CA signs nothing until every component trusts it',
     { file: stages, find: "if (one.stage === 'trust-both') return", put: "if (one.from === '') return" },
   ],
   [
     'C-01',
-    'the old CA is believed while leaves are issued anew',
+    'the old CA stays trusted while leaf certificates are reissued',
     { file: stages, find: "one.stage === 'drop-old' ? [one.to]", put: "one.stage !== 'trust-both' ? [one.to]" },
   ],
   [
@@ -39,28 +39,28 @@ export const rotationGuards: Mutant[] = inRotations([
   ],
   [
     'C-01',
-    'leaves of a rotation that was turned around are told from those before it',
+    'certificates issued after a rollback are distinguished from those issued before the rotation',
     { file: stages, find: "stage: 'reissue', insteadOf: to", put: "stage: 'reissue'" },
   ],
   [
     'C-06',
-    'the old key of tokens verifies until what it has signed has expired',
+    'the old token key stays valid until the tokens that it signed have expired',
     { file: stages, find: "of === tokenSigner ? 'overlap' : 'drop-old'", put: "'drop-old'" },
   ],
   [
     'C-06',
-    'the time that tokens are given',
+    'a stage waits for the token overlap to end',
     gone({ file: decision, find: 'if (Date.parse(observation.at) >= end) return [];' }),
     { file: decision, find: 'return [{ because: `tokens that', put: 'return [].slice() ?? [{ because: `tokens that' },
   ],
   [
     'C-05',
-    'a new key is read with before it is written with',
+    'API servers can decrypt with a new key before any of them encrypts with it',
     { file: keyStages, after: "case 'adding':", find: '[...settled, to]', put: '[to, ...settled]' },
   ],
   [
     'C-05',
-    'the old key is read with while Secrets are rewritten',
+    'the old key still decrypts while Secrets are rewritten',
     { file: keyStages, find: '[to, ...settled]', put: '[to]' },
   ],
   [
@@ -87,7 +87,7 @@ export const rotationGuards: Mutant[] = inRotations([
   ],
   [
     'C-05',
-    'the keys on a label are those in the files',
+    'a container’s label names the keys that are in its files',
     {
       file: 'activities/steps/containers.ts',
       find: 'manifest?.digest !== filesDigest(spec)',
@@ -96,7 +96,7 @@ export const rotationGuards: Mutant[] = inRotations([
   ],
   [
     'C-05',
-    'only a pass over all Secrets that finds none of the old key ends the rewriting',
+    'rewriting ends only when a full pass finds no Secret encrypted with the old key',
     gone({ file: keyLook, find: "if (pass.rewritten > 0) return 'busy';" }),
     {
       file: 'activities/encryption/rewrite-secrets.ts',
@@ -126,7 +126,7 @@ export const rotationGuards: Mutant[] = inRotations([
   ],
   [
     'C-07',
-    'a private key stays out of what is noted of its certificate (P12)',
+    'a certificate’s recorded metadata contains no private key (P12)',
     {
       file: 'activities/render-files.ts',
       find: 'pairs.map(({ issued: one }) => ({',

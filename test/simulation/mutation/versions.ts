@@ -26,17 +26,17 @@ export const versionGuards: Mutant[] = inUpkeep([
   ],
   [
     'S-02',
-    'what is missing is not made newer than an API server',
+    'a missing component is not created with a newer minor than an API server',
     { file: apiServers, find: 'if (old) return', put: 'if (old?.component === "etcd") return' },
   ],
   [
     'S-02',
-    'what is missing is not made newer than an API server that can’t be seen',
+    'a missing component is not created with a newer minor than an API server that can’t be seen',
     { file: apiServers, find: 'return told === undefined || isOlderMinor(told, wanted);', put: 'return false;' },
   ],
   [
     'S-02',
-    'controller-managers and schedulers are not left behind when API servers go on',
+    'controller-managers and schedulers are not left behind when API servers are upgraded',
     {
       file: skew,
       find: "'kube-controller-manager': 1,\n  'kube-scheduler': 1,",
@@ -45,7 +45,7 @@ export const versionGuards: Mutant[] = inUpkeep([
   ],
   [
     'S-03',
-    'no minor is skipped, in the declaration and as observed',
+    'no minor is skipped, checked against both the declaration and the observed versions',
     { file: changes, find: 'wanted.minor <= is.minor + 1', put: 'wanted.minor <= is.minor + 9' },
     { file: skew, find: 'to.minor - is.minor <= allowed', put: 'to.minor - is.minor <= allowed + 9' },
   ],

@@ -13,7 +13,7 @@ export function checkDecryption(world: World, truth: Truth): void {
         return violate(
           world,
           'P8',
-          `the API server on ${host.name} can't read ${key}: it has ${loadedBy(host)?.ciphers?.join()}, and that was written with ${sayValue(value)}`,
+          `the API server on ${host.name} can't read ${key}: it has ${loadedBy(host)?.ciphers?.join()}, but needs ${sayValue(value)}`,
         );
   }
 }
@@ -28,10 +28,10 @@ function canRead({ vault }: Truth, host: Host, value: StoredValue): boolean {
 /** After a key change, no Secret may remain encrypted with another key, because no API server could read it. */
 export function whyOldKeysRemain(world: World, { secrets }: Truth): string | undefined {
   const { encryption } = world.records;
-  if (encryption === undefined || encryption.change !== undefined) return 'the key is being changed still';
+  if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';
   const [writes = ''] = encryption.settled;
   const stale = [...secrets].find(([, value]) => sayWriter(value) !== writes);
-  return stale && `${stale[0]} was written with ${sayValue(stale[1])}, and ${writes} is in force`;
+  return stale && `${stale[0]} was written with ${sayValue(stale[1])}, but the current key is ${writes}`;
 }
 
 const sayWriter = (value: StoredValue): string => (value.provider === 'kms' ? `kms v${value.named}` : readerOf(value));

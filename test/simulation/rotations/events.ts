@@ -147,7 +147,7 @@ function declareProvider({ simulation: { world } }: RotationScene, choice: numbe
 function askForRenewal({ simulation: { world } }: RotationScene): void {
   const { rotations = [] } = world.records;
   const generation = rotations.length + 2;
-  say(world, `all certificates are to be of generation ${generation}`);
+  say(world, `renewal of all certificates requested: generation ${generation}`);
   const at = new Date(world.now * 1000).toISOString();
   world.records = {
     ...world.records,

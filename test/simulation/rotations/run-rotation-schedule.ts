@@ -79,7 +79,7 @@ async function converge(scene: RotationScene): Promise<void> {
       return violate(world, 'P13', `not in order ${convergesWithin} s after the last fault: ${whyNot(scene)}`);
   }
   const old = whyOldIssuersRemain(world) ?? whyOldKeysRemain(world, scene.truth);
-  if (old !== undefined) violate(world, 'C-01', `all is over, and ${old}`);
+  if (old !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${old}`);
 }
 
 /** If the KMS plugin is still needed, declares it again, as the blocker advises. */

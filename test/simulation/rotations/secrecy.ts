@@ -15,7 +15,7 @@ export function checkSecrecy({ simulation, truth }: RotationScene): void {
   const report = lastReport && { ...lastReport, failed: [], revision: world.declarations.length, epoch: world.epoch };
   const seen = {
     'an input, an answer or a plan': truth.told,
-    'the account of what happened': world.trace,
+    'the simulation trace': world.trace,
     'a label or a log of a container': labels,
     'a record': [JSON.stringify(world.records), ...world.declarations.map((one) => JSON.stringify(one))],
     'a report or a notification': report ? [JSON.stringify(report), JSON.stringify(storiesOf('model', report))] : [],

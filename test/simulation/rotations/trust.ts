@@ -53,7 +53,11 @@ export function checkTrust(world: World, { tokens, vault }: Truth): void {
     }
   for (const [issuer, one] of shown.get(pluginAuthority) ?? [])
     if (!vault.login.includes(issuer))
-      return violate(world, 'P9', `Vault does not let in ${say(one)}, which shows ${pluginAuthority} ${issuer}`);
+      return violate(
+        world,
+        'P9',
+        `Vault refuses the login of ${say(one)}, which presents ${pluginAuthority} ${issuer}`,
+      );
   for (const verifier of live)
     for (const set of verifier.believes) {
       for (const [authority, issuers] of set.trusted)
@@ -80,7 +84,7 @@ interface Shown {
 }
 
 const disbelief = (verifier: Live, what: string, shownBy: Live | undefined): string =>
-  `${say(verifier)} does not believe ${what}, which ${shownBy ? say(shownBy) : 'somebody'} shows`;
+  `${say(verifier)} does not trust ${what}, which ${shownBy ? say(shownBy) : 'somebody'} presents`;
 
 const say = (one: Live): string => `${one.component} on ${one.host.name}`;
 
@@ -97,7 +101,8 @@ export function whyOldIssuersRemain(world: World): string | undefined {
             ? [set.tokens.signs, set.tokens.verifies]
             : [set.leaves.get(of) ?? [], set.trusted.get(of) ?? []];
         const old = [...shows, ...knows].find((issuer) => issuer !== wanted[0]);
-        if (old !== undefined) return `${say(one)} has to do with ${old} of ${of}, and ${wanted[0]} counts`;
+        if (old !== undefined)
+          return `${say(one)} still presents or trusts ${old} of ${of}, but the current issuer is ${wanted[0]}`;
       }
     }
   return undefined;

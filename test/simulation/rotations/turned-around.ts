@@ -12,7 +12,7 @@ export interface TurnedAround {
   while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
 }
 
-/** Webhooks are skipped because the model has no user objects. The KMS plugin is skipped because other schedules declare it. */
+/** Webhooks are skipped because the model has no user objects. The KMS plugin is skipped because only random schedules declare it. */
 const shown = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== pluginAuthority);
 
 export const turnedAround: TurnedAround[] = shown.flatMap((of) => [
@@ -33,7 +33,7 @@ export async function playTurnedAround(story: TurnedAround, memory: Memory): Pro
   campaigns.start(story.of);
   await settle(simulation);
   for (let turned: 'not yet' | 'back' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
-    if (world.now > deadline) violate(world, 'P13', `${story.of} is rotated still after ${longest} s`);
+    if (world.now > deadline) violate(world, 'P13', `the rotation of ${story.of} has not ended after ${longest} s`);
     if (simulation.run === undefined) await begin(scene);
     const [next] = simulation.calls.pending;
     const isMoment = turned === 'not yet' && next?.what.startsWith('install the files') && isReissuing(scene);

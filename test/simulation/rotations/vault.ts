@@ -62,9 +62,9 @@ export function modelVault({ world, calls }: Simulation, truth: Truth, run: Run)
     kmsLoginDrift: async ({ issuers = issuersOf(pluginAuthority) }) =>
       vault.login.toSorted().join() === issuers.toSorted().join()
         ? undefined
-        : `the login believes ${vault.login.join()}`,
+        : `the login trusts ${vault.login.join()}`,
     ensureKmsLoginTrust: ({ issuers }) =>
-      effect(`have the login believe ${issuers.join()}`, () => {
+      effect(`make the login trust ${issuers.join()}`, () => {
         vault.login = named(pluginAuthority, issuers);
       }),
     ensureEncryptionKey: ({ key }) => effect(`make ${key}`, () => void vault.keys.add(key)),
