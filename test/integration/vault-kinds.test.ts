@@ -97,7 +97,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   where('a role locked by many logins with old secret-ids is reported, and init unlocks the role', async () => {
     for (let machine = 0; machine < 5; machine++) await works(worker(stranger())).catch(() => undefined);
     await expect(works()).rejects.toMatchObject({
-      complaint: { message: expect.stringContaining('nobody log in'), remedy: 'retry' },
+      complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
     });
     await init();
     expect(await works()).toEqual(['secretbox key-1']);
