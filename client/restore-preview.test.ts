@@ -80,6 +80,8 @@ test('the restore preview is printed before any confirmation is required', async
     'loses all changes since the snapshot',
   );
   expect(told).toContain('Lost: everything written after');
-  await expect(run('etcd', 'restore', snapshot, '--accept-loss', '--confirm', 'x')).rejects.toThrow('--confirm x does not match');
+  await expect(run('etcd', 'restore', snapshot, '--accept-loss', '--confirm', 'x')).rejects.toThrow(
+    '--confirm x does not match',
+  );
   expect(startCampaign).not.toHaveBeenCalled();
 });

@@ -21,7 +21,11 @@ describe('a member that has stopped', () => {
   test.each<[string, Partial<Scene>, string]>([
     ['when its directory has been emptied (W-05)', { container: 'exited', directory: 'empty' }, 'is empty'],
     ['when its directory cannot be observed (W-05)', { container: 'exited', directory: 'unknown' }, 'cannot observe'],
-    ['when its container was created for the bootstrap (W-06)', { container: 'exited', spec: '--initial-cluster=a' }, 'settled spec'],
+    [
+      'when its container was created for the bootstrap (W-06)',
+      { container: 'exited', spec: '--initial-cluster=a' },
+      'settled spec',
+    ],
     ['when its container is gone', {}, 'is gone'],
   ])('is not started %s', async (_, scene, says) => {
     const { happened, done } = start(scene);

@@ -38,11 +38,21 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
       const place = await places.at(mandate);
       const known = await place.docker.list();
       const foreignContainers = known.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
-      if (foreignContainers.length > 0) throw unfit(mandate.node, foreignContainers.map(describeForeignContainer));
+      if (foreignContainers.length > 0)
+        throw unfit(
+          mandate.node,
+          foreignContainers.map(describeForeignContainer),
+          'remove these containers if nobody needs them, or declare another machine',
+        );
       if (known.length > 0) return;
       await fence.mayAct(mandate);
       const lacking = await place.preflight();
-      if (lacking.length > 0) throw unfit(mandate.node, lacking);
+      if (lacking.length > 0)
+        throw unfit(
+          mandate.node,
+          lacking,
+          `run these as root on ${mandate.node}, or: cke-client nodes prepare cluster.yaml ${mandate.node}`,
+        );
     },
 
     async pullImages(mandate) {
@@ -151,12 +161,12 @@ function describeForeignContainer({ name, image, labels }: ListedContainer): str
   return `there is a container ${name} (${image}) of ${cluster === undefined ? 'somebody else' : `cluster ${cluster}`}`;
 }
 
-function unfit(node: string, lacking: string[]): CkeError {
+function unfit(node: string, lacking: string[], fix: string): CkeError {
   return new CkeError({
     code: 'PreflightFailed',
     message: [`${node} is not fit for Kubernetes yet:`, ...lacking].join('\n      '),
     node,
-    fix: `run these as root on ${node}, or: cke-client nodes prepare cluster.yaml ${node}; then: cke-client reconcile`,
+    fix: `${fix}; then: cke-client reconcile`,
     remedy: 'never',
   });
 }

@@ -1,6 +1,6 @@
 /** Facts about one minor version of etcd. Everything that differs between minor versions is here. */
 export interface EtcdMinor {
-  /** The first patch release without known data-loss bugs. */
+  /** The first patch release without known data-loss bugs and security holes. */
   firstTrusted: string;
   /**
    * Maps each removed flag (without leading dashes) to its replacement. Older versions accept these flags, but this version refuses to

@@ -35,7 +35,10 @@ async function ask<T>(...args: string[]): Promise<T> {
 
 /** Returns a new kubeconfig of the cluster's administrator. */
 export async function kubeconfig(): Promise<string> {
-  const { code, stdout, stderr } = await inReusedClient({ args: ['kubeconfig', '--cluster', cluster], env: lab.environment() });
+  const { code, stdout, stderr } = await inReusedClient({
+    args: ['kubeconfig', '--cluster', cluster],
+    env: lab.environment(),
+  });
   if (code !== 0) throw new Error(`cke-client kubeconfig ended with ${code}: ${stderr}`);
   return stdout;
 }

@@ -21,11 +21,7 @@ const sources = shipped.flatMap((room) =>
 );
 
 test.each([
-  [
-    'members are only ever added as learners (I-05)',
-    '.memberAdd(',
-    /memberAdd\(\{ [^}]*isLearner: true \}\)/,
-  ],
+  ['members are only ever added as learners (I-05)', '.memberAdd(', /memberAdd\(\{ [^}]*isLearner: true \}\)/],
   ['members are removed by their id (I-11)', '.memberRemove(', /memberRemove\(\{ ID: id \}\)/],
   ['learners are promoted by their id (I-11)', '.memberPromote(', /memberPromote\(\{ ID: id \}\)/],
 ])('%s, and in one place only', (_, call, as) => {

@@ -299,7 +299,9 @@ describe('no output bypasses the escaping', () => {
   test('text for the Web UI is either Markdown that we built or a single line', () => {
     const rooms = ['workflows', 'client'];
     expect(found(/setCurrentDetails/u, rooms, ['workflows/show-details.ts'])).toEqual([]);
-    expect(found(/\bstatic(?:Summary|Details): (?!inMarkdown`|about\.|(?:definition\.)?details\b)/u, rooms, [])).toEqual([]);
+    expect(
+      found(/\bstatic(?:Summary|Details): (?!inMarkdown`|about\.|(?:definition\.)?details\b)/u, rooms, []),
+    ).toEqual([]);
     expect(found(/\{ summary: (?!'|visibleLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
   });
 });
