@@ -21,7 +21,9 @@ test.each<[string, number, Partial<PlanIdentity>, string[]]>([
     'somebody applied a declaration in the meantime',
     5,
     {},
-    ['the declaration was applied by somebody else: the plan was made for revision 4, and would now run as revision 5'],
+    [
+      'somebody applied a declaration after this plan was saved: the plan is for revision 4, but the next revision is now 5',
+    ],
   ],
   [
     'the text of the declaration differs',

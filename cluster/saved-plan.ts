@@ -16,7 +16,7 @@ export interface PlanPreview extends Plan {
 export interface PlanIdentity {
   /** Digest of the declaration's text. */
   text: string;
-  /** The steps of the first round and the steps that wait for approval, with their fingerprints. */
+  /** The steps that would run before the cluster is observed again, and the steps that wait for approval. */
   steps: { title: string; fingerprint: string }[];
   /** Digests of the parts of the observation. The keys are the node names, `etcd`, `Kubernetes` and `records`. */
   observed: Record<string, string>;
@@ -54,7 +54,7 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
     ...(saved.revision === now.revision
       ? []
       : [
-          `the declaration was applied by somebody else: the plan was made for revision ${saved.revision}, and would now run as revision ${now.revision}`,
+          `somebody applied a declaration after this plan was saved: the plan is for revision ${saved.revision}, but the next revision is now ${now.revision}`,
         ]),
     ...(text === current.text ? [] : ['the text of the declaration is not the one that was planned']),
     ...steps.filter(({ fingerprint }) => !wanted.has(fingerprint)).map(({ title }) => `no longer wanted: ${title}`),

@@ -12,9 +12,9 @@ const nodeRecord = z.object({
   address: z.string(),
   /** Name of the host's end of the node's veth pair. */
   link: z.string(),
-  /** Bookworm when absent. */
+  /** The default is `bookworm`. */
   system: z.enum(systems).optional(),
-  /** Prepared when absent. */
+  /** The default is `prepared`. */
   setup: z.enum(setups).optional(),
 });
 
@@ -98,8 +98,8 @@ export function writeAtomically(file: string, text: string, mode = 0o644): void 
 }
 
 /**
- * A temporary name beside `path`, to be renamed once the content is complete. Removes what killed builds left behind. The name contains
- * this process's id, because a child of a killed build may still write to the old name. Call this under the lock that guards `path`.
+ * Returns a temporary name beside `path`, to be renamed once the content is complete, and removes the leftovers of killed builds. Each
+ * build has its own name, because a child process of a killed build may still be writing. Call this under the lock that guards `path`.
  */
 export function partialOf(path: string): string {
   for (const name of readdirSync(dirname(path))) {

@@ -128,9 +128,9 @@ function badSubnet(subnet: string): never {
 }
 
 export interface NodeKindOptions {
-  /** Bookworm when absent. */
+  /** The default is `bookworm`. */
   readonly system?: System | undefined;
-  /** Prepared when absent. */
+  /** The default is `prepared`. */
   readonly setup?: Setup | undefined;
 }
 

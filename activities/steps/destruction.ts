@@ -31,8 +31,8 @@ const stopSeconds = 30;
 const maxAttempts = 10;
 
 /**
- * Activities on the nodes of a cluster that is being destroyed. `places.departed` throws for a declared node unless a request to destroy
- * the cluster is recorded.
+ * Activities on the nodes of a cluster that is being destroyed. They can't touch a live cluster: `places.departed` refuses a declared
+ * node unless a request to destroy the cluster is recorded.
  */
 export function destructionActivities(ports: DestructionPorts): DestructionActivities {
   const { places, fence, declarations, store } = ports;

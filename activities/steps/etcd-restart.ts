@@ -54,7 +54,8 @@ async function handOver(
 
 /**
  * Restarts a member, after checking these rules against the current state:
- * - A voter is started only on an intact data directory, so a running voter whose directory was emptied is not stopped (W-05, W-06).
+ * - A voter is started only on an intact data directory (W-05, W-06). A running voter whose directory was emptied is left running,
+ *   because it could not be started again.
  * - A voter is stopped only while the other voters form a quorum (I-03). Clusters of one or two voters accept the outage (A-06).
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {

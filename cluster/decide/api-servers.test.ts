@@ -181,7 +181,7 @@ test('departing API servers are withdrawn from the endpoints before the only rem
   expect(steps(endpoints(['cp-1'], [])(facts))).toEqual(['run kube-apiserver on cp-1 (outage)']);
 });
 
-test('the endpoints can’t be observed: the only declared API server is replaced only once no departing server is left (A-01)', () => {
+test('the endpoints can’t be observed: the only declared API server is not replaced until all departing servers are gone (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   facts.observation.kubernetes = { state: 'unobservable', because: 'it does not answer' };
   const former = seen(facts, 'worker-1');

@@ -96,9 +96,9 @@ export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Allows a declaration to skip a Kubernetes minor, by removing that error from `problems`. Every API server must already run at least the
- * minor before the one in `wished`, the new declaration. In that case the accepted declaration is older than the running cluster and has
- * to be corrected (see `way-back.ts`).
+ * Allows `wished`, the new declaration, to skip a Kubernetes minor if every API server already runs at least the minor before the wished
+ * one. The cluster then runs a newer version than the accepted declaration names, and `wished` corrects that (see `way-back.ts`). Returns
+ * `problems` without the error about the skipped minor.
  */
 export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
@@ -115,8 +115,8 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
 /**
  * Allows an etcd downgrade by one minor, by removing it from `problems`, if the older etcd can read the data of all members (S-04). That
  * is the case if a downgrade was enabled in etcd, or if the upgrade was never completed: etcd converts its data only once all members run
- * the newer minor. So while one member is in sync and runs the older minor, even a member that crashes with the newer minor can be
- * downgraded.
+ * the newer minor. A crashing member reports nothing. Its data counts as unconverted if another member is in sync and still runs the
+ * older minor.
  */
 export function withoutPreparedEtcd(
   problems: Problem[],

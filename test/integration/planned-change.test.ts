@@ -76,7 +76,7 @@ describe('a saved plan with its declaration', () => {
     await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await planned(cluster, text(cluster, 2));
     await store.declarations.put(cluster, text(cluster, 3), { kubernetesVersion, defaults: 1, by: 'bob' });
-    await expect(offer(saved, asItWas)).rejects.toThrow('applied by somebody else');
+    await expect(offer(saved, asItWas)).rejects.toThrow('somebody applied a declaration');
     expect((await store.declarations.get(cluster, 'latest'))?.by).toBe('bob');
   });
 

@@ -42,7 +42,7 @@ function said({ host, container }: Pick<Starting, 'host' | 'container'>, version
   return `${who} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
 }
 
-/** Checks S-01 and S-02 by arithmetic alone, and S-05 for etcd. */
+/** Checks the version skew between API servers (S-01), between them and other components (S-02), and between etcd members (S-05). */
 function ruleBroken(component: Component, version: Version, other: Neighbour): string | undefined {
   if (component === 'etcd' || other.component === 'etcd') {
     const apart = component === other.component ? Math.abs(minorsAhead(version, other.version)) : 0;
@@ -69,7 +69,7 @@ function followsBadly(component: Component, behind: number): string | undefined 
   return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
 }
 
-/** Containers on departing machines count as long as those machines are reachable, because they write to the same etcd. */
+/** Includes the containers of departing machines while those machines are reachable, because these containers write to the same etcd. */
 function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

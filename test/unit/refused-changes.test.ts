@@ -60,7 +60,7 @@ const rows: Row[] = [
   { question: 'encryption of Secrets disabled', found: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', says: /./ },
 ];
 
-describe('an unsafe change is refused up front, with its path, the numbers, and what would allow it', () => {
+describe('a safe change is accepted; an unsafe change is refused with the field, the actual and required values, and a fix', () => {
   test.each(rows)('$question', ({ found, at, says = /./ }) => {
     const problems = found();
     if (at === undefined) return expect(problems).toEqual([]);

@@ -43,7 +43,7 @@ function inDirectories(): Catch | undefined {
   return rule === undefined ? undefined : { property: rule, after: `${states} states of directories` };
 }
 
-/** Seeds that found a bug before run first, because some of those situations are rare. */
+/** Runs the regression seeds first, because random seeds rarely reach the same situations. */
 async function inSchedules({ most, from }: Extract<Hunt, { in: 'schedules' }>): Promise<Catch | undefined> {
   const memory = createMemory();
   const known = regressions.map(([seed]) => seed).filter((seed) => isUpkept(seed) === isUpkept(from));
