@@ -112,5 +112,8 @@ describe('ssh.require_host_keys', () => {
     expect(askPlan).not.toHaveBeenCalled();
   });
 
-  test('existing control planes need no declared host key', () => withYes(strict, three));
+  test('existing control planes need no declared host key', async () => {
+    await expect(withYes(strict, three)).resolves.toBeUndefined();
+    expect(askPlan).not.toHaveBeenCalled();
+  });
 });

@@ -214,6 +214,12 @@ test('a request for a host other than ours is refused, and the error names the s
   );
 });
 
+test('a request for the host in the settings is accepted', async () => {
+  const host = 'manager.example.com:9465';
+  const asked = { headers: { host }, method: 'POST', url: '/decode', socket: { remoteAddress: '127.0.0.1' } };
+  expect(await codecRefusal(asked as unknown as IncomingMessage, { address: host }, keyring)).toBeUndefined();
+});
+
 test.each([
   ['127.0.0.1', 'this machine'],
   ['::ffff:127.0.0.1', 'this machine'],

@@ -66,13 +66,13 @@ describe('payloads sent to Temporal', () => {
   });
 
   test.each([
-    ['a changed byte', (data: Buffer) => void (data[40] = (data[40] ?? 0) ^ 1)],
-    ['a shortened tag', (data: Buffer) => data.fill(0, 12, 20)],
+    ['a changed byte', (data: Buffer) => data.with(40, (data[40] ?? 0) ^ 1)],
+    // The tag is bytes 12 to 27, between the nonce and the ciphertext.
+    ['a shortened tag', (data: Buffer) => Buffer.concat([data.subarray(0, 24), data.subarray(28)])],
   ])('%s is refused', async (_what, spoil) => {
     const [sealed] = await machine().encode([payload()]);
-    const data = Buffer.from(sealed?.data ?? []);
-    spoil(data);
-    await expect(machine().decode([{ ...sealed, data }])).rejects.toThrow();
+    const data = spoil(Buffer.from(sealed?.data ?? []));
+    await expect(machine().decode([{ ...sealed, data }])).rejects.toThrow('unable to authenticate data');
   });
 });
 

@@ -35,6 +35,7 @@ test('images pull --digests prints pinned images that are valid in cluster.yaml,
   expect(images.etcd).toContain(`@${digest}`);
   const pinned = accepted(`${document()}images: ${JSON.stringify({ ...images, require_digests: true })}\n`);
   expect(pinned.images).toEqual(images);
+  expect(startCampaign).not.toHaveBeenCalled();
 });
 
 test('Ctrl-C detaches from images pull with exit code 130, so that `&& cke-client apply` does not run', async () => {

@@ -74,8 +74,12 @@ describe('access granted to people', () => {
     const [endpoint = ''] = etcd.members.map(({ clientUrl }) => clientUrl);
     const client = openEtcdClient({ endpoint, credentials: etcd.credentials, timeoutMs: 1_500 });
     const { kvs } = await client.getAll().prefix(`cke/${cluster}/issued/`).exec();
+    const leases = await Promise.all(kvs.map(({ lease }) => client.leaseClient.leaseTimeToLive({ ID: lease })));
     client.close();
-    expect(kvs.map(({ lease }) => lease !== '0')).toEqual([true, true]);
+    expect(
+      leases.map(({ grantedTTL }) => Number(grantedTTL) / 86_400),
+      'days',
+    ).toEqual([365, 365]);
   });
 });
 

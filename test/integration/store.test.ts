@@ -334,6 +334,7 @@ describe('when members of the management etcd fail', () => {
     const own = createStore({ endpoints: [etcd.member('m2').clientUrl], credentials: foreign.credentials });
     const error = await own.epochs.current('x').catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(CkeError);
+    expect(error).toMatchObject({ complaint: { code: 'StoreUnavailable' } });
     expect(JSON.stringify(error)).not.toContain('PRIVATE');
     own.close();
     await foreign.down();

@@ -142,11 +142,16 @@ describe('deadlines', () => {
 
 describe('several servers', () => {
   test('if the first server is down, the second is used, also for writes, and is remembered', async () => {
-    const down = `https://127.0.0.1:${await freePort()}`;
-    const client = clientOf([down, vault.address]);
+    let connections = 0;
+    const down = createTcpServer((socket) => {
+      connections += 1;
+      socket.destroy();
+    });
+    const client = clientOf([`https://127.0.0.1:${await listen(down)}`, vault.address]);
     const capabilities = { path: 'sys/capabilities-self', token: vault.rootToken, body: { paths: ['x'] }, shape };
-    await client.write(capabilities);
-    await client.write(capabilities);
+    expect(await client.write(capabilities)).toMatchObject({ capabilities: ['root'] });
+    expect(await client.write(capabilities)).toMatchObject({ capabilities: ['root'] });
+    expect(connections, 'only the first write tries the first server').toBe(1);
   });
 
   test('if the active server is gone, a write waits until the standby has become active', async () => {

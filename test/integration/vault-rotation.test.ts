@@ -77,9 +77,9 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
   });
 
   test('requesting a root CA that never existed fails', async () => {
-    expect(await codeOf(vault.authorityBundle({ cluster, authority: 'server', issuers: ['root-9'] }))).not.toBe(
-      'no error',
-    );
+    await expect(vault.authorityBundle({ cluster, authority: 'server', issuers: ['root-9'] })).rejects.toMatchObject({
+      complaint: { code: 'VaultFailed', message: expect.stringContaining('/issuer/root-9/') },
+    });
   });
 });
 
