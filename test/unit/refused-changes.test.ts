@@ -160,6 +160,6 @@ test('a plan made from an older revision is refused, and the message names both 
   const identity = { text: 't', steps: [], observed: {} };
   const saved = { version: 1, cluster: 'c', madeAt: '', revision: 4, declaration: '', identity } as const;
   expect(changedSince(saved, { revision: 5, identity })).toEqual([
-    expect.stringMatching(/made for revision 4, and would now run as revision 5/),
+    expect.stringMatching(/the plan is for revision 4, but the next revision is now 5/),
   ]);
 });
