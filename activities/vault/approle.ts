@@ -56,7 +56,10 @@ export interface BoundLogin {
   boundCidrs: readonly string[];
 }
 
-/** Vault strips /32 and /128 from the bound CIDRs of tokens, but requires the mask in the bound CIDRs of secret-ids. */
+/**
+ * Removes /32 and /128, as Vault does when it stores a token's bound CIDRs, so that `ensureWritten` sees no difference. A secret-id's
+ * bound CIDRs, in contrast, must have a mask (see `boundAppRole`).
+ */
 export function boundTokens({ boundCidrs }: BoundLogin) {
   return boundCidrs.length === 0
     ? {}

@@ -242,7 +242,7 @@ function readClientFile(field: 'cert_file' | 'key_file', path: string): string {
 
 class NotAnAuthority extends Error {}
 
-/** Node.js ignores everything in a CA file that it can't parse. Connections would then fail with a misleading error. */
+/** Validates a CA file. Node.js silently skips the parts that it can't parse, and connections would then fail with a misleading error. */
 function demandAuthorities(text: string, now: number): void {
   const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const whole = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];

@@ -80,8 +80,8 @@ export async function readEncryptionConfiguration(call: SecretCall, ciphers?: re
 }
 
 /**
- * An API server does not call the KMS plugin for each Secret. It calls the plugin only at startup, for unknown data keys, and once a
- * minute.
+ * The `kms` entry of an EncryptionConfiguration. With KMS v2, an API server does not call the plugin for each Secret, but only at startup,
+ * when it meets an unknown data key, and once a minute.
  */
 function kmsProvider(name: string) {
   return { apiVersion: 'v2', name, endpoint: kmsEndpoint, timeout: kmsTimeout };

@@ -22,8 +22,8 @@ export async function ensureRoles(call: OperatorCall): Promise<string[]> {
 }
 
 /**
- * Deletes unexpected PKI roles: roles that are not in `preparedRoles` and that the worker's policy does not allow. They were written by an
- * older release, or by somebody with a copy of the worker's login. Returns what was done.
+ * Deletes PKI roles that are not in `preparedRoles`, except those that the worker may write. The deleted roles were written by an older
+ * release, or by somebody with a copy of the worker's login. Returns what was done.
  */
 export async function dropOtherRoles({ client, token, cluster }: OperatorCall): Promise<string[]> {
   let dropped = 0;

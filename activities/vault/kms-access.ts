@@ -15,8 +15,8 @@ const stored = z.object({ data: z.record(z.string(), z.unknown()) });
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
  * (vault-kms), and a login that accepts certificates from that CA. The worker issues these certificates and could use one to log in as
- * the plugin, so the login is restricted to the networks in `from`. The worker may only change which CAs the login trusts. Returns what
- * was done. Idempotent.
+ * the plugin, so the login is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
+ * CAs the login trusts. Returns what was done. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,

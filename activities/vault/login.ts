@@ -29,7 +29,7 @@ interface Session {
   expiresAt: number;
 }
 
-/** Pass this instead of a cluster's name to log in by client certificate for the first cluster that accepts the certificate. */
+/** A stand-in for a cluster's name in a login by client certificate. Vault then picks the first cluster that accepts the certificate. */
 export const anyCluster = '';
 
 /** The person for whom a login file was created. */
@@ -148,7 +148,7 @@ function isDenied(error: unknown): boolean {
   return error instanceof CkeError && error.complaint.code === 'VaultDenied';
 }
 
-/** Vault answers 400 for unknown credentials, and 403 for every login while the AppRole is locked. */
+/** Whether Vault rejected the credentials as unknown (HTTP 400). A locked AppRole causes HTTP 403 instead, which `isDenied` detects. */
 function isRefused(error: unknown): boolean {
   return error instanceof CkeError && error.complaint.code === 'VaultFailed' && error.complaint.remedy === 'never';
 }

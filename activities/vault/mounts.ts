@@ -17,8 +17,8 @@ export interface OperatorCall {
 const rootHours = 87_600;
 
 /**
- * A mount's limit on certificate lifetime, in hours. It is raised if the declaration needs a longer lifetime. The limit also applies to
- * anybody with a copy of the worker's login.
+ * A mount's limit on certificate lifetime, in hours. It is raised if the declaration needs a longer lifetime. Vault enforces the limit, so
+ * even somebody with a copy of the worker's login can't get a longer-lived certificate.
  */
 const defaultLimitHours = 8_784;
 

@@ -122,8 +122,8 @@ export function kubeconfigRoleRule(cluster: string): Rule {
 }
 
 /**
- * Allows writing PKI roles for CertificateSigningRequests. These certificates get the lifetime of the approved request, which may be long.
- * Administrator groups are therefore denied.
+ * Allows writing PKI roles for CertificateSigningRequests. Their certificates get the lifetime of the approved request, which may be long.
+ * Administrator groups are denied, so that these roles can't produce long-lived administrator certificates.
  */
 function signingRoleRule(cluster: string): Rule {
   return {

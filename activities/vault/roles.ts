@@ -106,8 +106,8 @@ export function roleName({ kind, organizations }: Pick<CertificateRequest, 'kind
 }
 
 /**
- * The role for etcd users needs a suffix, because personal logins created by an older release may use only roles named `etcd-user-…` and
- * `admin-…`.
+ * A role is named after its kind, except that `etcd-user` gets a suffix to match `etcd-user-*`. Personal logins created by an older
+ * release may use only roles that match `etcd-user-*` or `admin-*`.
  */
 function nameOfKind(kind: string): string {
   return kind === 'etcd-user' ? 'etcd-user-any' : kind;
