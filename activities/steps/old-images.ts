@@ -17,8 +17,8 @@ export function previousImage(standing: ReplacedContainer | undefined, image: st
 
 /**
  * Returns the image that can be removed after a container was replaced. The current and the previous image are kept, so the candidate is
- * the third newest. The old container's label names that image, which shows that this program used it and so may remove it. Returns
- * undefined if any of our containers on the node still uses the image, or names it as its previous image.
+ * the third newest. That image is named in the old container's label, so this program is known to have used it, and may remove it.
+ * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
 export function needlessImage(
   standing: ReplacedContainer | undefined,

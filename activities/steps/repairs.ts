@@ -59,8 +59,8 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       if (found === undefined || step === undefined) return;
       const { address, record } = found;
       await fence.mayAct(mandate);
-      // Record the command before running it. If the worker crashes now, the machine is still given time to recover before another command
-      // runs.
+      // Record the command before running it. If the worker crashes during the command, the record makes the repair wait for the machine
+      // to recover before another command runs.
       const begun = await change(mandate, address, (current) =>
         current.command === undefined && current.step === record.step
           ? { ...current, command: { at: now() } }
@@ -101,7 +101,7 @@ function withoutTurn(record: RepairRecord, postponed: Postponement): RepairRecor
 
 /**
  * Postpones a repair whose health check can't be run, because the machine's health is then unknown. If a repair command has already run,
- * the repair keeps its turn; otherwise other repairs may go first.
+ * the repair stays at the front of the queue (see `hasTurn`); otherwise other repairs may go first.
  */
 function unchecked(record: RepairRecord, because: string): RepairRecord {
   const postponed = { ...postponement(record.postponed, because), needs: 'person' as const };

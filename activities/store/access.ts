@@ -47,7 +47,10 @@ const etcdRole = (role: PersonRole | 'worker'): string => `cke-${role}`;
 /** The common name that deploy/prepare.sh gives to the worker's certificate. */
 const workerUser = 'worker';
 
-/** The common name of the manager's own certificate in earlier releases. Copies of that certificate are valid for two years. */
+/**
+ * The common name of the manager's own certificate in earlier releases. `setUp` deletes this etcd user, because a copy of that certificate
+ * would otherwise keep root access for up to two years.
+ */
 const formerManager = 'client';
 
 /**
@@ -156,7 +159,10 @@ export function storeAccess(connection: StoreConnection): Access {
   };
 }
 
-/** Whether `setUp` was called for this etcd. If the etcd's owner has set up authentication, listing the roles may be refused. */
+/**
+ * Whether `setUp` was called for this etcd. Also returns false if etcd refuses to list its roles, which can happen if the etcd's owner has
+ * set up authentication.
+ */
 async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   try {
     return (await auth((client) => client.roleList())).roles.includes(etcdRole('viewer'));

@@ -112,8 +112,8 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
 }
 
 /**
- * Returns the keys of the unanswered approval requests. Answered requests are kept for the history. That is safe, because an answer is
- * valid only for the revision for which it was given.
+ * Returns the keys of the unanswered approval requests. Answered requests are kept for the history. A recreated cluster can't use
+ * them: an answer is valid for only one revision of the declaration, and revision numbers are not reused.
  */
 async function openQuestions(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());
