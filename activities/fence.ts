@@ -4,7 +4,7 @@ import type { Mandate } from './contracts/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
 import { hasLostTurn } from './turn.ts';
 
-/** An activity attempt stops making changes this long before its timeout, because Temporal then starts the next attempt (E-04). */
+/** An activity attempt stops making changes this long before its timeout. At the timeout, Temporal starts the next attempt (E-04). */
 const marginMilliseconds = 5_000;
 
 /** Keeps an outdated activity attempt from making changes. Call `mayAct` right before each side effect. */

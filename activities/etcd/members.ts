@@ -104,7 +104,7 @@ async function remove(
 }
 
 /**
- * Awaits a membership call, and never repeats it. Does not throw if the response is lost or reports that the change already exists: the
+ * Awaits a membership call, and never repeats it. Ignores a lost response, and an error that says the change was already made: the
  * caller reads the member list afterwards to learn the outcome.
  */
 async function sentOnce(cluster: string, act: string, call: Promise<unknown>): Promise<void> {

@@ -25,7 +25,7 @@ export function knownMembersOf(record: EtcdRecord): readonly string[] | undefine
   return ids.length > 0 ? ids : undefined;
 }
 
-/** Probes by endpoint. */
+/** The probe result of each endpoint. */
 export type Probes = ReadonlyMap<string, Probe>;
 
 interface Observer {

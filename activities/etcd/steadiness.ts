@@ -14,7 +14,7 @@ interface SyncHistory {
 
 /**
  * Tracks how long each member has been in sync or out of sync. Any change to the member list resets the timers of all in-sync members
- * (I-04). The reset also keeps a peer URL from being reused soon after its member was removed (I-12).
+ * (I-04). Adding a member waits for these timers, so a removed member's peer URL can't be reused right away (I-12).
  */
 export interface Steadiness {
   /** Returns the observation with `sinceSeconds` filled in. */

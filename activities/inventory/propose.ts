@@ -254,7 +254,7 @@ async function judge(
   const ports = {
     store,
     view: async () => viewCluster(await look()),
-    // Assume that an operation is running, because one may start at any moment. The change rules then refuse every downgrade.
+    // An operation may begin at any moment and deploy the newer version. With 'running', the change rules refuse every downgrade.
     operation: async () => 'running' as const,
   };
   const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });

@@ -5,7 +5,7 @@ import { deletePod, podKey } from './drain.ts';
 import type { ApiServer } from './servers.ts';
 
 /**
- * Deletes the pods on a node whose DaemonSet has the update strategy OnDelete, so that they are recreated from the current template. This
+ * Deletes a node's pods of DaemonSets with the update strategy OnDelete, so that they are recreated from the current template. This
  * is done for a reboot, which interrupts the pods anyway.
  */
 export async function deleteOnDeletePodsAt(server: ApiServer, node: string): Promise<void> {

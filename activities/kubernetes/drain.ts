@@ -45,9 +45,8 @@ export async function schedulabilityAt(server: ApiServer, node: string): Promise
 export type Protection = Pick<EvictionLimits, 'protected_namespaces' | 'protected_job_pods'>;
 
 /**
- * Cordons the node, then tries once to evict each pod through the Eviction API, which respects PodDisruptionBudgets. With `protection`, no
- * pod is evicted as long as any protected pod can't be evicted. Also with `protection`, an unprotected pod is deleted if its eviction is
- * refused.
+ * Cordons the node, then tries once to evict each pod through the Eviction API, which respects PodDisruptionBudgets. With `protection`,
+ * evictions begin only when every protected pod can be evicted, and an unprotected pod is deleted if its eviction is refused.
  */
 export async function evictPodsAt(
   server: ApiServer,

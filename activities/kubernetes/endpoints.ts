@@ -45,7 +45,7 @@ function agreement(slice: Endpoints, older: Endpoints): Endpoints {
   const ready = slice.ready.filter((address) => older.ready.includes(address)).sort();
   const all = new Set([...slice.ready, ...slice.notReady, ...older.ready, ...older.notReady]);
   const notReady = [...all].filter((address) => !ready.includes(address)).sort();
-  // Endpoints objects can't mark an address as terminating.
+  // `draining` comes from the slice alone, because an Endpoints object can't mark an address as terminating.
   return endpointsIn({ ready, notReady, draining: slice.draining ?? [] });
 }
 

@@ -93,7 +93,7 @@ export interface Kubernetes {
   uncordon(input: ApiServers & { node: string }): Promise<void>;
   /** Cordons a node and tries once to evict each pod. Returns the pods whose eviction was refused, with the API server's reasons. */
   evictPods(input: ApiServers & { node: string; protection?: Protection }): Promise<RefusedEviction[]>;
-  /** Deletes the pods on a node whose DaemonSet has the update strategy OnDelete. */
+  /** Deletes a node's pods of DaemonSets with the update strategy OnDelete. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
   /** Returns the namespaces in which the CA bundle published for pods does not match `bundle` (PEM) yet. */
   namespacesWithout(input: ApiServers & { bundle: string }): Promise<string[]>;

@@ -42,8 +42,8 @@ export async function updateNodeAt(
 }
 
 /**
- * Builds the patch. It includes the resource version, because it replaces the whole list of taints and could otherwise undo a concurrent
- * change.
+ * Builds the patch. A merge patch replaces the whole list of taints, which could undo a concurrent change. Including the resource version
+ * prevents that.
  */
 function patchOf({ labels, annotations, taints }: AttributeChanges, resourceVersion: string | undefined): object {
   return {

@@ -28,7 +28,7 @@ export async function readAt(server: ApiServer, object: Named): Promise<unknown>
   }
 }
 
-/** Throws Error when the API server does not know the kind; another API server may know it. */
+/** If the API server does not know the kind, throws a plain Error. The server pool then tries another API server, which may know it. */
 async function pathAt({ discover }: ApiServer, object: Named): Promise<string> {
   const place = await placeOf(discover, object);
   return place?.path ?? unknownKind(object);

@@ -61,7 +61,7 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
   let next: string | undefined;
   do {
     const query = { includeObject: 'None', limit: pageSize, ...(next && { continue: next }) };
-    // An API server without this API group has no requests.
+    // A 404 means that the API server does not serve certificates.k8s.io, so there is nothing to sign.
     const answer = await send({ method: 'GET', path: requestsPath, query, accept: table }).catch(undefinedIfMissing);
     const page = tableSchema.parse(answer ?? {});
     const columns = page.columnDefinitions.map(({ name }) => name);
