@@ -55,8 +55,8 @@ export function watchActivities({
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
           if (isLarge(declaration)) pollingQueue ??= takeLooks(cluster, signal);
         } catch {
-          // Nothing is declared yet, or the management etcd is down. The watch of the management etcd calls `refresh` again in either
-          // case.
+          // Nothing is declared yet, or the management etcd is down. `store.watch` below triggers another `refresh` when a declaration
+          // is stored or etcd is back.
         }
       };
       await refresh();

@@ -9,7 +9,7 @@ export interface ScopeOptions {
   node?: string;
 }
 
-/** The kinds of certificates that are installed on nodes. Certificates of other kinds expire within days. */
+/** The choices for `--kind`: the kinds of certificates that are installed on nodes. */
 const kinds = certificateKinds.filter((kind) => components.some((component) => component === holdings[kind].holder));
 
 export function withScope(command: Command): Command {

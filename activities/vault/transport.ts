@@ -60,7 +60,7 @@ export function createTransport({ tls: files, deadline, connectDeadline }: Trans
     try {
       return await exchange(options, { agent: keepAliveAgent, deadline, connectDeadline });
     } catch (error) {
-      // The server had closed an idle connection just before, so the request was not received.
+      // The server had just closed the idle connection that this request reused. It never received the request, so a retry is safe.
       if (error instanceof StaleConnection) return await exchange(options, { agent: fresh, deadline, connectDeadline });
       throw error;
     }

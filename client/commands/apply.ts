@@ -80,8 +80,8 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // `acceptUnderLock` waits for the new revision, which shows that the saved plan was still valid. If the declaration is already stored,
-  // no new revision will appear, so only the operation's result can show this.
+  // The operation stores a saved plan's declaration only if the plan is still valid, and `acceptUnderLock` waits for that new revision.
+  // An unchanged declaration gets no new revision, so then only the operation's result tells whether the plan was valid.
   const carryOut = before?.text === text ? requestPlanned : acceptUnderLock;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
   if (saved === undefined) await accept(session, { declaration, text, by, before });

@@ -47,10 +47,7 @@ export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): 
   return attachEvents(entries, 'answers', answered);
 }
 
-/**
- * Attaches each certificate issued to a person to the first operation that ended after it was issued, or else to the last operation.
- * Pure.
- */
+/** Attaches each person's certificate to the first operation that ended after it was issued, or else to the last operation. Pure. */
 export function withAccess(entries: ToldEntry[], given: IssuedRecord[]): ToldEntry[] {
   return attachEvents(entries, 'access', given.map(dated));
 }

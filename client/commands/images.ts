@@ -32,7 +32,7 @@ export async function pullOrPrintImages(file: string | undefined, options: Image
   return inSession(options, (session) => run(session, given, options));
 }
 
-/** Prints the images with their digests. The default output is also YAML, so it can be pasted into a declaration. */
+/** Prints the images with their digests. Even without `--output`, the format is YAML, for pasting into a declaration. */
 async function printDigests(
   session: Session,
   given: GivenDeclaration | undefined,

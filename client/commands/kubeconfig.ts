@@ -29,7 +29,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
     vault.authorityBundle({ cluster, authority: 'kubernetes', ...(issuers && { issuers }) }),
     vault.issue({ cluster, request }),
   ]);
-  // The certificate is recorded before it is printed.
+  // Record the certificate before printing it, so that nobody obtains a certificate that is missing from the history.
   const { serial, notAfter } = pair.issued;
   const given = { at: new Date().toISOString(), by: operatorName(session), user, groups };
   await session.store().issued.append(cluster, { ...given, serial, notAfter });

@@ -42,8 +42,8 @@ export async function printLoginFile(person: string, options: LoginFileOptions):
 /** Returns a warning if the management etcd does not enforce the person's role, with a fix if there is one. Otherwise returns ''. */
 async function unenforcedRoleWarning(person: string, options: LoginFileOptions): Promise<string> {
   const settings = clientSettings(options);
-  // `vault.cert_file` means a manager on three machines. There, people connect through gateways, which enforce roles even if
-  // etcd does not.
+  // `vault.cert_file` is set when the manager runs on three machines. People reach such a manager through gateways, which enforce roles
+  // even if etcd does not.
   if (settings.vault.cert_file !== undefined) return '';
   const state = await withStore(settings, (store) => store.access.state());
   if (state === 'off')
@@ -137,7 +137,7 @@ function rolesUnsupported(): CkeError {
   });
 }
 
-/** A certificate's common name has at most 64 characters. The person's etcd user name adds a random suffix of 9 characters. */
+/** A certificate's common name has at most 64 characters, and consists of the person's name plus a random suffix of 9 characters. */
 const longestName = 55;
 
 function invalidPersonName(person: string): CkeError {

@@ -79,8 +79,8 @@ async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map
 }
 
 /**
- * Returns all of `keys` if the user confirms them, otherwise no keys. Confirmation is needed because a server with a trusted host key can
- * be sent the private keys of a control plane.
+ * Returns all of `keys` if the user confirms them, otherwise no keys. Confirmation is needed because the manager may send a control
+ * plane's private keys to any server that presents the declared host key.
  */
 async function confirmedHostKeys(
   keys: ReadonlyMap<string, string>,

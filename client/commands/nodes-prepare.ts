@@ -23,8 +23,8 @@ type PrepareOptions = ConnectionOptions &
   YesOptions & { sshKey?: string; upgradeRuntime?: true };
 
 /**
- * `cke-client nodes prepare FILE [NODE…]`: shows what servers lack for Kubernetes, asks for confirmation, and runs the commands that fix
- * the servers. Exit code 0 when nothing is missing, else 3.
+ * `cke-client nodes prepare FILE [NODE…]`: shows what each server lacks for Kubernetes, asks for confirmation, and runs the commands that
+ * fix the servers. Exit code 0 when nothing is missing, else 3.
  */
 export async function prepareServers(
   first: string | undefined,

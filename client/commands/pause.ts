@@ -45,8 +45,8 @@ async function lease(session: Session, options: PauseOptions & { node: string })
 }
 
 /**
- * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because every round reads the
- * stored state anyway.
+ * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because the workflow reads the
+ * stored state anyway in every round of reconciling.
  */
 export async function tellEntity(session: Session, cluster: string, because: string): Promise<void> {
   try {
