@@ -140,7 +140,7 @@ async function requestersOf(store: AnswerStore, cluster: string, question: Appro
     const before = await store.declarations.get(cluster, revision);
     if (before === undefined) return [...requesters, ...authors];
     const others = await authorsOf(store, cluster, before);
-    // Skip revisions with the same authors, because parsing a declaration of a thousand nodes takes seconds.
+    // Revisions by the same authors need no comparison. Skipping them saves parsing, which takes seconds for a thousand nodes.
     if (isDeepStrictEqual(others, authors)) continue;
     const is = (opened ??= declarationOf(cluster, latest));
     const was = declarationOf(cluster, before);

@@ -145,8 +145,8 @@ async function factsOf(
 }
 
 /**
- * Counts the voters. A running member counts as in sync even if this worker can't reach it, unless it has a CORRUPT alarm. Being
- * unreachable from here does not mean that a member is lost: the member list was just read through a quorum.
+ * Counts the voters. A running member counts as in sync even if this worker can't reach it, unless it has a CORRUPT alarm. The
+ * member list was just read through a quorum, so etcd works, and the other members may still reach that member.
  */
 function votersIn(members: readonly EtcdMember[], running: readonly string[]): { synced: number; total: number } {
   const voters = members.filter(({ role }) => role === 'voter');

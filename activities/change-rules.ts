@@ -63,7 +63,7 @@ function withRollingReplace(wished: Declaration): Declaration {
 }
 
 /**
- * Drops the problems about a downgrade or a skipped version that don't apply to the versions that are actually running. A downgrade stays
+ * Drops a problem about a downgrade or a skipped version if the versions that are actually running disprove it. A downgrade stays
  * refused while an operation is running, because the operation may start the newer version.
  */
 async function withoutRefuted(

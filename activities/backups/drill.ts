@@ -111,7 +111,7 @@ async function resourceShortage(path: string, { bytes }: Backup): Promise<string
   return short && `${short.what} has ${megabytes(short.free)} free, and a drill needs ${megabytes(short.needed)}`;
 }
 
-/** Used as both the name and the address in the drill's server certificate. No node has this name. */
+/** The address that the drill's etcd listens on. It is also the name in the server certificate, which therefore names no real node. */
 const serverAddress = '127.0.0.1';
 
 /** Builds the request for a server certificate like an etcd member's, but valid for two hours. */

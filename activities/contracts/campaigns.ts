@@ -145,7 +145,7 @@ export interface KeyChangeLook {
   state: 'moved' | 'waiting' | 'done';
   /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;
-  /** `complete` means that every API server has the keys of this stage, and the stage skips no node that a person has excluded. */
+  /** `complete` means that every API server has the keys of this stage, and that no node is excluded from the key change. */
   servers: 'complete' | 'open';
   because: string;
 }

@@ -26,7 +26,7 @@ export interface Round {
   requestedBy?: string;
   /** Fingerprints of approvals whose steps were done since the last round. */
   spent?: string[];
-  /** The digests of the nodes that `lookAtShare` has just observed. They are passed only in the first round. */
+  /** Digests from `lookAtShare`, passed only in the first round. A node whose cached observation matches is not queried again. */
   nodeDigests?: string[];
 }
 

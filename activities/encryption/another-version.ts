@@ -8,9 +8,9 @@ interface VersionPorts {
 }
 
 /**
- * Rotates the transit key once more during a key change. This is needed after a race with the first rotation, in which Vault wrapped an
- * API server's data key with the old key version, but the API server stored the new version's key id. Only another rotation repairs this,
- * because the API server replaces its data key only when the key id changes.
+ * Rotates the transit key once more during a key change. This is needed if the first rotation came just after Vault had wrapped an API
+ * server's data key: the old version wrapped that key, but the API server stored the new version's key id. Only another rotation repairs
+ * this, because the API server replaces its data key only when the key id changes.
  * @throws CkeError StoreConflict, or an error from Vault
  */
 export async function wantAnotherVersion({ store, vault }: VersionPorts, cluster: string): Promise<void> {

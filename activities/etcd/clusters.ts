@@ -52,7 +52,7 @@ export interface EtcdClustersOptions {
 /** After a leadership transfer, the leader is checked up to `leaderChecks` times, `pauseMs` milliseconds apart. */
 const [leaderChecks, pauseMs] = [10, 100];
 
-/** How long to cache that authentication is enabled. Every query of the authentication status adds an entry to etcd's log. */
+/** How long the authentication status `enabled` is cached. It is cached because every query of it adds an entry to etcd's log. */
 const authenticationMemoryMs = 300_000;
 
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
@@ -147,7 +147,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       if (endpoint === undefined) throw unavailable(input.cluster, 'none of its voters is in sync');
       const gateway = gateways.at(input, endpoint);
       const { revision } = await asCkeError(input.cluster, 'report its revision', gateway.status());
-      // The snapshot is valid without key counts; restore drills just can't compare them then.
+      // If counting fails, the snapshot is still valid. Only restore drills need the key counts, for their comparison.
       const keys = await gateway.countKeys(revision).catch(() => undefined);
       const alarms = [...new Set(etcd.members.flatMap((one) => one.alarms))];
       const { clusterId } = etcd;
