@@ -5,8 +5,8 @@ import { connect } from 'node:tls';
 import type { Settings } from './settings.ts';
 
 /**
- * A certificate of the manager, the machine that runs the worker, the management etcd, Vault and Temporal. These certificates are renewed
- * only by `docker compose up` or by hand.
+ * A certificate used on the manager (the machine that runs the worker, the management etcd, Vault and Temporal). These certificates are
+ * renewed only by `docker compose up` or by hand.
  */
 export interface ManagerCertificate {
   /** Who uses the certificate, e.g. `the management etcd at etcd:2379`. */

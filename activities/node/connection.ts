@@ -175,7 +175,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       if ('stream' in result) return result.stream;
       const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
       const error = diagnose(target, output, result.refusal);
-      // A session keeps the user's groups and sshd's configuration from its login. Drop it, so that the next login picks up a repair.
+      // The user's groups and sshd's configuration are read only at login. Drop the connection, so that the next login picks up a fix.
       if (live?.client === result.client && ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code))
         drop(live);
       throw error;
@@ -209,8 +209,8 @@ interface Failure {
 }
 
 /**
- * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The period is
- * longer than the pause between two reconnects of the watch that follows the node's Docker events.
+ * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The watch on the
+ * node's Docker events retries more often than this, so callers keep failing fast while a watched node is down.
  */
 const failureMilliseconds = 3 * 60_000;
 

@@ -13,8 +13,8 @@ const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).t
 /**
  * Lists the containers whose name is one that we use. Throws if the response exceeds 4 MB. If Docker refuses the request, throws an error
  * with `statusCode`.
- * This function bypasses dockerode, because every observation calls it for every node. dockerode would take a fifth of an observation's
- * CPU time, and it reads responses of any size into memory.
+ * Every observation calls this function for every node, so the function bypasses dockerode. dockerode would take a fifth of an
+ * observation's CPU time, and it reads responses of any size into memory.
  */
 export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<Docker.ContainerInfo[]> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {

@@ -23,8 +23,8 @@ export interface NodeHost {
 const containerName = 'cke-reboot';
 
 /**
- * Milliseconds to wait for `systemctl reboot`. systemd answers before it stops anything, so a timeout means that the shutdown cut the
- * answer off.
+ * Milliseconds to wait for `systemctl reboot`. A timeout counts as success: systemd answers before it stops anything, so only the shutdown
+ * can have kept the answer from reaching us.
  */
 const rebootRequestMilliseconds = 20_000;
 
@@ -42,7 +42,7 @@ export function createMachine(connection: NodeConnection, engine: Engine, image:
       await startContainer(engine, id);
       const code = await awaitContainer(engine, id, rebootRequestMilliseconds).catch(successIfCutOff);
       const output = code === 0 ? [] : await lastLines(engine, id, 3);
-      // Removal may fail because Docker is already shutting down. In that case the next reboot removes the container.
+      // Removal may fail because Docker is already shutting down. The next call of `reboot` then removes the container.
       await removeContainer(engine, id, 'running too').catch(() => undefined);
       if (code === 0) return;
       throw dockerFailed(engine.target, 'reboot the machine', `exit code ${code}: ${output.join(' | ')}`);

@@ -129,7 +129,8 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
 }
 
 /**
- * Closes unused connections. Calling this only when a node is added is enough, because nodes are removed about as often as they are added.
+ * Closes unused connections. Runs only when a connection is added. That is often enough, because nodes are removed about as often as they
+ * are added.
  */
 function closeUnused(entries: Map<string, CachedConnection>): void {
   for (const [name, entry] of entries) {

@@ -21,8 +21,8 @@ export const damageFile = '/cke/damage';
 export const resolversFile = '/cke/resolvers';
 
 /**
- * File in which systemd-resolved lists the node's DNS servers. On such a node, /etc/resolv.conf lists only 127.0.0.53, which pods can't
- * reach.
+ * File in which systemd-resolved lists the node's DNS servers. On a node with systemd-resolved, /etc/resolv.conf lists only 127.0.0.53,
+ * which pods can't reach.
  */
 const resolvedList = '/run/systemd/resolve/resolv.conf';
 

@@ -32,8 +32,8 @@ export interface RefusedLogins {
   /** Records the result of a login. */
   ended: (attempt: Attempt, how: 'accepted' | CkeError) => void;
   /**
-   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry is then allowed as soon as
-   * at most one of sshd's penalties is outstanding.
+   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry then waits only until all
+   * but one of sshd's penalties have expired.
    */
   mayBeCured: (cluster: string) => void;
 }

@@ -16,8 +16,8 @@ const systemDirectories = new Set(
  * Default labels are not part of the container spec, so adding one never causes a running container to be recreated.
  *
  * Only short-form mounts (`-v`) can have a label, and Docker creates the source of such a mount if it is missing. Docker must never create
- * etcd's data directory (rule W-06). So etcd's directory and the directories of our installed files are not labelled here. They get their
- * label from the mounts of the container that installs our files (`file-container.ts`).
+ * etcd's data directory (rule W-06). That directory and the directories of our installed files therefore use the long form (`--mount`),
+ * and can't be labelled here. They get their label from the mounts of the container that installs our files (`file-container.ts`).
  */
 export function withSelinuxLabel(mount: BindMount, { command, privilege }: ContainerSpec): BindMount {
   const { source, selinux_label } = mount;
