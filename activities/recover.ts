@@ -32,7 +32,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     const known = demandBorn(cluster, (await store.records.getEtcdRecord(cluster)).record);
     if (known.state === 'started' && from !== undefined)
       throw restoreInProgress(cluster, known.restore?.place ?? 'a snapshot');
-    // Skip the quorum check if a restore is already in progress: the request may be repeated, whichever members are running now.
+    // Skip the quorum check if a restore is already in progress, so that the request can be repeated even if members are running again.
     if (known.state === 'done')
       await demandLostQuorum(ports, declaration, { order: { ...order, loss: 'accepted' }, known });
     if (place !== undefined) await demandSnapshot(ports, declaration, place);

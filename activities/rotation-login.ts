@@ -16,7 +16,7 @@ interface PluginRotation {
   rotation: Rotation;
 }
 
-/** Describes how the CAs that the plugin's Vault login trusts differ from the CAs of the current stage. Empty if they match. */
+/** Reports a mismatch if the plugin's Vault login does not trust exactly the CAs of the current stage. Empty otherwise. */
 export async function missingInLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
   const drift = await vault.kmsLoginDrift(loginOf(campaign));
   return drift === undefined ? [] : [drift];

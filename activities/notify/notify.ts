@@ -13,7 +13,7 @@ interface NotifyPorts {
   vault: Pick<Vault, 'notificationSecrets'>;
 }
 
-/** Sends notifications. Sending is never part of an operation: each webhook is retried separately. */
+/** Sends notifications. Sending runs in its own workflow, never in an operation. Each webhook is retried separately. */
 export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
   return {
     async tellWebhook(notification) {

@@ -35,7 +35,7 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, context:
   if (what.startsWith('mode')) return `${path} has ${what}`;
   if (file?.content === 'certificate') {
     const link = `${spec.root}/${path}`;
-    // An installed file is a symlink into `..data`, so read the link's target. If the link was replaced, read the file in its place.
+    // An installed file is a symlink into `..data`, so read the link's target. If a file has replaced the link, read that file.
     const place = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
     const verdict = await explainCertificate({ ...file, path: place }, what, context);
     return `${path} ${verdict}`;

@@ -54,8 +54,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = healthSource({ ports, declaration, etcd, servers });
-  // The cgroup version matters only while the declared Kubernetes version accepts cgroup v1 by default. With a later version, each kubelet
-  // is either explicitly configured to accept cgroup v1, or does not run on a cgroup v1 node.
+  // The cgroup version matters only while the declared Kubernetes version accepts cgroup v1 by default. With a later version there is
+  // nothing left to check: a kubelet on a cgroup v1 node runs only if it is already configured to accept v1.
   const needsCgroupVersion = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';
   const ask = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);

@@ -27,8 +27,8 @@ export interface QuietNodes {
    */
   follow: (node: Pick<NodeTarget, 'cluster' | 'name'>, signal: AbortSignal) => (stream: EventStream) => void;
   /**
-   * Drops the cached observations of these nodes. Called for the nodes that a plan's steps change, because the resulting events may not
-   * arrive before the next observation.
+   * Drops the cached observations of these nodes. Called for each node that a plan is about to change, because the events from that change
+   * may not arrive before the next observation.
    */
   forget: (cluster: string, nodes: readonly string[]) => void;
   askAll: LookAtNode;

@@ -20,8 +20,8 @@ export async function bringCniPrograms({ place, fence, mandate }: CniInstallInpu
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
   const declared = declaredCniPrograms({ declaration, node });
-  // Files on a node are accessed through a helper container. If an older release created that container, it does not mount the CNI
-  // directory.
+  // Files on a node are accessed through a helper container. A helper container from an older release does not mount the CNI directory,
+  // and must be recreated.
   if ((await files.stat(cniProgramDirectory)).state === 'absent') {
     await fence.mayAct(mandate);
     await files.prepare();

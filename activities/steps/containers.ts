@@ -20,8 +20,8 @@ interface ContainerPorts {
 type ContainerActivities = Pick<NodeActivities, 'replaceContainer' | 'startContainer' | 'stopContainer'>;
 
 /**
- * Activities that replace, start and stop containers. A container is removed by its id and created under a fixed name, so a delayed call
- * from an earlier attempt has no effect (E-05).
+ * Activities that replace, start and stop containers. A delayed call from an earlier attempt has no effect (E-05): a removal names the old
+ * container's id, and a creation fails because the container's fixed name is taken.
  */
 export function containerActivities({ places, fence }: ContainerPorts): ContainerActivities {
   return {

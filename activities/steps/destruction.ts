@@ -25,8 +25,8 @@ interface DestructionPorts {
 const stopSeconds = 30;
 
 /**
- * Maximum number of attempts to update the etcd record. The cleanups of the control planes can conflict with each other, so the limit
- * exceeds the number of control planes.
+ * Maximum number of attempts to update the etcd record. Control planes are cleaned up concurrently, and each of the others can cause one
+ * conflict. So the limit must exceed the number of control planes.
  */
 const maxAttempts = 10;
 
