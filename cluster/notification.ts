@@ -69,8 +69,8 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
 }
 
 /**
- * Returns the stories that have to be sent, and the keys to remember. A `converged` story is sent only if the remembered keys include an
- * event other than `converged`. Pure.
+ * Returns the stories that have to be sent, and the keys to remember. A `converged` story is sent only after a problem, that is, if
+ * `told` has keys for another event. Pure.
  */
 export function newsOf(stories: Story[], told: Told): { news: Story[]; told: Told } {
   const inTrouble = Object.entries(told).some(([event, keys]) => event !== 'converged' && keys.length > 0);

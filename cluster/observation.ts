@@ -54,8 +54,8 @@ export interface ObservedNode {
   /** Our containers, by component. A missing key means that the component has no container. */
   containers: Partial<Record<Component, ContainerObservation>>;
   /**
-   * Result of the preflight check; a list names the unmet requirements. The value is `unknown` while the node lacks our file container
-   * (the helper through which we access the node's files), which is created only after the check has passed.
+   * Result of the preflight check; a list names the unmet requirements. Our file container, the helper through which we access the node's
+   * files, is created only after the check has passed. Until that container exists, the value is `unknown`.
    */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
@@ -293,8 +293,8 @@ export interface DrainRecord {
 }
 
 /**
- * Record of the bootstrap of a cluster's etcd. The state is `started` from the creation of the cluster token until every member is in
- * sync.
+ * Record of the bootstrap of a cluster's etcd. The state becomes `started` when the cluster token is created, and `done` when every member
+ * is in sync.
  */
 export type EtcdRecord =
   | { state: 'never' }

@@ -8,7 +8,7 @@ import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts
  */
 export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'absent';
 
-/** Seconds that a kubelet gets to become Ready after the reboot command, unless the declaration sets a limit. */
+/** Seconds after the reboot command within which the node must become Ready, unless the declaration sets a limit. */
 const bootSeconds = 900;
 
 export function bootLimit({ constraints }: Pick<Declaration, 'constraints'>): number {

@@ -18,7 +18,7 @@ interface Row {
   removeDead: Down;
   add: Down;
   promote: Down;
-  /** etcd's own limits. Adding follows its newer strict rule; promoting needs a quorum and 90 % of the leader's index. */
+  /** etcd's own limits. Adding is limited by newer etcd's strict check. Promotion needs a quorum and 90 % of the leader's index. */
   etcdAdd: Down;
   etcdPromote: Down;
 }

@@ -13,7 +13,7 @@ function familyOf({ id, like }: System): Family {
   return is('apt') ? 'apt' : is('dnf') ? 'dnf' : 'unknown';
 }
 
-/** Whether we know the system's package manager. On other systems nothing is changed. */
+/** Whether we know the system's package manager. If we don't, all fixes are left to a person. */
 export function isKnown(system: System): boolean {
   return familyOf(system) !== 'unknown';
 }

@@ -10,7 +10,7 @@ const restart = 'systemctl restart containerd';
 /** Where network add-ons and this program install CNI programs. */
 const cniDirectory = '/opt/cni/bin';
 
-/** Why the kubelet could not start pods: there is no CRI socket, or containerd runs without its CRI plugin. */
+/** Unmet requirements for the container runtime, such as a missing CRI socket, or containerd running without its CRI plugin. */
 export function runtimeLacks(facts: NodeFacts, demands: Demands): Lack[] {
   const { criSocket } = demands;
   const known = /\/(containerd|crio)\/\1\.sock$/.exec(criSocket)?.[1];
@@ -72,8 +72,8 @@ function sedForPluginList(names: string[]): string {
 
 /**
  * Debian's containerd looks for CNI plug-ins in a non-standard directory. This is acceptable only if that directory has all plug-ins that
- * the declared network needs. The fix replaces the directory with a symlink to /opt/cni/bin. A symlink works with every version of
- * containerd's configuration format, and with packages that install plug-ins into Debian's directory.
+ * the declared network needs. The fix replaces the directory with a symlink to /opt/cni/bin. Unlike an edit of config.toml, a symlink
+ * works with every version of that file's format, and with packages that install plug-ins into Debian's directory.
  */
 function directoryLacks({ cniDirectory: seen, cniPrograms }: NodeFacts['containerd'], cni: Demands['cni']): Lack[] {
   if (seen === undefined || seen === cniDirectory) return [];

@@ -87,7 +87,7 @@ function coredns(image: string): Json {
     },
     securityContext: {
       allowPrivilegeEscalation: false,
-      // The binary carries this file capability: the kernel refuses to execute it in a container that lacks the capability.
+      // The CoreDNS binary has this file capability, so the kernel refuses to run the binary unless the container has it too.
       capabilities: { add: ['NET_BIND_SERVICE'], drop: ['ALL'] },
       readOnlyRootFilesystem: true,
       runAsGroup: user,
