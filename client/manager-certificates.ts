@@ -7,7 +7,7 @@ const check = 'certificates';
 
 const day = 86_400_000;
 
-/** deploy/prepare.sh renews a certificate 30 days before it expires. */
+/** When deploy/prepare.sh runs, it renews the certificates that expire within 30 days. */
 const renewedBefore = 30 * day;
 
 /** The `cke-client doctor` check of the manager's own certificates, which are not renewed automatically. */

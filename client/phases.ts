@@ -105,7 +105,7 @@ function follow(
   };
 }
 
-/** Ends the current phase if a new phase or operation has begun. The count of finished steps drops when a new operation begins. */
+/** Ends the current phase if a new phase or operation has begun. A new operation is detected by a drop in the count of finished steps. */
 function switchPhase(
   track: PhaseTrack,
   { phase, done, doneCount = done.length }: OperationProgress,

@@ -62,7 +62,7 @@ function inheritSettings(command: Command): void {
   withUsageHints(command);
   for (const sub of command.commands) {
     inheritSettings(sub.copyInheritedSettings(command));
-    // A command group that takes names as arguments, such as `reboot`, can't distinguish a mistyped subcommand from a name.
+    // Report mistyped subcommands, except in groups such as `reboot`, where an unknown word may be a node's name.
     if (sub.commands.length > 0 && sub.registeredArguments.length === 0) withCommandsBelow(sub);
   }
 }

@@ -68,7 +68,7 @@ const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
   const credentials = etcdCredentials(etcd);
-  // Given the paths of the TLS files, the store's errors suggest a command that queries the etcd members. That command would not work
+  // The store uses the paths of the TLS files only to suggest an etcdctl command in its errors. That command would not work
   // through an SSH tunnel, so the paths are omitted when a tunnel is used.
   const files = ssh === undefined ? etcd : undefined;
   return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });

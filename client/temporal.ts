@@ -110,7 +110,7 @@ export async function workersOf(client: Client): Promise<string[]> {
   return (pollers ?? []).map(({ identity }) => identity ?? 'unnamed');
 }
 
-/** @throws CkeError TemporalUnavailable when no worker has polled lately, since a new workflow would only wait */
+/** @throws CkeError TemporalUnavailable if no worker has polled recently. Without a worker, a new workflow would never begin. */
 export async function demandWorker(client: Client): Promise<void> {
   if ((await workersOf(client)).length > 0) return;
   throw noWorker();

@@ -53,7 +53,7 @@ export const canAsk = (): boolean => stdin.isTTY;
 export async function askPerson(question: string): Promise<string | undefined> {
   if (!canAsk()) return undefined;
   const terminal = createInterface({ input: stdin, output: process.stderr });
-  // While a line is typed, Ctrl-C arrives as a key and not as a signal.
+  // During a prompt, Ctrl-C arrives as a key press, so we raise the signal ourselves.
   terminal.once('SIGINT', () => {
     stderr.write('\n');
     process.kill(process.pid, 'SIGINT');

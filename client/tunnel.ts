@@ -66,8 +66,8 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
 }
 
 /**
- * Starts ssh with the remote command `cat`, which exits when its input closes. So ssh exits, too, when this program is killed. ssh ignores
- * Ctrl-C, because this program may still need the tunnel afterwards.
+ * Starts ssh with the remote command `cat`. If this program is killed, the input of `cat` closes, so `cat` and ssh exit, too.
+ * ssh is made to ignore Ctrl-C, because this program may still need the tunnel afterwards.
  */
 async function startSsh(
   machine: string,

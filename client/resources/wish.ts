@@ -74,6 +74,7 @@ async function contentLines(session: Session, { cluster, key, content, current }
   const found = await session.vault().resourceSecret({ cluster, ...secretPlace(key) });
   const before = found?.data ?? {};
   // An interrupted `resource set` may have stored the data in Vault, but not the definition that refers to the new Vault version.
+  // So equal data still count as changed if the versions differ.
   if (canonicalJson(before) === canonicalJson(content))
     return found?.version === current.secretVersion ? [] : ['~ data: (hidden)'];
   const entries = [...new Set([...Object.keys(before), ...Object.keys(content)])];
