@@ -27,7 +27,7 @@ export interface LeftNode {
   because: string;
 }
 
-/** Returns `given up` if the order has this epoch and the destruction is still running; otherwise returns `wanted`. Pure. */
+/** Whether the cluster is being destroyed: `given up` if the order has this epoch and is unfinished, otherwise `wanted`. Pure. */
 export const fateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 

@@ -20,7 +20,7 @@ const scheduleFields: readonly ScheduleField[] = [
   { what: 'day of week', least: 0, most: 7, names: { words: weekdays, letters: 2 } },
 ];
 
-/** Refuses any schedule that Temporal would refuse, because the cluster would get no backups. */
+/** Refuses any schedule that Temporal would refuse, because with such a schedule the cluster would get no backups. */
 export function scheduleFinding(text: string): Finding | undefined {
   const written = text.split(' ');
   if (written.length !== scheduleFields.length) return invalidSchedule('five cron fields, such as 30 2 * * *');

@@ -16,8 +16,8 @@ export interface VersionsInForce {
 
 /**
  * Adds the cluster's versions to a document that does not specify them. etcd keeps its minor version until `kubernetes_version` changes,
- * even if this release pairs that Kubernetes version with another etcd minor version. The reason is that an older etcd may be unable to
- * read data that a newer etcd has written.
+ * even if this release pairs that Kubernetes version with another etcd minor version. An unrequested etcd upgrade could be irreversible,
+ * because an older etcd may be unable to read data that a newer etcd has written.
  */
 export function withVersions(document: Mapping, { kubernetesVersion, etcd }: VersionsInForce): Mapping {
   const versioned =

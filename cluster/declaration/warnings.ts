@@ -154,8 +154,8 @@ function retiredAddons({ addons }: Declaration): Problem[] {
 }
 
 /**
- * Code of the warning about settings that need an inventory of machines. The warning is suppressed for an inventory's template, the
- * declaration whose nodes are chosen from the inventory.
+ * Code of the warning about settings that need an inventory of machines. inventory-template.ts suppresses this warning, because the nodes
+ * of a template do come from an inventory.
  */
 export const needsInventory = 'needs-inventory';
 

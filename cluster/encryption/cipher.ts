@@ -67,7 +67,7 @@ export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
 /**
  * A KMS value refers to two key versions: the version in its key id, and the version that wrapped its data key. Both must equal the
  * cipher's version. If another version wrapped the data key, the value becomes unreadable when that version is dropped. If the key id
- * names another version, the value counts as outdated for ever.
+ * names another version, API servers treat the value as stale until it is rewritten.
  */
 function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);

@@ -12,8 +12,8 @@ interface ExclusionFacts {
 
 /**
  * Builds one approval request for each node whose API server can't be observed. An approval excludes the node: the key change continues
- * without waiting for it. Declared control planes can't be excluded in the stages `rewriting` and `dropping`, so the old key is never
- * dropped without them, even if their exclusion was approved earlier.
+ * without waiting for it. The stages `rewriting` and `dropping` wait for every declared control plane, even if its exclusion was approved
+ * earlier. So the old key is never dropped until all declared control planes have the new key.
  */
 export function exclusionQuestions(facts: ExclusionFacts): PendingApproval[] {
   const { encryption } = facts.observation.records;

@@ -31,8 +31,8 @@ export interface AddLearner {
  * Whether a member may be added. A new member always joins as a learner (I-05). All voters must be in sync (I-06), no other change may be
  * under way (I-04, I-15), and no member may have the peer URL yet (I-12).
  *
- * If the peer URL of a removed member were reused within two seconds, the new member could get the id of the removed member. I-04 prevents
- * this by requiring a pause after every membership change.
+ * etcd derives a member's id from its peer URL and the time. So a new member that reused a removed member's peer URL within two seconds
+ * could get the removed id. I-04 prevents this by requiring a pause after every membership change.
  */
 export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: AddLearner): Verdict {
   return allOf(
@@ -49,8 +49,9 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 /**
  * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
  *
- * The limit does not apply when all voters are leaving, because a member must then be added first: a leaving control plane can't be
- * withdrawn from the endpoints until a declared control plane handles requests, and none does until a new member is added.
+ * The limit does not apply when all voters are leaving, because no voter could be removed first. Before its removal, a leaving control
+ * plane must be withdrawn from the API endpoints. The withdrawal waits for a declared control plane to handle requests, which first
+ * requires a new member.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));
@@ -100,8 +101,8 @@ export interface PromoteLearner {
 const largestLag = 1_000n;
 
 /**
- * Lag in raft entries that is always accepted. The indexes of leader and learner are read a moment apart, so a young cluster, with a small
- * index, needs some tolerance.
+ * Lag in raft entries that is always accepted. The indexes of leader and learner are read a moment apart, so they may differ slightly. On
+ * a young cluster, 1 % of the leader's index would be too small a tolerance (see `isCaughtUp`).
  */
 const alwaysAcceptedLag = 10n;
 const caughtUpPauseSeconds = 2;

@@ -11,8 +11,8 @@ export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdic
 }
 
 /**
- * I-15: refuses a membership change while etcd has an alarm. Also refuses while the members that stay run different versions, because the
- * upgrade should finish first. The version check has these exceptions:
+ * I-15: refuses a membership change while etcd has an alarm. Also refuses while members run different versions, because the upgrade should
+ * finish first. The version check has these exceptions:
  * - Learners are ignored, because a learner already has the new version.
  * - Leaving members are ignored, because they are never upgraded.
  * - A cluster of two voters is not checked. Neither voter can be restarted (A-06), so the upgrade would never finish.
