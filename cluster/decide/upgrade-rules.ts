@@ -46,8 +46,8 @@ function upgraded(accepted: Declaration, wished: Declaration): { steps: PathStep
  * Refuses a minor upgrade while the previous upgrade is not complete (S-01 to S-03, S-05). Only the running cluster shows whether it is
  * complete. The check runs before the declaration is accepted, because an upgrade can't be rolled back.
  *
- * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. A leaving node that
- * has or may have an etcd voter must be observable.
+ * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. A leaving node that is
+ * or may be an etcd voter must be observable.
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
@@ -77,9 +77,10 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Allows a downgrade, by removing it from `problems`, if no component runs the newer version yet. This happens, for example, if that
- * version does not exist or the upgrade was never approved. Every control plane must be observable, because API servers and etcd are
- * upgraded first. No component may be newer than the version in `wished`, the new declaration.
+ * Allows a downgrade, by removing it from `problems`, if no component runs the newer version yet. For example, that version may not exist,
+ * or the upgrade may never have been approved. Every control plane must be observable, because an upgrade starts with the API servers and
+ * etcd: an unreachable control plane may already run the newer version. No component may be newer than the version in `wished`, the new
+ * declaration.
  */
 export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');
@@ -96,9 +97,9 @@ export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<Obs
 }
 
 /**
- * Allows `wished`, the new declaration, to skip a Kubernetes minor if every API server already runs at least the minor before the wished
- * one. The cluster then runs a newer version than the accepted declaration names, and `wished` corrects that (see `way-back.ts`). Returns
- * `problems` without the error about the skipped minor.
+ * Allows `wished`, the new declaration, to skip a Kubernetes minor if no API server is more than one minor behind `wished`. The cluster
+ * then runs a newer version than the accepted declaration names, and `wished` corrects that (see `way-back.ts`). Returns `problems`
+ * without the error about the skipped minor.
  */
 export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
@@ -115,8 +116,8 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
 /**
  * Allows an etcd downgrade by one minor, by removing it from `problems`, if the older etcd can read the data of all members (S-04). That
  * is the case if a downgrade was enabled in etcd, or if the upgrade was never completed: etcd converts its data only once all members run
- * the newer minor. A crashing member reports nothing. Its data counts as unconverted if another member is in sync and still runs the
- * older minor.
+ * the newer minor. A crashing member does not report the version of its data. Its data counts as unconverted if another member is in sync
+ * and still runs the older minor.
  */
 export function withoutPreparedEtcd(
   problems: Problem[],

@@ -10,7 +10,7 @@ import { isOlderMinor } from './version-skew.ts';
  * S-04: an API server is never downgraded to an older minor, because the older version may be unable to read the stored objects. `apply`
  * refuses downgrades, but the accepted declaration can still be older than the running cluster in two cases. The management etcd, which
  * stores the declaration, may have been restored from an old backup. Or release 0.1.0 of this program may have stored a declaration
- * without a Kubernetes version, which is read as 1.34.4.
+ * without a Kubernetes version; the missing version is read as 1.34.4.
  */
 export function whyNoWayBack(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;

@@ -58,7 +58,7 @@ const removed = new Set([
   'SecurityContextDeny',
 ]);
 
-/** Admission plug-ins that are always enabled: an API server does not start when a flag disables one. */
+/** Admission plug-ins that this program always enables. An API server does not start if another flag disables one of them. */
 export const requiredAdmissionPlugins = ['NodeRestriction', 'DenyServiceExternalIPs'];
 
 /** Flags of kube-apiserver that name admission plug-ins. */

@@ -22,7 +22,8 @@ export function judgeChange(accepted: Declaration, wished: Declaration): Problem
 }
 
 /**
- * Refuses to change only the name or only the address of a node. A new address means a new machine, which needs a new name (W-04, I-12).
+ * Refuses a node that keeps its name but changes its address, or the reverse. A new address means a new machine, which needs a new name
+ * (W-04, I-12).
  */
 function identityProblems(accepted: Declaration, wished: Declaration): Problem[] {
   return wished.nodes.flatMap(({ name, address }, index) => {

@@ -8,7 +8,7 @@ import { isMapping, type Mapping } from './mapping.ts';
  */
 export function withDefaults(document: Mapping, inForce = firstDefaults): Mapping {
   const generation = document['defaults'] ?? inForce;
-  // Anything but a number is refused by the schema.
+  // If `generation` is not a number, it does not matter which defaults are filled in: the schema refuses the document later.
   const { options } = defaultsOf(typeof generation === 'number' ? generation : inForce);
   return { ...document, defaults: generation, options: completed(document['options'], options) };
 }

@@ -62,8 +62,8 @@ function convertConstraints(root: Mapping, report: Report): void {
 }
 
 /**
- * In old releases backups were a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled `etcd_backup` is kept, and
- * the schema then requires a target (`directory` or `s3`).
+ * In old CKE releases, backups were made by a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled `etcd_backup`
+ * is kept, and the schema then requires a target (`directory` or `s3`).
  */
 function convertBackup(root: Mapping, report: Report): void {
   const backup = root['etcd_backup'];
