@@ -140,7 +140,10 @@ function ofGrpc(error: unknown): Complaint | undefined {
 
 const changesFile = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;
 
-/** Describes a failed write to a file. Failed reads are reported elsewhere. If a write fails midway, the error contains no path. */
+/**
+ * Describes a failed write to a file. Failed reads are reported elsewhere. The message says "a file" if the error has no path, as when a
+ * write fails midway.
+ */
 function ofFile(error: unknown): Complaint | undefined {
   if (!(error instanceof Error && 'syscall' in error && changesFile.test(String(error.syscall)))) return undefined;
   return {

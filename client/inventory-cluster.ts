@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 
 /**
  * Returns the cluster that a command applies to, and its inventory template.
- * A cluster that the user names explicitly does not have to have a declaration yet.
+ * If the user names the cluster explicitly, a template is enough: the cluster needs no declaration yet.
  * @throws CkeError InvalidRequest for a cluster without an inventory
  */
 export async function inventoryCluster(

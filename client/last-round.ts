@@ -36,8 +36,9 @@ export async function untilLastRoundIsOver(connect: () => Promise<Client>, clust
 }
 
 /**
- * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. Its round and
- * the next round may have been planned before the pause. All later rounds and operations were planned after the pause. Pure.
+ * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. A round is
+ * counted only after planning, so both `first.round` and the next round may have been planned before the pause. All later rounds and
+ * operations were planned after the pause. Pure.
  */
 export function mayRunStill(first: Moment, now: Moment): boolean {
   if (first === undefined || now === undefined || now.since !== first.since) return false;

@@ -45,7 +45,7 @@ function valueOf(text: string): unknown {
   }
 }
 
-/** Formats the login file as YAML that survives a terminal's line wrapping: every string is quoted and on one line. */
+/** Formats the login file as YAML that survives a terminal's CRLF line endings: every string is quoted and on one line. */
 export function loginFileText(file: LoginFile, comment: string): string {
   return `# ${comment}\n${JSON.stringify(file, null, 2)}\n`;
 }

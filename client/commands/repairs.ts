@@ -91,7 +91,7 @@ function repairsText(repairs: RepairView[], now: number): string {
 interface AwaitedRepairs {
   cluster: string;
   machines: string[];
-  /** The repair queue as it was before the request. Results of repairs that are listed here are ignored. */
+  /** The repair queue before the request. The wait ignores the results of these earlier repairs. */
   before: RepairView[];
 }
 

@@ -91,7 +91,7 @@ Certificates issued with a revoked login stay valid. If an attacker may have one
 `;
 }
 
-/** The new secret-id has to be stored where the worker reads it. */
+/** The command writes the new secret-id to a local file for the worker to read, so it must run on the manager. */
 function notOnTheManager(): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
