@@ -25,8 +25,8 @@ export async function upgradeRuntimes(
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);
-      // If `boot_taints` are declared, Docker does not restart the kubelet after Docker itself restarts. The manager does not start the
-      // kubelet either, because the node is paused.
+      // If `boot_taints` are declared, the kubelet has no restart policy, so it stays down when the upgrade restarts Docker. The manager
+      // does not start the kubelet either, because the node is paused.
       await ports.run(name, 'docker start kubelet');
     };
     try {

@@ -16,7 +16,7 @@ export interface ApprovalSubject {
 
 /** A step that waits for approval. It does not block the other steps. */
 export interface PendingApproval extends ApprovalSubject {
-  /** Hash of the `ApprovalSubject` fields. Unrelated changes of the declaration don't affect the hash. */
+  /** Hash of the `ApprovalSubject` fields, including `revision`. No other change affects the hash. */
   fingerprint: string;
   risk: ApprovalReason;
   because: string;
@@ -51,8 +51,8 @@ export interface ApprovalFacts {
 }
 
 /**
- * Approval facts for planning when no answers are recorded. Every step that needs approval waits. A fingerprint is the subject's text, not
- * its hash.
+ * Approval facts for planning when no answers are recorded. Every step that needs approval waits. Here the subject's text serves as the
+ * fingerprint, without hashing.
  */
 export const unasked: ApprovalFacts = {
   revision: 0,
@@ -63,7 +63,7 @@ export const unasked: ApprovalFacts = {
 /** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** The `kind` of the approval request to leave an unobservable control plane out of a change of the Secrets encryption key. */
+/** The `kind` of the approval request for changing the Secrets encryption key without a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */
@@ -84,7 +84,7 @@ export function servedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): stri
   return steps.filter((step) => concludes(step) && !undone.has(step.kind)).flatMap(({ approvals = [] }) => approvals);
 }
 
-/** Whether running the step consumes its approval. Approvals of other steps stay valid until the cluster converges or they expire. */
+/** Whether running the step consumes its approval. If not, the approval lasts until it expires or the cluster converges. */
 export function concludes({ kind, risk }: Step): boolean {
   return kind === 'remove-node' || kind === 'delete-node-object' || kind === 'delete-resources' || risk === 'outage';
 }

@@ -166,8 +166,8 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
 }
 
 /**
- * The certificate of an application's etcd user. The common name is the user name (C-04), so the names that the cluster's own etcd clients
- * use are refused.
+ * The certificate of an application's etcd user. etcd takes the common name as the user name (C-04). Names of the cluster's own etcd
+ * clients are refused, so that an application can't impersonate those clients.
  */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;

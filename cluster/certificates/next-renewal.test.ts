@@ -4,7 +4,7 @@ import { secondsUntilRenewal } from './next-renewal.ts';
 
 const hour = 3_600_000;
 
-/** Returns the seconds until the next renewal. Each argument is the hours until one control plane's etcd certificate is due. */
+/** Returns the seconds until the next renewal. Takes one number per control plane: in how many hours its etcd certificate is due. */
 function rest(...hours: number[]): number {
   const facts = converged();
   const { declaration, observation } = facts;

@@ -35,7 +35,7 @@ export interface Rotation {
   /** `from` and `to` are the names of the old and the new issuer in Vault. Issuer names are never reused. */
   from: string;
   to: string;
-  /** `by` started the rotation at `startedAt`. The current stage began at `since`. Times are RFC 3339. */
+  /** `by` is the user who started the rotation, at `startedAt`. The current stage began at `since`. Times are RFC 3339. */
   by: string;
   startedAt: string;
   since: string;
@@ -62,7 +62,7 @@ export type ClusterTrust = Partial<Record<Rotatable, AuthorityTrust>>;
 
 /**
  * Returns the issuers that verifiers must trust, or undefined if the CA was never rotated. The list is sorted, so that CA bundles stay the
- * same when only the signing issuer changes. Components that only verify certificates are therefore not restarted.
+ * same when only the signing issuer changes. A changed bundle would needlessly restart components that only verify certificates.
  */
 export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): string[] | undefined {
   const one = trust?.[of];

@@ -9,8 +9,8 @@ import type { ComponentSpec } from './spec.ts';
 /** A component's container, files and health port on a node. `componentSpec` adds its image and the user's settings. */
 export interface ComponentDefinition {
   /**
-   * Whether a node runs the component. `always` means every node that `runsOn` (component.ts) selects. This also applies to existing
-   * clusters: a newly added `always` component is deployed there too.
+   * Whether a node runs the component. `always` means every node that `runsOn` (component.ts) selects. If a release adds an `always`
+   * component, existing clusters get the component too.
    */
   runs: 'always' | ((declaration: ComponentSwitches, node: NodeDeclaration) => boolean);
   /** @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms */

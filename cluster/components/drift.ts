@@ -10,7 +10,8 @@ import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from
 const maxExplanationLength = 160;
 
 /**
- * Explains how a container differs from the desired spec. `labelJson` is the container label that stores the spec it was created from. The
+ * Explains how a container differs from the desired spec. `labelJson` is the spec that the container was created from, as stored in its
+ * label. The
  * result lists the changed fields as `old → new` in at most 160 characters, or is undefined if nothing differs. Certificate lifetimes and
  * renewal times are ignored, because changing them does not require a new container.
  */
@@ -40,7 +41,7 @@ export function parseSpec(text: string): ComponentSpec | undefined {
   }
 }
 
-/** Checks that the lists to be compared exist, because another release of this program may have written the label. */
+/** Checks that the value has the arrays that `explainDrift` compares. Another release may have written the label in a different format. */
 function isSpec(value: unknown): value is ComponentSpec {
   if (typeof value !== 'object' || value === null || !('container' in value) || !('files' in value)) return false;
   const { container, files } = value;

@@ -101,7 +101,7 @@ export const isSettledSpec = (spec: string): boolean => spec.includes(settledClu
 
 /**
  * A settled member gets an `--initial-cluster` that does not list the member itself. etcd ignores the flag if the data directory has data,
- * and refuses to start if the directory is empty (W-06).
+ * but if the directory is empty, etcd can't find itself in the list and refuses to start (W-06).
  */
 function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpec): string[] {
   if (membership.start === 'settled') return [`${settledCluster}${peerUrl(loopback(address))}`];
