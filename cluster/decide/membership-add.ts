@@ -32,8 +32,8 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
     staying: masters.map(({ name }) => name),
     stableSeconds: stableSeconds(etcd),
   });
-  // I-18: the declaration changed twice, so there are more voters than declared although a declared member is missing. A surplus member is
-  // removed first.
+  // I-18: etcd already has more voters than declared, so a surplus member is removed before the missing one is added. This happens if the
+  // declaration changes again during a replacement.
   if (verdict.kind === 'refused' && verdict.rule === 'I-18') return undefined;
   if (verdict.kind !== 'allowed') return notYet(next.name, verdict);
   const because = 'it is declared as a control plane and has no etcd member';

@@ -10,7 +10,7 @@ export const reachability: PhaseRule = ({ declaration, observation, setAside }) 
       const seen = observation.nodes[name];
       if (seen?.state === 'observed' || isAway({ declaration, observation }, name)) return [];
       const { code, because, fix } = seen ?? notObserved(name);
-      // If Docker is stopped or Vault is sealed, the machine itself is fine. So the error's own fix takes precedence.
+      // Prefer the fix that comes with the error: if Docker is stopped or Vault is sealed, advice to bring the machine back is wrong.
       const cure =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
       return [{ gate: 'node-unreachable', code, node: name, because, ...(cure !== undefined && { fix: cure }) }];

@@ -66,7 +66,7 @@ function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'
       as,
       because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
     };
-  // This API server can't be withdrawn from the endpoints, and it will probably be the first to recover.
+  // No API server is healthy, so this one can't be withdrawn from the endpoints. It is left alone: it will probably recover first.
   if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
   return { as, because: someServes ? whyNotWithdrawn(facts, name) : undefined };
 }

@@ -6,7 +6,7 @@ import { runTarget } from './placement.ts';
 
 /**
  * Installs new certificates for components that reload them without a restart. Handles one control plane at a time, since an API server
- * might reject its new files. This rule needs neither etcd nor an API server, because expired certificates may have brought them down.
+ * might reject its new files. This rule must work without etcd and API servers, because expired certificates may have brought them down.
  */
 export const renewals: PhaseRule = (facts) => combine([renew(facts, 'etcd'), renew(facts, 'kube-apiserver')]);
 

@@ -13,9 +13,9 @@ import { whyControlPlaneStays } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
- * Seconds between two health checks of a machine. `watched` applies after a repair command, and `waiting` before the next command. An
- * operation waits at most 25 s for its next step. Both intervals are longer, so the operation ends between checks, and an hour of health
- * checks does not block other work on the cluster.
+ * Seconds between two health checks of a machine. `watched` applies during the watch period that follows a repair command, and `waiting`
+ * otherwise. Both exceed the 25 s that a cluster operation waits for its next step. So the operation ends between checks, and an hour of
+ * health checks does not block other work on the cluster.
  */
 const checkIntervalSeconds = { watched: 30, waiting: 60 };
 

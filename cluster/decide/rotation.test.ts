@@ -45,7 +45,7 @@ function fleet(is: Declaration, wanted: Declaration): Facts {
   return { ...converged(is), declaration: wanted };
 }
 
-/** The components that a stage of a rotation still has to change, once the stage before is complete. */
+/** The components that `stage` has to change in a cluster that has converged to the declaration `before`. */
 function toChange(of: Rotatable, before: Declaration, stage: RotationStage): string[] {
   const declaration = inStage(of, stage);
   const { observation } = fleet(before, declaration);

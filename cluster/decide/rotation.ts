@@ -27,8 +27,9 @@ export interface RotationFacts {
 
 /**
  * Lists the reasons why the current stage of a rotation is not complete. On every declared node, each component that holds an affected
- * certificate, CA or key must run with the files of this stage. A node that can't be observed keeps the stage incomplete (C-01), unless an
- * operator has excluded the node. So does a node that is leaving the cluster, because it still connects to the other nodes.
+ * certificate, CA or key must run with the files of this stage. The stage is also incomplete while a node can't be observed (C-01), or
+ * while a node is leaving the cluster, because a leaving node still connects to the others. Nodes that an operator has excluded are
+ * ignored.
  */
 export function missingForStage(facts: RotationFacts): Missing[] {
   const { declaration, observation, rotation } = facts;
