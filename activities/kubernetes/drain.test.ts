@@ -84,11 +84,13 @@ test('with a slow API server, no pod is evicted until the dry run has covered ev
   const evicted: string[] = [];
   const send = async ({ path, query = {} }: ApiRequest) => {
     if (!path.endsWith('/eviction')) return { items };
-    vi.setSystemTime(Date.now() + 15_000);
+    vi.setSystemTime(Date.now() + seconds * 1000);
     if (path.includes('/last/')) throw new ApiRefusal(429, 'the budget web needs 1 pod');
     return query['dryRun'] === undefined && evicted.push(path);
   };
-  expect(await evictPodsAt({ send } as never, 'node-1', {})).toMatchObject([{ pod: 'default/last' }]);
+  expect(await evictPodsAt({ send } as never, 'node-1', {})).toMatchObject([
+    { pod: 'default/last', because: expect.stringMatching(because) },
+  ]);
   expect(evicted).toEqual([]);
 });
 

@@ -15,6 +15,9 @@ export interface RefusedEviction {
 /** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
 const roundMilliseconds = 20_000;
 
+/** Time limit for the dry run. The dry run and the following pass must end before the activity times out after two minutes (E-04). */
+const dryRunMilliseconds = 60_000;
+
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;
 
 /** Returns the pods that a drain waits for: all pods on the node except DaemonSet pods, static pods and finished pods. */
@@ -94,12 +97,13 @@ async function guardedPods(
 }
 
 async function evictEach(server: ApiServer, pods: Pod[], how: 'now' | 'as a trial'): Promise<RefusedEviction[]> {
-  const deadline = Date.now() + roundMilliseconds;
+  const deadline = Date.now() + (how === 'now' ? roundMilliseconds : dryRunMilliseconds);
   const refused: RefusedEviction[] = [];
   for (const pod of pods) {
-    // A dry run must reach every pod. Otherwise evictions could begin although a protected pod can't be evicted.
-    if (how === 'now' && Date.now() > deadline) break;
-    const because = await evict(server, pod, how);
+    const isLate = Date.now() > deadline;
+    if (isLate && how === 'now') break;
+    // A protected pod that the dry run does not reach counts as refused, so that no eviction begins.
+    const because = isLate ? 'the API server was too slow to test its eviction' : await evict(server, pod, how);
     if (because !== undefined) refused.push({ pod: podKey(pod), because });
   }
   return refused;
