@@ -58,8 +58,9 @@ async function followOnce(
 ): Promise<void> {
   const { client, endpoint } = connection.openStreamClient();
   const watcher: Watcher = client.watch().prefix(prefix).watcher();
+  const finished = new AbortController();
   const ended = new Promise<'aborted' | 'broken'>((resolve) => {
-    signal.addEventListener('abort', () => resolve('aborted'), { once: true });
+    signal.addEventListener('abort', () => resolve('aborted'), { signal: finished.signal });
     if (signal.aborted) resolve('aborted');
     watcher.on('disconnected', () => resolve('broken'));
     watcher.on('error', () => resolve('broken'));
@@ -68,6 +69,7 @@ async function followOnce(
   watcher.on('put', ({ key }) => onKey(key.toString()));
   watcher.on('delete', ({ key }) => onKey(key.toString()));
   const why = await ended;
+  finished.abort();
   if (why === 'broken') connection.giveUp(endpoint);
   // The watcher is cancelled first, because otherwise the library would keep trying to reconnect the closed client.
   await Promise.race([watcher.cancel().catch(() => undefined), sleep(1_000)]);
