@@ -9,9 +9,6 @@ const report = env['CKE_TEST_REPORT'];
 /** By default, vitest leaves one CPU unused, which is half of a two-CPU machine. */
 const maxWorkers = '100%';
 
-/** Timeout in milliseconds for tests that `npm test` runs at a low priority. They get only the CPU time that the e2e tests leave. */
-const lowPriorityTimeout = 1_200_000;
-
 /** Tests beside the code they test are unit tests; everything that needs servers lives under test/. */
 export default defineConfig({
   test: {
@@ -26,7 +23,7 @@ export default defineConfig({
             '{cluster,workflows,activities,worker,client,lab}/**/*.test.ts',
             'test/{unit,workload}/**/*.test.ts',
           ],
-          testTimeout: lowPriorityTimeout,
+          testTimeout: 300_000,
           // Reloading the modules for each of 250 files would take longer than running the tests.
           isolate: false,
           maxWorkers,
@@ -37,7 +34,7 @@ export default defineConfig({
         test: {
           name: 'simulation',
           include: ['test/simulation/**/*.test.ts'],
-          testTimeout: lowPriorityTimeout,
+          testTimeout: 300_000,
           maxWorkers,
         },
       },

@@ -4,7 +4,7 @@ import { lint } from './run-all/lint.ts';
 import { openPlace } from './run-all/place.ts';
 import type { RunContext } from './run-all/place.ts';
 import { prepare } from './run-all/prepare.ts';
-import { backgroundSuites, runSuite, stories, waitingSuites } from './run-all/suites.ts';
+import { busySuites, runSuite, stories, waitingSuite } from './run-all/suites.ts';
 import type { Suite } from './run-all/suites.ts';
 import { broken, totalsOf, verdictText } from './run-all/verdict.ts';
 
@@ -37,8 +37,8 @@ async function runEach(outcomes: Outcome[], context: RunContext): Promise<void> 
   outcomes.push(await lint(context));
   if (context.signal.aborted) return;
   outcomes.push(...(await prepare(context)));
-  await Promise.all(waitingSuites.map((suite) => run([suite])));
-  await Promise.all([run([stories]), run(backgroundSuites)]);
+  await Promise.all([run(busySuites), run([waitingSuite])]);
+  await run([stories]);
 }
 
 const cancelled = new AbortController();

@@ -1,6 +1,4 @@
 import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { setPriority } from 'node:os';
 import process, { stdout } from 'node:process';
 import type { Ending } from './count.ts';
 
@@ -11,8 +9,6 @@ export interface Execution {
   readonly env: NodeJS.ProcessEnv;
   readonly limitMilliseconds: number;
   readonly signal: AbortSignal;
-  /** From 0 to 19, as for nice(1). */
-  readonly niceness?: number | undefined;
 }
 
 const tickMilliseconds = 60_000;
@@ -20,14 +16,13 @@ const tickMilliseconds = 60_000;
 const graceMilliseconds = 10_000;
 
 /** Runs a program in its own process group, sharing our stdout and stderr. When the program exits, the rest of the group is killed. */
-export function execute({ title, argv, env, limitMilliseconds, signal, niceness }: Execution): Promise<Ending> {
+export function execute({ title, argv, env, limitMilliseconds, signal }: Execution): Promise<Ending> {
   const begun = performance.now();
   const elapsed = () => performance.now() - begun;
   const [command = '', ...args] = argv;
   return new Promise((resolve) => {
     let kind: Ending['kind'] = 'exited';
     const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'inherit', 'inherit'] });
-    if (niceness !== undefined && child.pid !== undefined) renice(child.pid, niceness);
     const end = (why: Ending['kind']) => {
       kind = why;
       signalGroup(child.pid, 'SIGTERM');
@@ -51,19 +46,6 @@ export function execute({ title, argv, env, limitMilliseconds, signal, niceness 
     child.on('error', () => finished(127));
     child.on('exit', (code) => finished(code ?? 128));
   });
-}
-
-/**
- * A kernel with autogroups divides CPU time between sessions, and a process's niceness only counts within its session. So the niceness
- * of the autogroup is set too.
- */
-function renice(pid: number, niceness: number): void {
-  try {
-    setPriority(pid, niceness);
-    writeFileSync(`/proc/${pid}/autogroup`, String(niceness));
-  } catch {
-    // The kernel has no autogroups, or the process has ended already.
-  }
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {

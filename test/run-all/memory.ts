@@ -1,4 +1,5 @@
 import { freemem } from 'node:os';
+import { availableMemory } from 'node:process';
 import { attempt } from '../../lab/command.ts';
 
 const gibibyte = 2 ** 30;
@@ -12,7 +13,8 @@ const neededBytes = 12 * gibibyte;
  * mount, the directory stays on the disk.
  */
 export async function keepInMemory(directory: string): Promise<void> {
-  if (freemem() < neededBytes) return;
+  // `freemem` ignores a container's memory limit, and `availableMemory` ignores a full machine.
+  if (Math.min(freemem(), availableMemory()) < neededBytes) return;
   await attempt('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
 }
 

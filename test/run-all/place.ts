@@ -87,11 +87,19 @@ async function clear(directory: string): Promise<string[]> {
     const { code, stderr } = await attempt(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
     if (code !== 0) left.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
   }
-  for (const pid of processesMarked(basename(directory))) process.kill(pid, 'SIGKILL');
+  for (const pid of processesMarked(basename(directory))) kill(pid);
   const temporary = join(directory, temporaryLink);
   if (existsSync(temporary)) await remove(realpathSync(temporary));
   if (left.length === 0) await remove(directory);
   return left;
+}
+
+function kill(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch {
+    // The process has exited since it was listed.
+  }
 }
 
 async function remove(directory: string): Promise<void> {

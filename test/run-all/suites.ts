@@ -10,26 +10,25 @@ import type { RunContext } from './place.ts';
 /** One project of vitest.config.ts. */
 export interface Suite {
   readonly name: string;
-  readonly niceness?: number;
+  /** A suite that hangs is stopped after this time. */
+  readonly limitMinutes: number;
 }
 
-/** These suites wait for servers and deadlines much of the time, so they run side by side. */
-export const waitingSuites: readonly Suite[] = [{ name: 'integration' }, { name: 'workflow' }];
-
-/**
- * The end-to-end tests ("stories") take longest. They leave a third of the CPU time unused, but no suite with deadlines may run beside
- * them: when a cluster is short of CPU time, it retries, and the retries take even more CPU time.
- */
-export const stories: Suite = { name: 'e2e' };
-
-/** These suites only compute. They run beside the stories, at a low priority. */
-export const backgroundSuites: readonly Suite[] = [
-  { name: 'unit', niceness: 12 },
-  { name: 'simulation', niceness: 12 },
+/** These suites keep the CPUs busy, so they run one after the other. */
+export const busySuites: readonly Suite[] = [
+  { name: 'unit', limitMinutes: 20 },
+  { name: 'simulation', limitMinutes: 20 },
+  { name: 'workflow', limitMinutes: 20 },
 ];
 
-/** Runs a suite, at most until the deadline of the whole run, and counts its tests. */
-export async function runSuite({ name, niceness }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
+/** This suite often waits for servers and deadlines, so it runs beside the busy suites. */
+export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
+
+/** The e2e tests run alone. A cluster that lacks CPU time retries its steps, and the whole run then takes longer. */
+export const stories: Suite = { name: 'e2e', limitMinutes: 75 };
+
+/** Runs a suite and counts its tests. Stops the suite at its own time limit, or at the deadline of the whole run. */
+export async function runSuite({ name, limitMinutes }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
   const json = join(place.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);
@@ -37,8 +36,7 @@ export async function runSuite({ name, niceness }: Suite, { place, signal, end }
     title: name,
     argv: [execPath, vitest, 'run', '--project', name, '--root', repository],
     env: { ...place.environment, CKE_TEST_REPORT: json },
-    limitMilliseconds: Math.max(1000, end - Date.now()),
-    niceness,
+    limitMilliseconds: Math.max(1000, Math.min(limitMinutes * 60_000, end - Date.now())),
     signal,
   });
   return count({ suite: name, ending, json: existsSync(json) ? readFileSync(json, 'utf8') : undefined });
