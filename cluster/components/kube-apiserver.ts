@@ -18,8 +18,8 @@ const pki = '/etc/kubernetes/pki';
 const configDirectory = '/etc/kubernetes/apiserver';
 
 /**
- * The API server of a control plane. It reaches etcd through etcd-rivers. This program maintains the endpoints of default/kubernetes, as
- * CKE did.
+ * The API server of a control plane. It reaches etcd through etcd-rivers. Its endpoint reconciler is off, because `endpointSteps`
+ * maintains the endpoints of default/kubernetes, as CKE did.
  */
 export const kubeApiserver: ComponentDefinition = {
   runs: 'always',

@@ -62,11 +62,11 @@ export const foundOnNode = '# found on the node';
  * Returns the kubelet's files with `resolvConf` added to the configuration. The argument `resolvConf` is the detected path of the file
  * that lists the node's DNS resolvers.
  *
- * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because the check
- * of a node's files does not see flags.
+ * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because
+ * `check_resolvers` (publish-script.ts) reads only that file and would otherwise report the path as wrong.
  *
- * The detected path is not part of the spec, because a spec never depends on the state of a node. If the detected path is the default,
- * /etc/resolv.conf, it is not added, so the kubelet on such a node is not recreated.
+ * The detected path is not part of the spec, because a spec never depends on the state of a node. The default, /etc/resolv.conf, is
+ * never added: on such a node the configuration stays unchanged, so the kubelet need not be recreated.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,

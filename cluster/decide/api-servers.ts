@@ -119,8 +119,8 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
 };
 
 /**
- * No component may be newer than an API server (S-02). This blocks a component's new version, even where the component is not running yet,
- * while an API server runs an older minor version, or while an API server that can't be observed might run one.
+ * No component may be newer than an API server (S-02). A component's new version is blocked while any API server runs an older minor
+ * version, or can't be observed and might run one. The block also applies on nodes where the component is not running yet.
  */
 export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);

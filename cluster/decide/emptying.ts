@@ -29,7 +29,7 @@ export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: Drai
   if (because === undefined) return { next: 'machine' };
   const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
   const isLate = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
-  // Giving up deletes the drain's record, so the reason includes the time at which the drain began.
+  // Giving up deletes the drain's record, which holds its start time. That time is kept in the reason instead.
   if (isLate && asked > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };
   return left && 'target' in left ? { next: 'evict', because: left.target.because } : { next: 'wait', because };

@@ -24,7 +24,7 @@ export const secretsEncryption: PhaseRule = ({ declaration, observation: { recor
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Returns the open approval requests for changing the Secrets encryption key without the API servers that can't be observed. */
+/** Returns the open approval requests to exclude unobservable API servers from a change of the Secrets encryption key. */
 export function openExclusions(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? unasked;
   return exclusionQuestions({ ...facts, approvals }).filter(

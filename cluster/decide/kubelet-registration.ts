@@ -8,8 +8,9 @@ import { secondsBetween } from './seconds-between.ts';
 const registrationSeconds = 60;
 
 /**
- * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. The kubelet retries initializing its CSINode
- * after 0.03, 0.24, 1.9, 15 and 123 seconds, so after 25 seconds it is in its longest backoff. The node is not Ready during that backoff.
+ * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. Between attempts to initialize its CSINode,
+ * the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds. The first four waits total about 17 seconds, so after 25 seconds it is in the
+ * longest backoff. The node is not Ready during that backoff.
  */
 const lateSeconds = 25;
 
