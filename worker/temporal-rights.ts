@@ -34,8 +34,8 @@ const readOnlyWorkflows = [
 ];
 
 /**
- * Matches the ids of read-only workflows. Every other workflow id acts as a lock, so a read-only workflow started under one of those other
- * ids would block the workflow that the id belongs to.
+ * Matches the ids of read-only workflows. The ids of all other workflows act as locks. If a user could start a read-only workflow under
+ * such an id, the user could block the workflow that needs the id.
  */
 const readOnlyWorkflowId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;

@@ -17,7 +17,7 @@ export interface Woken {
 }
 
 /**
- * Validates an answer to a question, which is a pending request for approval. A running operation may have asked questions that are not in
+ * Validates an answer to a pending approval request (a "question"). A running operation may have asked questions that are not in
  * the last report yet. So while an operation runs, this function accepts an unknown fingerprint. That fingerprint is checked against the
  * recorded questions later, when the answer is stored.
  * @throws ApplicationFailure ApprovalRefused if the question is not in the last report, or has expired

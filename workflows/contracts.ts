@@ -135,8 +135,8 @@ export interface OperationProgress {
 }
 
 /**
- * A write that the worker makes in the management etcd on behalf of a logged-in person. These writes go through the worker because
- * approvals depend on the writer's name.
+ * A write that the worker makes in the management etcd on behalf of a logged-in person. Approvals depend on the writer's name, so
+ * the client must not choose that name. The worker uses the name in the person's certificate.
  */
 export type PersonalWrite = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }

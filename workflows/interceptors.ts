@@ -12,8 +12,8 @@ import { argsOfSender } from './sender.ts';
 export function interceptors(): WorkflowInterceptors {
   let refusable = 0;
   /**
-   * A run may have accepted unencrypted inputs before this check existed, and a replay must accept those inputs again. Therefore each
-   * unencrypted input has its own patch id.
+   * A run may have accepted unencrypted inputs before this check existed, and a replay must accept those inputs again. With a single
+   * patch id, such a run would also accept all later unencrypted inputs, so each unencrypted input has its own patch id.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;

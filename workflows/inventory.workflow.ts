@@ -64,8 +64,9 @@ export async function planFromInventory(order: InventoryOrder): Promise<Inventor
 }
 
 /**
- * Like `planFromInventory`, but uses a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. This is a separate
- * workflow type because the worker runs the template's command. Only people who may set a template may start this workflow.
+ * Like `planFromInventory`, but uses a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. The worker runs the
+ * template's command, so only people who may set a template may start this workflow. Rights are granted per workflow type, which is why
+ * this is a separate type.
  */
 export async function planFromTemplate(order: TemplateOrder): Promise<InventoryRun> {
   return inventoryActivities.planFromTemplate(order);

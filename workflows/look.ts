@@ -15,8 +15,8 @@ const unwatchedMilliseconds = 60_000;
  * nodes are split. It comes from the previous decision, and is undefined for a small cluster.
  *
  * For a large cluster, the Temporal worker that watches the cluster's events makes the decision, because only that worker knows which
- * nodes have not changed. When all nodes must be observed, the workers split the job: each observes some shares and returns a digest for
- * each node. The deciding worker then queries a node again only if that digest differs from the digest it already has.
+ * nodes have not changed. When all nodes must be observed, the Temporal workers split the job: each observes some shares and returns a
+ * digest for each node. The deciding worker then queries only the nodes whose digests differ from the digests it already has.
  */
 export function createLook(): (round: Round, shares: number | undefined) => Promise<Decision> {
   let unwatchedUntil = 0;

@@ -45,7 +45,7 @@ type LookingActivities = OperationActivities &
   VaultUpkeepActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
-/** A new worker needs about a minute for its first observation of 5,000 nodes. SSH logins take most of that time. */
+/** The timeout allows for a new worker's first observation of 5,000 nodes, which takes about a minute, mostly for SSH logins. */
 const observationProxy = proxyActivities<LookingActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,

@@ -22,7 +22,7 @@ export interface RiversClients {
   stop(): Asked[];
 }
 
-/** Starts one client on each of `nodes`. Each client writes and reads through the rivers on its node. */
+/** Starts one client on each of `nodes`. Each client writes and reads through its node's rivers, the local TCP proxy. */
 export function startRiversClients(nodes: readonly LabNode[], credentials: ClientCredentials): RiversClients {
   const program = join(import.meta.dirname, 'rivers-client.ts');
   const lines: string[] = [];

@@ -28,8 +28,8 @@ export async function lookAtRotation(
 }
 
 /**
- * Whether the stage can complete only after `settleHolders` has updated the copies of the CA that reconciliation does not manage. That is
- * the case if pods must be restarted, or if Vault must trust different CAs for the logins of the KMS plugins.
+ * Whether the stage can complete only after `settleHolders` has run. Reconciliation does not update the CA in running pods or in Vault's
+ * login settings. So `settleHolders` must run first if pods must be restarted, or if Vault must trust other CAs when KMS plugins log in.
  */
 const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === pluginAuthority || (pods === 'restart' && stage === 'trust-both');
