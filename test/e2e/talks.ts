@@ -18,7 +18,7 @@ interface Talker {
 }
 
 /**
- * An endpoint and how to test it. With `shake`, a TLS handshake is enough, because the server verifies the client certificate there.
+ * An endpoint and how to test it. With `shake`, a TLS handshake is enough, because it verifies the client certificate.
  * With a path, an HTTP request is sent, and the server must authenticate the sender.
  */
 interface Door {

@@ -19,7 +19,7 @@ describe('two workers run at once, and one is killed during an operation', () =>
       ...declaredNames.map((node) => `${node}/kubelet`),
     ].sort();
     const [first = 0] = await lab.startWorkers({ count: 2 });
-    // If the test is retried, the declaration may have the changes already.
+    // Reset the declaration: if the test is retried, the first attempt may already have applied the changes below.
     await apply(writeDeclaration());
     const before = await containerIds();
     const creations = await recordCreations();

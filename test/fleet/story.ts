@@ -27,8 +27,8 @@ async function recovery(node: string): Promise<number> {
 }
 
 /**
- * Checks that a full observation is split into two shares (groups of nodes), and that the worker that watches the cluster decides.
- * Retries, because on a busy machine another worker sometimes decides instead.
+ * Checks that a full observation is split into two shares (groups of nodes), and that the next steps are planned by the worker
+ * that watches the cluster. Retries, because on a busy machine another worker sometimes plans them instead.
  */
 async function demandSharedLook(): Promise<void> {
   const settings = loadSettings(site.settings);

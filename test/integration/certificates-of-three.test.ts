@@ -39,7 +39,7 @@ beforeAll(async () => {
   const tools = await resolveTools(['etcd'], silentProgress());
   const authority = await createAuthority(directory);
   etcd = new TestMember({ name: 'manager-1', address: '127.0.53.1', directory, etcd: tools('etcd'), authority });
-  // If a flag is given twice, the last value wins.
+  // The compose file's TLS flags override TestMember's own, because etcd uses the last value of a repeated flag.
   const flags = services.etcd.command.filter((flag) => flag.includes('/tls/'));
   await etcd.launch([
     ...flags.map((flag) => flag.replace('/tls/', `${file('etcd', '')}/`)),

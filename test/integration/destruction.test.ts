@@ -4,7 +4,7 @@ import { codeOf } from '../fixtures/code-of.ts';
 import { newCluster, startTestStore } from '../fixtures/test-store.ts';
 
 const order = { by: 'alice', data: 'trash' as const };
-// Epochs are derived from the current time.
+// Freeze the store's clock, so that tests can predict epochs, which are derived from the time.
 const now = new Date();
 const { store, down } = await startTestStore({ now: () => now });
 afterAll(down);
