@@ -206,7 +206,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     warnings.mockClear();
     expect(await init()).toEqual([
       'limited certificates of cke/production/ca-server to 8784 hours',
-      // The worker has already written the other roles. It wrote the kubelet role for a specific issuer, so init rewrites it.
+      // Init keeps the roles that the worker wrote above, except `kubelet`, which the worker tied to a specific issuer.
       'wrote the PKI roles kubelet, admin-cke-administrators',
       'wrote the policy cke-production',
       'wrote the AppRole cke-production',

@@ -42,11 +42,11 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await only(manager);
     });
 
+  let laptops = 0;
   /**
    * Simulates a laptop whose user has logged in with a login file from the manager. Provides the laptop's cke-client,
    * and Vault clients that use the logins in that file.
    */
-  let laptops = 0;
   async function laptopOf(
     { server, cke, worker }: TestManager,
     person: string,

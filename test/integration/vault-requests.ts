@@ -25,7 +25,7 @@ const node = {
   ssh: { port: 22 },
 };
 
-/** The catalogue's request for this kind of certificate on the control plane cp-1. */
+/** The request for this kind of certificate on the control plane cp-1, as catalogue.ts defines it. */
 export function requestFor(kind: CertificateKind, { sans }: { sans?: string[] } = {}): CertificateRequest {
   const declaration = {
     ...plainDeclaration,

@@ -78,7 +78,7 @@ async function published(): Promise<Published> {
   };
 }
 
-/** cke issues a certificate for the Service into the Secret, and injects its CA into the APIService. No pod backs the Service. */
+/** cke writes the Service's certificate into the Secret, and injects the CA into the APIService. No pod backs the Service. */
 const objects = (port: number): KubernetesObject[] => [
   {
     apiVersion: 'v1',

@@ -25,7 +25,7 @@ export async function startBucket(address: string, directory: string) {
     server.on('exit', (code) => resolve(`weed ended with ${code}`));
   });
   const endpoint = `http://${address}:8333`;
-  // The client adds a field to the credentials that it is given.
+  // Pass a copy of the credentials, because the client adds a field to that object.
   const client = new S3Client({ endpoint, region: 'us-east-1', credentials: { ...credentials }, forcePathStyle: true });
   const created = async () => {
     for (let failure = ''; ; await sleep(1000)) {

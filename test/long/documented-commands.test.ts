@@ -282,7 +282,7 @@ test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', 
   await typed(prepare, { instead: [inDemo, { guide: '10.0.0.0/28', here: subnet }] });
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
   edit((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
-  // Exit code 3: the cluster waits for the next command.
+  // Exit code 3 (blocked): the cluster waits for `rotate-key`.
   expect(await typed(apply, { code: 3 })).toContain('rotate-key');
   expect(await typed(rotate)).toContain('kms');
 });
@@ -363,7 +363,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
   await typed(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
-  // Skip the documented reboot: a lab machine would lose its user, and it has no leftover bridge that would interfere.
+  // Skip the documented reboot, which clears the old pod network's bridge. This machine has no such bridge, and would lose its SSH user.
   expect(await typed(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
   await declareProd(create);
   await typed(forProd(validate));
@@ -437,7 +437,7 @@ test('a snapshot is restored onto a new machine (backups.md)', story, async () =
   const { address } = lab.node('cp-4');
   await lab.removeNode('cp-1');
   editNode('cp-1', { address, hostname: 'cp-4' });
-  // The lab's other nodes have no sudo.
+  // Prepare only cp-4: the command needs sudo, which the lab's other nodes lack.
   const only = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
   expect(await typed(prepare, { instead: [only], answers: yes })).toContain('1 of 1 node ready');
   const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];

@@ -20,7 +20,7 @@ let stopDns: (() => Promise<void>) | undefined;
 /** Runs the commands of a chapter, starting in the directory in which the previous chapter ended. */
 function follow(chapter: string, directory: string, deviations: readonly Deviation[] = []): Promise<string> {
   const commands = deviating(blocksOf(page, chapter).join(''), deviations);
-  // The guide saves this alias for later bash sessions, so every chapter relies on it.
+  // Each chapter runs in a new shell here, so define the guide's alias again.
   const alias = 'alias cke-client="docker compose --file ~/cke/docker-compose.yml run --rm client"';
   return typed(`${alias}\ncd ${directory}\n${commands}`);
 }

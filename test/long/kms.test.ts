@@ -37,7 +37,7 @@ const byVault = (document: Document): void => {
 const bySecretbox = (document: Document): void =>
   document.set('secrets_encryption', document.createNode({ provider: 'secretbox' }));
 
-/** Counts the stored Secrets by the version of the transit key that they name and the version that wrapped their data key. */
+/** Counts the stored Secrets by two transit key versions: the one named in the stored value, and the one that wrapped its data key. */
 const storedVersions = (): Promise<Record<string, number>> =>
   storedMarks((value) => {
     const found = kmsVersionsOf(value, kmsPluginName);
