@@ -116,8 +116,8 @@ function seenNodes({ nodes }: Observation): string[] {
 }
 
 /**
- * Calls that a dead run had sent arrive now or never: no call stays in flight longer than a takeover lasts (E-04). If the response
- * arrives too, the activity was only frozen, and it continues as if nothing had happened.
+ * Delivers or drops each pending call of a dead run, because no call stays in flight longer than a takeover lasts (E-04). If the
+ * response is delivered too, the activity continues as if nothing had happened. This models a manager that was only frozen.
  */
 function settleDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))
@@ -168,8 +168,8 @@ export function tick(simulation: Simulation, seconds = 1): void {
 }
 
 /**
- * Runs all immediate consequences of an event. This works because the `nextTick` callback fires only once no promise is ready to
- * continue.
+ * Runs all immediate consequences of an event. This works because the `nextTick` callback fires after all ready promises have
+ * continued.
  */
 export async function settle({ world, watch, more }: Simulation): Promise<void> {
   await new Promise<void>((resolve) => process.nextTick(resolve));

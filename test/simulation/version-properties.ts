@@ -69,7 +69,7 @@ function followsBadly(component: Component, behind: number): string | undefined 
   return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
 }
 
-/** Includes the containers of departing machines while those machines are reachable, because these containers write to the same etcd. */
+/** The running or restarting containers. Those on a reachable departing machine count too, because they still write to the same etcd. */
 function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

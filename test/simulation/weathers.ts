@@ -105,7 +105,7 @@ function played(
   return different.map((one) => ({ ...one, ...same }));
 }
 
-/** The shares add up to 24. */
+/** Lists each kind of event as many times as its share. The shares must add up to 24, because a schedule entry picks one of 24 slots. */
 function mix(shares: Partial<Record<EventKind, number>>): EventKind[] {
   return (Object.entries(shares) as [EventKind, number][]).flatMap(([kind, share]) =>
     Array.from({ length: share }, () => kind),

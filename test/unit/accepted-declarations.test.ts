@@ -15,7 +15,7 @@ const files = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
 
 const read = (name: string): string => readFileSync(new URL(name, directory), 'utf8');
 
-/** Default images that a later release replaced. Defaults follow the running release, not the one that accepted the declaration. */
+/** Default images that a later release replaced. The running release sets the defaults, even for an older declaration. */
 const renewed = [
   ['ghcr.io/cybozu/unbound:1.25.1.1', 'ghcr.io/cybozu/unbound:1.25.2.1'],
   ['haproxy:3.0.10', 'haproxy:3.0.25'],

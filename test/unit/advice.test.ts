@@ -11,7 +11,7 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
 /** In these phrases `cke-client` names the program. They are not commands to type. */
 const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
-/** Each `cke-client …` command that the program recommends, cut off where the command has certainly ended. */
+/** Each `cke-client …` command that the program recommends, up to the first punctuation that cannot be part of it. */
 const advice = sources
   .flatMap((file) => readFileSync(`${root}${file}`, 'utf8').split('\n'))
   .filter((line) => !/^\s*(\/?\*|\/\/)/u.test(line))

@@ -28,8 +28,8 @@ const code = globSync('{cluster,activities,workflows,worker,client}/**/*.ts', { 
 const words = new Set(code.match(/[\w-]+/g));
 
 /**
- * For each property, the objects that it is read from. For example, `webhook.url`, `webhooks.map(({ url }) => …)` and `{ url }:
- * Webhook` all read `url` from a webhook.
+ * For each property, the objects that it is read from. For example, `webhook.url`, `webhooks.map(({ url }) => …)` and
+ * `{ url }: Webhook` all read `url` from a webhook.
  */
 const owners = new Map<string, Set<string>>();
 const noteRead = (name: string, owner: string) =>
@@ -58,8 +58,8 @@ function isRead(path: string): boolean {
 const checks = ['.apiVersion', '.images.require_digests'];
 
 /**
- * Fields that the search misses: their parent has another name where they are read, or they are merged into other fields when the
- * declaration is opened.
+ * Fields that are read, but that `isRead` misses. Either the code uses another name for their parent object, or `openDeclaration`
+ * merges them into other fields.
  */
 const renamed = [
   '.nodes[].hostname',

@@ -20,7 +20,7 @@ const begin = Date.parse('2026-01-01T00:00:00Z');
 const perRack = 20;
 const wanted = 7;
 
-/** With 1000 machines, both limits are reached on some days: `minimumWorkersRate` by 4 removals, `maximumRemovals` by 6. */
+/** With 1000 machines, both limits apply on some days: 4 removals can break `minimumWorkersRate`, and 6 exceed `maximumRemovals`. */
 const limits = { maximumRemovals: 5, minimumWorkersRate: 99 };
 const text = `name: prod
 service_subnet: 10.96.0.0/16
@@ -38,10 +38,10 @@ function fleetOf(template: string): FleetFacts['template'] {
 }
 const template = fleetOf(text);
 
-/** Seconds in the state `retired`: few enough that the machine still stays in the cluster. */
+/** How many seconds a newly retired machine has been `retired`. This is too short for it to be removed from the cluster. */
 const justRetired = 100;
 
-/** Every this many days, the whole generated declaration is validated like a hand-written one. Doing so daily would be too slow. */
+/** Days between validations of the whole generated declaration, as if it were hand-written. Validating daily would be too slow. */
 const judgedEvery = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>

@@ -65,7 +65,7 @@ describe('transitive imports', () => {
   });
 });
 
-/** People run these commands all day, some at shell startup, so the commands must not spend time loading client libraries for servers. */
+/** People run these commands all day, some at shell startup, so the commands must not load the slow libraries that talk to servers. */
 describe('the packages that cke-client loads at startup', () => {
   const atOnce = imports.filter(({ use }) => use !== 'later');
 

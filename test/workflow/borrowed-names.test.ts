@@ -30,7 +30,7 @@ import { nothingToDo, perform } from './script.ts';
 import { onStage } from './stage.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
-// The cluster is named after the task queue that cke-client uses.
+// The test worker polls a task queue with the cluster's name, so the cluster is named after the queue that cke-client uses.
 
 let etcd: TestEtcd;
 let store: Store;

@@ -72,7 +72,7 @@ test('cke-temporal: cke-worker starts polling with prebundled workflow code', as
     }),
   );
   const worker = spawn(execPath, [commandOf('cke-temporal', 'cke-worker')], {
-    // The bundler writes to the directory for temporary files.
+    // Bundling needs a temporary directory. TMPDIR does not exist, so the worker can start only with the prebuilt bundle.
     env: { CKE_CONFIG: settings, TMPDIR: join(directory, 'missing') },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

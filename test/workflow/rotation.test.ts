@@ -21,7 +21,7 @@ const peers = 'etcd-peer';
 /** Fakes the stored record and the cluster for one rotation. `missing` returns the reasons why a stage is not yet complete. */
 function campaign(missing: (stage: string, look: number) => string[]) {
   const stages: string[] = [];
-  /** The stages in which `settleHolders` was called. That activity updates the CA's users that reconcile does not reach, such as Vault. */
+  /** The stages in which `settleHolders` was called. It updates the copies of the CA that reconcile does not manage, such as Vault's. */
   const told: string[] = [];
   let trust: AuthorityTrust | undefined;
   let looks = 0;

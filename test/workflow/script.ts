@@ -38,8 +38,8 @@ export function toDo(...steps: Plan['steps']): Partial<Decision> {
 }
 
 /**
- * Builds fake activities. Only the workflow tests use fakes, because they check when activities are called. The fakes send
- * heartbeats and report failures like the real activities.
+ * Builds fake activities. Only the workflow tests use fakes, because these tests check the timing of activity calls. The
+ * fakes send heartbeats and report failures like the real activities.
  */
 export function perform({ look, step, others }: Script): Performance {
   const shown: Pick<Performance, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };

@@ -18,8 +18,8 @@ declare module 'vitest' {
 }
 
 /**
- * Settings for the Temporal server. All workflow tests share this server and the workflow bundle. A cluster workflow's history
- * counts as long after only a few events, so that tests can see continue-as-new.
+ * Settings for the Temporal server. All workflow tests share this server and the workflow bundle. The server suggests
+ * continue-as-new after only a few history events, so that tests can see a cluster workflow continue as new.
  */
 const serverSettings = [
   '--dynamic-config-value',

@@ -124,7 +124,7 @@ async function endAll(client: Client, cluster: string): Promise<void> {
       .catch(() => undefined);
 }
 
-/** Calls `ask` every 30 ms until it returns a value. Fails only after 110 s, because a machine that is also running builds is slow. */
+/** Calls `ask` every 30 ms until it returns a value. The timeout is a generous 110 s, because builds may slow the machine down. */
 export async function until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + 110_000;
   while (Date.now() < deadline) {

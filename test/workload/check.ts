@@ -20,7 +20,7 @@ export interface Tally {
   readonly longestGap: number;
 }
 
-/** Counts the operations for the report, so that a reader notices if there was nothing to check. */
+/** Counts the operations for the report, so that a run with nothing to check does not pass unnoticed. */
 export function tally(history: readonly Operation[]): Tally {
   const writes = history.filter((one) => one.kind === 'write' || one.kind === 'append');
   const count = (wanted: string) => writes.filter(({ outcome }) => outcome === wanted).length;

@@ -56,7 +56,7 @@ function* wipesOn({ etcd }: EtcdState): Generator<WipeDirectory> {
             };
 }
 
-/** W-01, W-03, W-07. */
+/** Returns the id of the rule that trashing this directory would break (W-01, W-03 or W-07), or undefined if trashing is safe. */
 function ruleBrokenByWiping({ directory, container, etcd, peerUrl, condemned }: WipeDirectory): string | undefined {
   if (container === 'running' || container === 'unknown') return 'W-07';
   const { memberId, clusterId } = directory;

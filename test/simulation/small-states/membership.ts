@@ -8,7 +8,7 @@ export interface UnsafeCall {
   state: EtcdState;
 }
 
-/** Requests every change in every small state from the real activities. Returns the calls that were sent although they break a rule. */
+/** In every small state, asks the real activities to make every change. Returns the calls that were sent although they break a rule. */
 export async function unsafeMembershipCalls({ enough }: { enough: number }) {
   const unsafe: UnsafeCall[] = [];
   let [states, sent] = [0, 0];
