@@ -31,7 +31,7 @@ const basePackages = (
 /** Additional packages for a node, which an operator would install on a server before Kubernetes. */
 const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'containernetworking-plugins', 'tini'];
 
-/** All packages of a node on later Debian releases, whose docker.io only recommends docker-cli. */
+/** All packages of a node on Debian releases after bookworm. They include docker-cli, because docker.io no longer depends on it. */
 const laterNodePackages = [...basePackages, ...nodePackages, 'docker-cli'];
 
 /** Packages of a server on which only Docker was installed; tini is added for the lab. */
@@ -105,7 +105,7 @@ const finishing: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
   'as-installed': [
     addUser,
     "echo 'cke ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/cke",
-    // Keep packages that are installed later from starting their services; the lab's systemctl starts them.
+    // Packages that are installed later must not start their own services; the lab's systemctl starts them.
     "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d",
     'rm -f /etc/ssh/ssh_host_*',
   ],

@@ -98,7 +98,7 @@ interface Batch {
   readonly programs: ReadonlyMap<string, ToolName>;
 }
 
-/** Two programs of the same name in one module are built one after the other. */
+/** Groups the programs by module. Programs that Go would give the same file name go into separate batches. */
 function batchesOf(names: readonly ToolName[]): Batch[] {
   const batches: { module: ModuleName; programs: Map<string, ToolName> }[] = [];
   for (const name of names) {
@@ -115,7 +115,8 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
 const noDebugInformation = '-gcflags=all=-dwarf=false';
 
 /**
- * Collect garbage less often, since that takes much of the compiler's time. With this limit, two compilers still fit in the demo's 6 GiB.
+ * Collect garbage less often, since that takes much of the compiler's time. With GOMEMLIMIT at 2 GiB, two compilers still fit in the
+ * demo's 6 GiB.
  */
 const fewCollections = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 
@@ -133,7 +134,8 @@ function callOf({ module, programs }: Batch) {
 }
 
 /**
- * The packages that Go has to compile for a batch, each with its version: modules that use the same version share the compiled package.
+ * The packages that Go has to compile for a batch, each with its version. Batches that need the same version of a package compile it only
+ * once.
  */
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
   const { settings, packages, options } = callOf(batch);

@@ -39,7 +39,7 @@ export interface UpOptions {
   readonly setup?: Setup;
   /** A /24 such as "10.88.7.0/24" instead of the derived one. */
   readonly subnet?: string;
-  /** The first of 20 ports instead of the derived one. */
+  /** The first of the lab's 20 ports. If absent, it is chosen automatically. */
   readonly portBase?: number;
 }
 

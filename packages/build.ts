@@ -38,7 +38,8 @@ function clientPackage(): object {
 }
 
 if (!existsSync(join(root, 'node_modules/typescript'))) {
-  // With `--global` and a git URL, npm skips devDependencies. Unless something fails, the install then leaves a broken link.
+  // With `--global` and a git URL, npm skips devDependencies, including the compiler. Fail here; otherwise the install would succeed and
+  // leave a broken link.
   console.error(
     'the compiler is missing\n  fix  npm install without --global, or in a checkout: npm ci && npm run packages',
   );

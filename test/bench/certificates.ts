@@ -8,7 +8,9 @@ import type { Site } from './site.ts';
 /** How many certificates are issued to measure the rate, and how many in parallel (one for each file set that a round installs). */
 const [amount, lanes] = [200, 10];
 
-/** Measures issuing alone, in this process. Then times `cke-client certificates rotate` for the whole cluster. */
+/**
+ * First measures how fast Vault issues certificates to this process. Then times `cke-client certificates rotate` for the whole cluster.
+ */
 export async function certificates(site: Site): Promise<Figure[]> {
   await site.settled();
   const { milliseconds, requests } = await issuing(site);

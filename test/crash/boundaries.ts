@@ -92,9 +92,9 @@ function bothSides(activities: readonly string[]): Boundary[] {
 }
 
 /**
- * Splits the boundaries into additional test runs; those of one run keep their order and are far apart. `CKE_CRASH_DEATHS` is the number
- * of worker deaths per run: 1 takes hours, 5 is faster. If it is unset, there are no additional runs, only the single run with a death at
- * every boundary.
+ * Distributes the boundaries round-robin over additional test runs, so the boundaries within a run stay in order and are far apart.
+ * `CKE_CRASH_DEATHS` is the number of worker deaths per run: 1 takes hours, 5 is faster. If it is unset, there are no additional runs,
+ * only the single run with a death at every boundary.
  */
 export function runsOf(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);

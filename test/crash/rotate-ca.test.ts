@@ -27,7 +27,7 @@ const longest = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-/** Boundaries at which a worker has died in an earlier rotation. They are skipped if the activity is the same for every CA. */
+/** Boundaries at which a worker has died in an earlier rotation. Later rotations skip them, unless they match `ownToEach`. */
 const met = new Set<string>();
 
 /** Boundaries of activities that differ from CA to CA. A worker dies at these in every rotation. */

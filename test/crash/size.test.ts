@@ -38,7 +38,10 @@ describe('3 → 5 → 3 control planes, and the worker dies', () => {
   });
 });
 
-/** An accepted declaration is carried out even if the client gives up waiting for workers that keep dying. */
+/**
+ * Returns a scenario that resizes the control plane to `names`. The client may give up while workers keep dying, but the declaration only
+ * has to be accepted: the workers then carry it out.
+ */
 function resized(names: readonly string[], left: readonly string[]): () => Promise<void> {
   return async () => {
     await insist(() => apply(withControlPlanes(names)), { come: names, go: left });

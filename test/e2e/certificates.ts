@@ -11,7 +11,7 @@ export interface Pair {
   readonly node: string;
   readonly path: string;
   readonly serial: string;
-  /** Whether the key matches the certificate. A key and a certificate from different attempts do not match. */
+  /** Whether the key matches the certificate. They do not match if different attempts to install the pair wrote them. */
   readonly fits: boolean;
 }
 

@@ -81,7 +81,7 @@ const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, 
 /** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
 async function noOp(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
-  // Until containers have run this long, an observation also probes their health ports.
+  // Wait, so that health probes are not measured: an observation probes each container until it has run for `provenSeconds`.
   await sleep(provenSeconds * 1000);
   await reconcile(bench);
   const pids = pidsOf(site);
@@ -127,7 +127,7 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
   ];
 }
 
-/** Each rollout needs another `verbosity`, so that kubelets change. */
+/** Pass a different `verbosity` on each call; otherwise the kubelets do not change and nothing is rolled out. */
 async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
   const newKubelets = `options: {kubelet: {extra_args: [--v=${verbosity}]}}\n`;
   return [
