@@ -76,7 +76,7 @@ async function startDoomed(killAt: string | undefined): Promise<void> {
   }
 }
 
-/** Gets the replacement of a node accepted although workers keep dying. */
+/** Requests the replacement of a node, and retries while workers keep dying until the request is accepted. */
 export const replaceThroughDeaths = (goes: string, free: string): Promise<void> =>
   insist(() => replaceNode(goes, free), { come: [free], go: [goes] });
 

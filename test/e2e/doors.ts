@@ -72,7 +72,7 @@ function kmsLogin(): string {
   return `https://${gateway}:${ports.vault}/v1/auth/cke/${cluster}/vault-kms/login`;
 }
 
-/** Logs in to Vault from the lab's bridge, whose address is in the network that is allowed to log in. */
+/** Logs in to Vault from the lab's bridge. Vault restricts this login to one network, which includes the bridge's address. */
 const logIn: Knock = async (url, identity) => {
   const answer = await ask(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
   return answer === 200 ? 'yes' : String(answer);

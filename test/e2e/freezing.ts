@@ -16,9 +16,9 @@ export function isFrozen(pid: number): boolean {
 }
 
 /**
- * Runs `act` while successive workers freeze, each just before it runs the next of `activities`. One more worker does the remaining
- * work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity was not called, because the test
- * would then prove nothing.
+ * Runs `act` while successive workers freeze, the first just before `activities[0]`, the second just before `activities[1]`, and so on.
+ * One more worker does the remaining work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity
+ * was not called, because the test would then prove nothing.
  */
 export async function withFrozen(
   activities: readonly string[],

@@ -49,7 +49,7 @@ mv /var/lib/checkout cke
 sed -i -e 's,^RUN npm ci .*,RUN cp -a /npm-ci/node_modules .,' -e '/^RUN apt-get update/,/lists/d' cke/Dockerfile
 chown -R cke: .`;
 
-/** Adds a manager machine to the lab. The machine's containers need the lab's DNS server. */
+/** Adds a manager machine to the lab. Call `bareControlPlanes` first: it starts the DNS server that the machine's containers need. */
 export async function addManagerMachine(name: string): Promise<ManagerMachine> {
   const node = await lab.addNode(name, { system: 'trixie', setup: 'as-installed' });
   await makeManagerImages(node, new Progress());

@@ -2,7 +2,10 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 
 export const namespaces = ['shop-a', 'shop-b'];
 
-/** How many objects of each kind to create: 500 in total, of more than 20 kinds. Earlier entries depend on later ones. */
+/**
+ * How many objects of each kind to create: 500 in total, of more than 20 kinds. Objects are deliberately listed before the objects they
+ * depend on, to test that CKE reorders them.
+ */
 const amounts: [number, (index: number) => KubernetesObject][] = [
   [20, widget],
   [10, (index) => workload('Deployment', index)],

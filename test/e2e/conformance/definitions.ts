@@ -60,7 +60,10 @@ function make(place: Place, path: string, name: string, spec: object): Promise<A
   return place.api.ask({ method: 'POST', path, body });
 }
 
-/** Waits until kubectl's output matches `wanted`: an API server serves a new kind before it publishes the kind and its schema. */
+/**
+ * Waits until kubectl's output matches `wanted`. kubectl needs discovery and OpenAPI, which list a new kind only some time after the API
+ * server starts serving it.
+ */
 async function untilKubectl(place: Place, args: string[], wanted: RegExp): Promise<void> {
   const printed = async () => {
     const { stdout, stderr } = await place.kubectl(...args);
