@@ -20,8 +20,8 @@ export const isLarge = ({ nodes }: WithNodes): boolean => nodes.length > smallCl
 export const countShares = ({ nodes }: WithNodes): number => Math.max(2, Math.ceil(nodes.length / nodesPerShare));
 
 /**
- * Returns the worker nodes of a share; shares are numbered from 0. Nodes that are adjacent in the declaration belong to different shares,
- * so a rack that loses power delays all shares equally.
+ * Returns the worker nodes of a share; shares are numbered from 0. Nodes are assigned round-robin, because neighbours in the declaration
+ * are often in the same rack. If that rack loses power, its unreachable nodes delay all shares equally.
  */
 export function nodesOfShare(
   { nodes }: WithNodes,
@@ -31,8 +31,8 @@ export function nodesOfShare(
 }
 
 /**
- * Whether this round must query all nodes. The first round of an operation must, unless the operation was triggered by an event, which
- * reports the changed nodes. The first round is the only round without an `epoch`.
+ * Whether this round must query all nodes. True for an operation's first round, unless an event triggered the operation: the event already
+ * reports which nodes changed. The first round is the only round without an `epoch`.
  */
 export const wantsFullLook = ({ epoch, requestedBy }: { epoch?: number; requestedBy?: string }): boolean =>
   epoch === undefined && requestedBy !== 'event';

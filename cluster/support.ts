@@ -11,8 +11,8 @@ export interface Support {
   /** `1.34.4` */
   version: string;
   /**
-   * The last day of support, such as `2026-10-27`. This field and `daysLeft` are absent for a Kubernetes minor that is newer than this
-   * release of the manager.
+   * The last day of support, such as `2026-10-27`. This field and `daysLeft` are absent if this release of the manager doesn't know the
+   * Kubernetes minor yet.
    */
   supportedUntil?: string;
   /** Days until `supportedUntil`; negative when support has ended. */

@@ -37,7 +37,7 @@ export function preferredSlot(stateDirectory: string): number {
   return createHash('sha256').update(stateDirectory).digest().readUInt8(0);
 }
 
-/** A short id for interface and cgroup names, which have to differ between labs of the same name. */
+/** A short id that keeps interface and cgroup names unique, even if two checkouts each have a lab with the same name. */
 export function labId(stateDirectory: string): string {
   return createHash('sha256').update(stateDirectory).digest('hex').slice(0, 6);
 }

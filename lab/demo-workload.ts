@@ -18,7 +18,7 @@ export interface NodeAnswers {
   readonly answers: readonly { readonly node: string; readonly answer: string }[];
 }
 
-/** Sends a request to the Service's cluster IP from every node, so each node's kube-proxy must have rules for the Service. */
+/** Sends a request to the Service's cluster IP from every node. This checks that each node's kube-proxy has rules for the Service. */
 export async function askFromNodes(lab: Lab): Promise<NodeAnswers> {
   const address = await output(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const answers = await Promise.all(

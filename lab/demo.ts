@@ -38,7 +38,7 @@ const ending = endOnSignal(lab.name);
 try {
   await demo(lab, progress);
 } catch (error) {
-  // Exits even if a build is still running: waiting would take minutes, and the next run continues the build.
+  // Exits even while the lab's programs are still being built: waiting would take minutes, and the next run continues the build.
   if (!ending.aborted) {
     console.error(`\n${explain(error)}`);
     process.exit(1);

@@ -1,7 +1,10 @@
 import { installLinks, installWithAlternatives } from './iptables-wrapper.ts';
 import type { ImageFacts } from './published-images.ts';
 
-/** The tar archive, next to the Dockerfile, that holds the image's own files. `ADD` preserves file capabilities. */
+/**
+ * The tar archive, next to the Dockerfile, that holds the image's own files. An archive is used because `ADD` preserves the file
+ * capabilities in it.
+ */
 export const ownFiles = 'root.tar';
 
 interface DockerfileOptions {
@@ -37,7 +40,7 @@ function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }:
 }
 
 /**
- * Copies the programs of four packages, a shell, seven tools, and the libraries that all of them load, to /stage. Also copies
+ * Fills /stage with a shell, seven tools, the programs of four packages, and the libraries that all of these load. Also copies
  * /etc/protocols and /etc/services, which every distroless image has. Without these names of protocols and ports, a restarted kube-proxy
  * doesn't recognise its own nftables rules and deletes them.
  */

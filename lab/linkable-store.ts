@@ -7,8 +7,8 @@ import { partialOf } from './state.ts';
 import type { LabPaths } from './state.ts';
 
 /**
- * Returns the path of the image store on the lab's own file system, because the nodes share its layers through hard links. A store on
- * another file system is copied once, to `.images` beside the labs.
+ * Returns the path of the image store on the lab's own file system. The nodes share the store's layers through hard links, which can't
+ * cross file systems. A store on another file system is copied once, to `.images` beside the labs.
  */
 export async function linkableStore(store: string, { directory }: LabPaths): Promise<string> {
   if (statSync(store).dev === statSync(directory).dev) return store;

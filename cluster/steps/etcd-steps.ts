@@ -25,7 +25,7 @@ export interface RestartEtcdMember extends StepBase {
   /**
    * Set when etcd has no quorum. The step then does not wait for the member to be in sync.
    * - `start` starts the stopped container as it is, whatever its spec.
-   * - `settle` recreates the container with the settled spec; it is used for a voter that is leaving the cluster.
+   * - `settle` recreates the container with the settled spec. Used for a voter that is no longer declared but whose vote is still needed.
    */
   manner?: 'start' | 'settle';
 }

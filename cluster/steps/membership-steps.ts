@@ -22,7 +22,7 @@ export interface SettleEtcdMember extends StepBase {
   target: Target;
 }
 
-/** Promotes a learner that already runs with its settled spec to a voter (I-07). */
+/** Promotes a learner to a voter. The learner must already run with its settled spec (I-07). */
 export interface PromoteEtcdMember extends StepBase {
   kind: 'promote-etcd-member';
   target: Target;

@@ -31,8 +31,8 @@ tar --one-file-system -C / -c bin sbin lib lib64 usr etc | docker import - cke.l
 const importSystem = 'tar -C / -c bin sbin lib lib64 usr etc var/lib/dpkg | docker import - cke.lab/system';
 
 /**
- * Recipes that imitate the published images that the manager runs, whether on one machine or on three. Images that cluster nodes already
- * have are left out.
+ * Recipes that imitate the published images needed by the manager's one-machine and three-machine deployments. Images that cluster nodes
+ * already have are left out.
  */
 export const managerImages: Readonly<Record<string, ManagerImage>> = {
   'temporalio/server:1.32.2': { folder: 'temporal-server', tools: ['temporal-server'] },
@@ -53,8 +53,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
 };
 
 /**
- * Builds the manager's images on an `as-installed` node. Only images that are mentioned in the repository's `files` and missing on the
- * node are built. Returns the names of all mentioned images. Throws LabError.
+ * Builds the manager's images on an `as-installed` node. An image is built only if the node lacks it and one of `files` (paths in the
+ * repository) mentions it. Returns the names of all mentioned images. Throws LabError.
  */
 export async function makeManagerImages(
   node: LabNode,

@@ -24,7 +24,7 @@ export function installedFiles({ system, gateway, authorizedKey }: InstalledOpti
       `deb ${site}/debian-security ${system}-security main`,
       '',
     ].join('\n'),
-    // The mirror's copy of a suite that is not released yet may be past its one week of validity.
+    // The Release file of an unreleased Debian suite expires after one week, and the mirror's copy may be older than that.
     'etc/apt/apt.conf.d/90lab': 'Acquire::Check-Valid-Until "false";\n',
   };
 }

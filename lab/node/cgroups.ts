@@ -36,7 +36,10 @@ export function makeCgroup(path: string): string[] {
   });
 }
 
-/** On v2, moves the process that started a node's init out of the node's cgroup, so that the cgroup can delegate its controllers. */
+/**
+ * On v2, moves the parent process of a node's init out of the node's cgroup. A cgroup that contains processes can't delegate its
+ * controllers.
+ */
 export function moveStarterOut(path: string, pid: number): void {
   if (cgroupVersion() === 1) return;
   for (const group of makeCgroup(join(dirname(path), 'outside')))

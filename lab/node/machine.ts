@@ -45,7 +45,7 @@ export function initPid({ record }: Pick<Machine, 'record'>): number | undefined
   const outer = runningProcess(record)?.pid;
   if (outer === undefined) return undefined;
   const children = readOrNothing(`/proc/${outer}/task/${outer}/children`).trim().split(' ');
-  // Until it executes `unshare`, the outer process is a shell with other, short-lived children.
+  // Look for the child that is PID 1 in its namespace: before `unshare` runs, the outer process is a shell with other children.
   const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrNothing(`/proc/${pid}/status`)));
   return init === undefined ? undefined : Number(init);
 }

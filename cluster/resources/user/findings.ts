@@ -83,7 +83,7 @@ function rotationHoldOf(record: AppliedResource | undefined): Pick<ResourceFindi
 }
 
 /**
- * Returns the attempts so far and a message if another field manager keeps overwriting our fields. The object is then reapplied with a
+ * If another field manager keeps overwriting our fields, returns a message and the attempts so far. The object is then reapplied with a
  * backoff, so that it does not delay other objects.
  */
 function repeatedConflict(

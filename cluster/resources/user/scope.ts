@@ -30,7 +30,7 @@ const clusterScoped: Record<string, readonly string[]> = {
   policy: [],
 };
 
-/** Whether an API group is built into Kubernetes. The group's suffix is no proof, because other projects use similar group names. */
+/** Whether an API group is built into Kubernetes. The suffix `.k8s.io` is no proof, because other projects use it, too. */
 export const isKubernetesOwn = (group: string): boolean => group in clusterScoped;
 
 /** Whether a built-in kind is namespaced. Returns undefined for other kinds, because only the API server knows their scope. */
