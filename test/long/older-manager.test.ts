@@ -19,7 +19,7 @@ import {
 } from '../e2e/manager-machine.ts';
 import { cluster, kubectl, lab, until } from '../e2e/story.ts';
 
-/** The oldest commit whose managers every later release must be able to take over. */
+/** Every later release must be able to take over a manager that was installed from this commit or a newer one. */
 const first = 'd74172c';
 
 /** The containers that the newer manager recreates. See docs/manager-care.md, "From release 0.1.0". */

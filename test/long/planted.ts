@@ -64,7 +64,7 @@ export async function deleteSecrets(): Promise<void> {
     await cke('resource', 'delete', 'secret', `default/${name}`, '--cluster', cluster);
 }
 
-/** Passes cke-client secrets that it or an API server must refuse, and returns all of its output. */
+/** Runs cke-client on invalid inputs that contain secrets, and returns all output. cke-client or an API server must refuse each. */
 export async function refusals(): Promise<string> {
   const value = Buffer.from(canaries.refused).toString('base64');
   const noCertificate = { type: 'kubernetes.io/tls', data: { 'tls.key': value } };

@@ -108,7 +108,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
     .sort();
 }
 
-/** Restores the original tag of the image that the other test files use, because no registry in the lab has that image. */
+/** Restores kube-proxy's original image tag, which image cleanup removes. Other test files need it, and can't pull it in the lab. */
 async function nameOriginal(): Promise<void> {
   const [repo = '', tag = ''] = original.split(':');
   for (const name of declaredNames)

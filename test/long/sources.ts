@@ -11,7 +11,7 @@ export async function unpackPackages(directory: string, packages: readonly strin
   await run('sh', ['-ec', script, 'unpack', ...packages], { cwd: directory });
 }
 
-/** Returns the source directory of a Go module, at the version that the given module of the lab's toolchain pins. */
+/** Returns the source directory of a Go module, at the version pinned in lab/toolchain/<toolchain>/go.mod. */
 export async function moduleSources(toolchain: ModuleName, module: string): Promise<string> {
   const cwd = join(repository, 'lab/toolchain', toolchain);
   return (await run('go', ['list', '-m', '-f', '{{.Dir}}', module], { cwd })).trim();

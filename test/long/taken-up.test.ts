@@ -13,7 +13,7 @@ import { prepareKubectl } from '../e2e/standing.ts';
 import { cke, cluster, figure, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
-/** The oldest commit whose clusters every later release must be able to take over, and the default versions of that commit. */
+/** Every later release must be able to take over a cluster built by this commit or a newer one. The versions are its defaults. */
 const first = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
 
 /** The containers that this release recreates because the older release created them with faults. See docs/manager-care.md. */

@@ -241,7 +241,7 @@ test(
     const [first] = managers();
     const before = await containerIds();
     const { rootToken, unsealKey } = await vaultKeys();
-    // Two of the three machines run a standby Vault, so make sure that the backup is taken on a standby.
+    // Test the backup on a machine whose Vault is a standby, as two of three are. The snapshot must then come from the active Vault.
     if (/HA Mode +active/.test(await vaultStatus(first)))
       await inDirectory(
         first,

@@ -8,9 +8,9 @@ const gibibyte = 2 ** 30;
 const neededBytes = 12 * gibibyte;
 
 /**
- * Mounts a tmpfs on an empty directory. Docker, etcd and Vault flush every write, and deleting a used lab takes a minute on some disks. A
- * lab simulates a power failure by killing processes, so no test depends on the flushes. Without enough memory, or without the right to
- * mount, the directory stays on the disk.
+ * Mounts a tmpfs on an empty directory, for speed: Docker, etcd and Vault flush every write, and deleting a used lab takes a minute on
+ * some disks. No test depends on the flushes, because a lab simulates a power failure by killing processes. Without enough memory, or
+ * without the right to mount, the directory stays on the disk.
  */
 export async function keepInMemory(directory: string): Promise<void> {
   // `freemem` ignores a container's memory limit, and `availableMemory` ignores a full machine.

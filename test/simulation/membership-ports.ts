@@ -49,9 +49,7 @@ export async function takeModelSnapshot({ world, watch }: Simulation): Promise<v
   watch.snapshot = 'taken';
 }
 
-/**
- * Observes etcd and adds how long each member has been in its current state. Those durations live in the memory of one manager process.
- */
+/** Observes etcd and adds how long each member has been in its current state. Those durations reset when the manager dies. */
 export function lookAtEtcd({ world, steadiness }: Simulation): EtcdObservation {
   return steadiness.note('model', observeEtcd(world));
 }
