@@ -52,7 +52,10 @@ const takesAway = (step: Step): boolean =>
   step.disruption !== 'none' &&
   (step.kind === 'restart-etcd-member' || (step.kind === 'run-component' && step.component === 'kube-apiserver'));
 
-/** P10, A-01: a component that a step restarts must have been observed healthy. For an API server, so must the other API servers. */
+/**
+ * P10, A-01: a step may restart only a component that was observed healthy. Restarting an API server also requires that all other API
+ * servers were observed healthy.
+ */
 function restartsOnlyWhatServes(world: World, step: Step, observation: Observation): void {
   if (step.kind !== 'run-component') return;
   const healthy = (name: string) => {
@@ -150,7 +153,7 @@ function whyMembersDiffer(world: World): string | undefined {
   return `the voters are ${votes.join(', ')}, but the declared control planes are ${wanted.join(', ')}`;
 }
 
-/** Checks that no reachable node that has left the cluster still has our containers. Returns a description if one does. */
+/** Describes a reachable node that still has our containers after leaving the cluster. Returns undefined if there is none. */
 export function whyNodesRemain(world: World): string | undefined {
   const declared = latest(world).nodes.map(({ name }) => name);
   const left = [...world.hosts.values()].find(

@@ -53,17 +53,18 @@ export function beforeStop(
 ): void {
   const { component } = container;
   if (!serves(world, host, component)) return;
-  // During an unfinished bootstrap all etcd members must have the same spec, and they have no clients yet.
+  // Replacing etcd members during bootstrap is not a disruption: they must all have the same spec, and they have no clients yet.
   const isReplaced = wanted !== undefined && (component !== 'etcd' || world.records.etcd.state === 'done');
   if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') stopsVoter({ world, watch, host }, wanted);
   if (component === 'kube-apiserver') isWithdrawn(world, host);
-  // A manager may have sent a stop for an API server that was down, and then died. The stop can arrive just after that server recovers.
+  // A manager may send a stop for an API server that is down, and then die. If that stop arrives just after the server has recovered, it
+  // does not count as taking the server down.
   const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
   if (opensGap && wanted !== undefined) takesDown(world, watch, host);
-  // A kubelet without a Node object must be restarted to register again. A kubelet that crashed in the meantime has already re-registered,
-  // but the plan could not know that.
+  // A healthy kubelet may be restarted if it had no Node object, so that it registers again. A kubelet that has just come back from a
+  // crash is exempt too: it has already re-registered, but the plan could not know that.
   const lost = !watch.registered.has(host.name) || world.now - container.startedAt < 10;
   if (
     container.spec === wanted &&

@@ -16,7 +16,7 @@ export function memberDisk(world: World, name: string): EtcdDisk | undefined {
   return undefined;
 }
 
-/** Whether the process of the listed member on a host runs, has data, and has had a second to start. */
+/** Whether the etcd member on the named host is in the member list, has data, and has been running for at least a second. */
 export function isMemberUp(world: World, name: string): boolean {
   const host = world.hosts.get(name);
   const container = host?.containers.get('etcd');

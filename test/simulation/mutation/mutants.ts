@@ -13,8 +13,8 @@ import { operatorSeenByTests } from './operator-seen-by-tests.ts';
 import { versionGuards } from './versions.ts';
 
 /**
- * At least one mutant per guard: for the rules on etcd members (I-…), on their data (W-…), on having a single operator (E-…), and
- * others.
+ * At least one mutant per guard. The guards enforce the rules on etcd members (I-…), on their data (W-…), on having a single writer per
+ * cluster (E-…), and others.
  */
 export const mutants: readonly Mutant[] = [
   ...additions,

@@ -8,8 +8,8 @@ const turns = { project: 'unit', file: 'activities/turn.test.ts' } as const;
 const stored = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
 
 /**
- * Mutants of the guards against two concurrent operators. These guards rely on Temporal, on the management etcd and on the age of an
- * activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
+ * Mutants of the guards that keep two operations from changing a cluster at once. These guards rely on Temporal, on the management etcd
+ * and on the age of an activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
  */
 export const operatorSeenByTests: Mutant[] = [
   ...inTest(

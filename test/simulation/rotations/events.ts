@@ -83,7 +83,7 @@ export async function playRotationEvent(scene: RotationScene, shape: Shape, entr
   switch (kind) {
     case 'fleet':
       return playEvent({ simulation, shape, weather: pick(weathers, scene.weather) }, choice);
-    // Other schedules cover emptied directories: after that fault nothing converges without an operator.
+    // Skip fault 7, which empties an etcd directory: nothing would converge without an operator. Other schedules cover that fault.
     case 'harm':
       return harm(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
     case 'rotate':
