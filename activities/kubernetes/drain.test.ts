@@ -77,22 +77,28 @@ test('a Job’s pod that matches protected_job_pods stays', async () => {
   expect(deleted).toEqual([]);
 });
 
-test('with a slow API server, no pod is evicted until the dry run has covered every protected pod', async () => {
-  vi.useFakeTimers({ toFake: ['Date'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const items = ['a', 'b', 'c', 'last'].map((name) => ({ metadata: { name, namespace: 'default' } }));
-  const evicted: string[] = [];
-  const send = async ({ path, query = {} }: ApiRequest) => {
-    if (!path.endsWith('/eviction')) return { items };
-    vi.setSystemTime(Date.now() + seconds * 1000);
-    if (path.includes('/last/')) throw new ApiRefusal(429, 'the budget web needs 1 pod');
-    return query['dryRun'] === undefined && evicted.push(path);
-  };
-  expect(await evictPodsAt({ send } as never, 'node-1', {})).toMatchObject([
-    { pod: 'default/last', because: expect.stringMatching(because) },
-  ]);
-  expect(evicted).toEqual([]);
-});
+test.each([
+  [15, /budget/],
+  [25, /too slow/],
+])(
+  'if the API server takes %i s per pod, no pod is evicted until the dry run has covered every protected pod',
+  async (seconds, because) => {
+    vi.useFakeTimers({ toFake: ['Date'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const items = ['a', 'b', 'c', 'last'].map((name) => ({ metadata: { name, namespace: 'default' } }));
+    const evicted: string[] = [];
+    const send = async ({ path, query = {} }: ApiRequest) => {
+      if (!path.endsWith('/eviction')) return { items };
+      vi.setSystemTime(Date.now() + seconds * 1000);
+      if (path.includes('/last/')) throw new ApiRefusal(429, 'the budget web needs 1 pod');
+      return query['dryRun'] === undefined && evicted.push(path);
+    };
+    expect(await evictPodsAt({ send } as never, 'node-1', {})).toMatchObject([
+      { pod: 'default/last', because: expect.stringMatching(because) },
+    ]);
+    expect(evicted).toEqual([]);
+  },
+);
 
 test('only pods of DaemonSets with the strategy OnDelete are deleted before a reboot', async () => {
   const sets = [
