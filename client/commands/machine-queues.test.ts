@@ -55,6 +55,24 @@ test('a second, different repair of a machine is refused; requesting the same re
   expect(startCampaign).toHaveBeenCalledOnce();
 });
 
+test('repair add --wait fails if a repair that was already queued fails', async () => {
+  const queued = {
+    ...asked,
+    address: '10.0.0.21',
+    machineType: 'a',
+    source: 'person',
+    step: 0,
+    operation: 'fails',
+  } as const;
+  records = { repairs: { '10.0.0.21': queued } };
+  vi.mocked(stateOfCampaign).mockResolvedValue('over');
+  vi.mocked(startCampaign).mockImplementation(async () => {
+    records = { repairs: { '10.0.0.21': { ...queued, over: { result: 'failed', at, because: 'reset failed' } } } };
+    return {} as never;
+  });
+  await expect(run('repair add worker-1 --operation fails --wait')).rejects.toThrow('not repaired: worker-1');
+});
+
 test('--wait stops waiting for a reboot that someone cancels, reports the cancellation, and exits with 1', async () => {
   records = { reboots: { 'worker-1': asked } };
   vi.mocked(stateOfCampaign).mockImplementation(async (_, id) => (id.endsWith('worker-1') ? 'cancelled' : 'over'));

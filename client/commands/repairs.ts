@@ -91,7 +91,7 @@ function repairsText(repairs: RepairView[], now: number): string {
 interface AwaitedRepairs {
   cluster: string;
   machines: string[];
-  /** The repair queue before the request. The wait ignores the results of these earlier repairs. */
+  /** The repair queue before the request. The wait ignores the repairs that were already finished then. */
   before: RepairView[];
 }
 
@@ -101,7 +101,7 @@ interface AwaitedRepairs {
  */
 export async function untilRepaired(session: Session, { cluster, machines, before }: AwaitedRepairs): Promise<void> {
   const isOld = (one: RepairView) =>
-    isOver(one) && before.some((old) => old.address === one.address && old.at === one.at);
+    before.some((old) => isOver(old) && old.address === one.address && old.at === one.at);
   const current = async () => (await repairsOf(session, cluster)).filter((one) => !isOld(one));
   const cancelled = await untilNoneIsLeft({
     session,
