@@ -90,7 +90,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     expect(namesOf([serving, cache('next', 'cp-1', 'False')], ['cp-1'])).toBeUndefined());
   test('a pod that can’t be scheduled counts', () =>
     expect(namesOf([serving, cache('c', undefined, 'False')], ['cp-1', 'worker-1'])).toEqual(['c']));
-  test('a Ready node without a pod gives an empty list', () =>
+  test('a Ready node without a cache pod counts as a problem, with no pod to list', () =>
     expect(namesOf([serving], ['cp-1', 'worker-1'])).toEqual([]));
 });
 

@@ -76,7 +76,7 @@ function notReloaded(mandate: ComponentMandate, got: string, want: string): CkeE
     node: mandate.node,
     got,
     want,
-    fix: 'the component will be restarted as soon as that is safe',
+    fix: 'no action is needed: the worker restarts the component as soon as that is safe',
     remedy: 'never',
   });
 }

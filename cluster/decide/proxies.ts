@@ -42,7 +42,7 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
   // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits if
-  // etcd can't be observed: an API server that seems to be down may then still need etcd-rivers.
+  // etcd can't be observed. An API server may then look unhealthy only because etcd is slow, and still need etcd-rivers.
   const unseenEtcd =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
       ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`

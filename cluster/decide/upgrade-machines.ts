@@ -46,8 +46,8 @@ function hasKubelet(components: NodeView['components']): boolean {
 }
 
 /**
- * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. Only clusters whose current Kubernetes release
- * accepts cgroup version 1 by default are checked: on later releases, `cgroupVersion` is not observed.
+ * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. `cgroupVersion` is observed only while the
+ * running Kubernetes release accepts version 1 by default. On later releases, this check finds nothing.
  */
 function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {

@@ -66,7 +66,7 @@ describe('input that is accepted without a warning', () => {
   // prettier-ignore
   const cases = [
     { words: 'merge keys and anchors', source: document(nodes('<<: &n {user: cke}, address: 10.0.0.1, control_plane: true', '<<: *n, address: 10.0.0.2')) },
-    { words: 'null for an absent list, as CKE does', source: document({ x: 'dns_servers:\noptions:\n  kubelet:\n    extra_args:\n' }) },
+    { words: 'null in place of a list, which Cybozu’s CKE accepts too', source: document({ x: 'dns_servers:\noptions:\n  kubelet:\n    extra_args:\n' }) },
     { words: 'kube-proxy with nftables', source: document(options('kube-proxy', 'config: {apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration, mode: nftables}')) },
     { words: 'a boolean flag without value', source: document(options('kube-api', 'extra_args: [--profiling, -v=2]')) },
     { words: 'CKE’s settings of rivers', source: document(options('rivers', 'extra_args: [--check-interval=5s]')) },

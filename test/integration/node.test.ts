@@ -122,7 +122,10 @@ describe('the error explains why a node cannot be used', () => {
         .list(),
     );
     await expect.poll(() => inNode('cat /var/log/lab/sshd.log'), patiently).toContain('nobody-known');
-    expect(await inNode('cat /var/log/lab/sshd.log'), 'nothing was sent').not.toContain('stranger');
+    expect(
+      await inNode('cat /var/log/lab/sshd.log'),
+      'no login may be attempted at a host with the wrong key',
+    ).not.toContain('stranger');
   });
 
   test('Docker is not running', async () => {
@@ -184,8 +187,8 @@ describe('connections', () => {
     const printed = await inNode('ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
     const hostKey = printed.split(' ')[1];
     const hostKeys = {
-      get: () => Promise.reject(new Error('not asked')),
-      pin: () => Promise.reject(new Error('not pinned')),
+      get: () => Promise.reject(new Error('the pinned key must not be read')),
+      pin: () => Promise.reject(new Error('no key may be pinned')),
     };
     const target = { ...it.target, ...(hostKey !== undefined && { hostKey }) };
     expect(await it.open({ hostKeys }).docker(target).list()).toEqual([]);

@@ -6,8 +6,9 @@ import { figure, memberNames, reconcile, seconds, untilConverged } from '../e2e/
 import { underLoad } from '../e2e/under-load.ts';
 import { expectStanding } from '../e2e/whole.ts';
 
-/** One kill point for each kind of change to etcd's members and their data, in the order in which a replacement makes them. */
 const after = (activity: string): Boundary => ({ activity, when: 'after' });
+
+/** The worker is killed after each of these activities. The replacement of a control plane runs them in this order. */
 const boundaries: Boundary[] = [
   'recordMembership',
   'addLearner',

@@ -8,7 +8,7 @@ import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { standingCluster } from '../e2e/standing.ts';
 import { apply, cke, cluster, figure, reconcile, seconds, status } from '../e2e/story.ts';
 
-/** Only the CA whose rotation could cost etcd its quorum. `npm run test:ca` rotates all of them. */
+/** This test rotates only the etcd peer CA, because that rotation could cost etcd its quorum. `npm run test:ca` rotates all CAs. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
 
 /** A timeout in milliseconds. A rotation takes a few minutes on an idle machine. */

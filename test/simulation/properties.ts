@@ -9,7 +9,7 @@ import { serves } from './model/serving.ts';
 import { isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { hostOf, latest, violate, type Host, type ModelContainer, type World } from './model/world.ts';
 
-/** What the properties have to remember between events. */
+/** State that the safety checks keep between simulation events. */
 export interface Watch {
   /** Hosts whose API server we took down. A host is removed once its API server is healthy again or the machine is powered off. */
   downBecauseOfUs: Set<string>;
@@ -58,13 +58,13 @@ export function beforeStop(
   if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') stopsVoter({ world, watch, host }, wanted);
   if (component === 'kube-apiserver') isWithdrawn(world, host);
-  // A manager may send a stop for an API server that is down, and then die. If that stop arrives just after the server has recovered, it
+  // A worker can crash after it has requested the stop of a dead API server. If that stop arrives just after the server has recovered, it
   // does not count as taking the server down.
   const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
   if (opensGap && wanted !== undefined) takesDown(world, watch, host);
-  // A healthy kubelet may be restarted if it had no Node object, so that it registers again. A kubelet that has just come back from a
-  // crash is exempt too: it has already re-registered, but the plan could not know that.
+  // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
+  // registers it again. So is a kubelet that started less than 10 s ago: it may have registered after the plan was made.
   const lost = !watch.registered.has(host.name) || world.now - container.startedAt < 10;
   if (
     container.spec === wanted &&
@@ -74,7 +74,7 @@ export function beforeStop(
     violate(world, 'P15', `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`);
 }
 
-/** An API server that came up while its etcd-rivers was being replaced does not count as available yet. */
+/** Whether the API server has been up for over 10 s and is healthy. The delay excludes a server that started during a replacement. */
 function hasServed(world: World, host: Host): boolean {
   const server = host.containers.get('kube-apiserver');
   return server !== undefined && world.now - server.startedAt > 10 && serves(world, host, 'kube-apiserver');
@@ -97,7 +97,7 @@ function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: 
     );
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node));
   if (world.etcd.leader === host.name && others.length > 0)
-    violate(world, 'leader', `the etcd member on ${host.name} was stopped while it led`);
+    violate(world, 'leader', `the etcd member on ${host.name} was stopped while it was the leader`);
   if (wanted === undefined)
     violate(world, 'W-08', `the etcd member on ${host.name} was stopped while still in the member list`);
 }
@@ -160,8 +160,8 @@ export function beforeStart({ world, watch, host, container }: Subject): void {
 }
 
 /**
- * Called after every observation. A crashing spec on an unreachable or undeclared node does not forbid trying that spec on another
- * node.
+ * Called after every observation. A spec that crashes may be tried on only one node. If that node is unreachable or no longer declared,
+ * the attempt is forgotten, so that another node may be tried.
  */
 export function afterLook({ world, watch }: Pick<Subject, 'world' | 'watch'>, seen: string[]): void {
   watch.registered = new Set(world.kubernetes.nodes.keys());
