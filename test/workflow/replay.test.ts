@@ -30,10 +30,11 @@ describe('a change of workflow code that breaks running workflows is noticed', (
   test.each([
     ['clusterWorkflow/interval.json', 'await startWatch(cluster)', 'await null'],
     ['reconcile/one-unit-fails.json', '.observeAndDecide(', '.finishOperation('],
-    ['reconcile/batches.json', 'const largestInline = 50', 'const largestInline = 60'],
+    ['reconcile/batches.json', 'const maxInlineNodes = 50', 'const maxInlineNodes = 60'],
   ])('%s with %s turned into %s', async (file, from, to) => {
     const code = readFileSync(inject('workflowBundle'), 'utf8');
-    expect(code).toContain(from);
+    // `toContain` would print the whole bundle on a failure.
+    expect(code.includes(from), `the workflow code contains "${from}"`).toBe(true);
     await expect(replay(file, code.replaceAll(from, to))).rejects.toThrow(/nondeterminism/i);
   });
 });

@@ -5,7 +5,7 @@ import { pick } from '../schedules.ts';
 import { notice, write } from './secrets.ts';
 import type { Truth } from './truth.ts';
 
-/** How long a token is in use. It is shorter than the model's `token_overlap_hours`, during which the old and the new signing key are both valid. */
+/** How long a token is in use. The old and the new signing key are both valid for longer (the model's `token_overlap_hours`). */
 const tokenSeconds = 60;
 
 /** The average interval at which an API server polls its KMS plugin. */
