@@ -39,7 +39,7 @@ describe('names outside of the cluster', () => {
     const changed = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(await doneSince(changed)).toEqual([
-      'apply ConfigMap/kube-system/cluster-dns, ConfigMap/kube-system/node-dns',
+      'apply 2 Kubernetes objects: ConfigMap/kube-system/cluster-dns, ConfigMap/kube-system/node-dns',
     ]);
     const begun = performance.now();
     for (const pod of await everywhere()) {
