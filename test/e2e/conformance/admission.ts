@@ -49,16 +49,19 @@ export const admission: Check[] = [
     what: 'a ValidatingAdmissionPolicy refuses objects according to its expression and its binding’s parameters',
     run: async (place) => {
       const name = place.named('colours');
-      const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
+      // The parameters have a kind that API servers watch anyway. For ConfigMaps, an API server starts a shared informer and stops it with
+      // the policy. If a slow server has not synced that informer by then, its /readyz fails with informer-sync until it is restarted.
+      const paramKind = { apiVersion: 'v1', kind: 'ServiceAccount' };
       const validation = {
-        expression: '!has(object.data) || !has(object.data.colour) || object.data.colour != params.data.forbidden',
+        expression:
+          '!has(object.data) || !has(object.data.colour) || object.data.colour != params.metadata.labels.forbidden',
         messageExpression: "'not ' + object.data.colour",
       };
       const resourceRules = [configMaps];
       await place.create('ValidatingAdmissionPolicy', name, {
         spec: { failurePolicy: 'Fail', paramKind, matchConstraints: { resourceRules }, validations: [validation] },
       });
-      await place.create('ConfigMap', 'forbidden', { data: { forbidden: 'red' } });
+      await place.create('ServiceAccount', 'forbidden', { metadata: { labels: { forbidden: 'red' } } });
       const paramRef = { name: 'forbidden', namespace: place.namespace, parameterNotFoundAction: 'Deny' };
       await place.create('ValidatingAdmissionPolicyBinding', name, {
         spec: { policyName: name, validationActions: ['Deny'], paramRef, matchResources: here(place) },
