@@ -100,7 +100,8 @@ export async function stopProcess(
   rmSync(file, { force: true });
 }
 
-function signalIfThere(pid: number, signal: NodeJS.Signals): void {
+/** Sends a signal to a process, or to a process group if `pid` is negative. Does nothing if the target has exited. */
+export function signalIfThere(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {

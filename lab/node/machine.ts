@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { attempt, run } from '../command.ts';
 import type { RunOptions, RunResult } from '../command.ts';
-import { goneWithin, runningProcess, startProcess, stopProcess, waitUntil } from '../processes.ts';
+import { goneWithin, runningProcess, signalIfThere, startProcess, stopProcess, waitUntil } from '../processes.ts';
 import type { NodeContext } from '../state.ts';
 import { makeCgroup, moveStarterOut, removeCgroup } from './cgroups.ts';
 
@@ -136,13 +136,7 @@ function withInput(input: string | Readable | undefined): RunOptions {
 /** Kills every process of the machine at once, like a power failure, and returns when all have exited. */
 export async function killMachine(machine: Machine): Promise<void> {
   const pid = initPid(machine);
-  if (pid !== undefined) {
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch {
-      // The init process has exited in the meantime.
-    }
-  }
+  if (pid !== undefined) signalIfThere(pid, 'SIGKILL');
   // The init's parent must live long enough to reap it; otherwise a zombie stays with whichever process adopts the init.
   await goneWithin(machine.record, 10_000);
   await stopProcess(machine.record, { signal: 'SIGKILL' });

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import process, { stdout } from 'node:process';
+import { stdout } from 'node:process';
+import { signalIfThere } from '../../lab/processes.ts';
 import type { Ending } from './count.ts';
 
 export interface Execution {
@@ -49,12 +50,7 @@ export function execute({ title, argv, env, limitMilliseconds, signal }: Executi
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
-  if (pid === undefined) return;
-  try {
-    process.kill(-pid, signal);
-  } catch {
-    // The process group has already exited.
-  }
+  if (pid !== undefined) signalIfThere(-pid, signal);
 }
 
 /** E.g. "3 min 05 s". */

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import process, { env } from 'node:process';
 import { attempt } from '../../lab/command.ts';
-import { startTimeOf } from '../../lab/processes.ts';
+import { signalIfThere, startTimeOf } from '../../lab/processes.ts';
 import { repository } from '../../lab/state.ts';
 import { keepInMemory, releaseMemory } from './memory.ts';
 
@@ -87,19 +87,11 @@ async function clear(directory: string): Promise<string[]> {
     const { code, stderr } = await attempt(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
     if (code !== 0) left.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
   }
-  for (const pid of processesMarked(basename(directory))) kill(pid);
+  for (const pid of processesMarked(basename(directory))) signalIfThere(pid, 'SIGKILL');
   const temporary = join(directory, temporaryLink);
   if (existsSync(temporary)) await remove(realpathSync(temporary));
   if (left.length === 0) await remove(directory);
   return left;
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, 'SIGKILL');
-  } catch {
-    // The process has exited since it was listed.
-  }
 }
 
 async function remove(directory: string): Promise<void> {
