@@ -1,6 +1,6 @@
 #!/bin/sh
-# What a node runs: the part of an operator's server that is there before Kubernetes comes. Each service is started again
-# a second after it ends, as systemd would, unless /run/lab/stopped/NAME exists.
+# Runs the services that an operator's server has before Kubernetes is installed. A service that exits is restarted after
+# a second, as with systemd, unless /run/lab/stopped/NAME exists.
 set -u
 . /etc/lab-node.env
 mkdir -p /var/log/lab /run/sshd /run/lab/stopped
@@ -34,15 +34,16 @@ keep() {
   done
 }
 
-# `systemctl reboot` asks for it. Who has switched the machine on has to do so again: see keepPowered in test/e2e.
+# `systemctl reboot` opens this FIFO, which ends the `read`. The machine then stays off until a test powers it on (see keepPowered).
+mkfifo /run/lab/reboot
 shut_down_when_asked() {
-  until [ -e /run/lab/reboot ]; do sleep 0.2; done
+  read -r _ </run/lab/reboot
   systemctl stop docker containerd
   kill -TERM 1
 }
 shut_down_when_asked &
 
-# The kernel has no modules to load: modprobe is told what is built in, so that it answers as on a server.
+# A node has no module files. Listing the kernel's modules as built in makes modprobe succeed, as it does on a server.
 list_built_in_modules() {
   modules=/lib/modules/$(uname -r)
   mkdir -p "$modules"

@@ -65,7 +65,7 @@ done
 
 case $verb in
   daemon-reload) exit 0 ;;
-  reboot) : >/run/lab/reboot && exit 0 ;;
+  reboot) : <>/run/lab/reboot && exit 0 ;;
   start | stop | restart | reload | enable | disable | is-active | is-enabled) ;;
   *) usage "$verb" ;;
 esac
