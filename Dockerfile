@@ -1,11 +1,12 @@
-# The worker and cke-client in one image: Debian slim, not root, nothing to write to but /tmp and its credentials.
+# One image for the worker and cke-client, based on Debian slim. It runs as a non-root user, and does not need a writable root file
+# system: only /tmp and the mounted volumes are written to.
 
 FROM node:24-trixie-slim AS build
 WORKDIR /opt/cke
 COPY package.json package-lock.json ./
-# Install scripts only build optional speed-ups (ssh2 has JavaScript of its own for all of it).
+# Install scripts are skipped: they only build optional native speed-ups, and ssh2 has JavaScript fallbacks for all of them.
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund && npm cache clean --force
-# Temporal's package carries its engine for five platforms; one is used.
+# Temporal's package includes its native core for five platforms. Keep only the core for this platform.
 RUN keep="$(node -p "({ x64: 'x86_64', arm64: 'aarch64' })[process.arch]")-unknown-linux-gnu" \
     && test -d "node_modules/@temporalio/core-bridge/releases/$keep" \
     && find node_modules/@temporalio/core-bridge/releases -mindepth 1 -maxdepth 1 ! -name "$keep" -exec rm -r {} +
@@ -16,11 +17,12 @@ COPY worker worker
 COPY client client
 RUN node worker/build-bundle.ts workflow-bundle.js
 
-# Restore drills of snapshots run these. As new as the newest etcd of a cluster: an older one can't read its data.
+# Restore drills run etcd and etcdutl from this image. It must be as new as the newest etcd of any cluster, because an older etcd
+# can't read newer data.
 FROM quay.io/coreos/etcd:v3.7.4 AS etcd
 
 FROM node:24-trixie-slim
-# openssl makes the manager's own certificates (deploy/prepare.sh).
+# deploy/prepare.sh needs openssl to issue the manager's own certificates.
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates openssl \
     && rm -rf /var/lib/apt/lists/*
@@ -34,11 +36,12 @@ ENV NODE_ENV=production \
     MALLOC_ARENA_MAX=2 \
     NODE_COMPILE_CACHE=/opt/cke/compile-cache
 WORKDIR /opt/cke
-# Node.js reads only the compiled code of the user who runs it: the compose files name the one of their containers.
+# Node.js keeps a separate compile cache for each user, so the compose files pass the UID that their containers run as.
 ARG CKE_UID=10001
 RUN install -d -o "$CKE_UID" -g "$CKE_UID" compile-cache
 USER $CKE_UID:$CKE_UID
-# These end at once, and leave their compiled code in the cache. Containers can't write there, and would compile at each start.
+# These commands exit immediately, and fill the compile cache. Containers can't write to the cache, so they would otherwise
+# recompile the code at every start.
 RUN node --max-semi-space-size=8 worker/main.ts 2>/dev/null; cke-client --help >/dev/null \
     && node --eval "for (const file of fs.globSync('client/{session,failure,commands/*}.ts')) import('./' + file)"
 EXPOSE 9464

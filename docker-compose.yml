@@ -1,5 +1,5 @@
-# The manager: Temporal with PostgreSQL and its Web UI, Vault, the management etcd, and the worker. One worker keeps any
-# number of clusters. Everything listens on this machine's loopback address only. How to start it: docs/install-manager.md.
+# The manager: Temporal with PostgreSQL and its Web UI, Vault, the management etcd, and the worker. One worker manages any number of
+# clusters. All ports are published only on this machine's loopback address. To start the manager, see docs/install-manager.md.
 name: cke
 
 x-restart: &restart
@@ -7,7 +7,7 @@ x-restart: &restart
   logging:
     driver: json-file
     options: { max-size: 10m, max-file: '3' }
-  # The memory of each of them holds keys.
+  # Core dumps are disabled because every service holds keys in memory.
   ulimits: &no-core-dumps { core: 0 }
 
 x-hardened: &hardened
@@ -17,7 +17,7 @@ x-hardened: &hardened
   security_opt: ['no-new-privileges:true']
 
 services:
-  # Makes the manager's own certificates and hands them out: each service sees its own key only. Renews what ends soon.
+  # Issues the manager's own certificates, and renews those that expire within 30 days. Each service sees only its own key.
   prepare:
     image: cke-temporal:0.2.0
     build: { context: ., args: { CKE_UID: '${CKE_UID:-10001}' } }
@@ -41,7 +41,7 @@ services:
 
   postgres:
     <<: *restart
-    # Stays on Debian 12: another release's C library sorts text differently, and indexes of standing databases would be wrong.
+    # Stay on Debian 12: the C library of another release sorts text differently, which would corrupt the indexes of existing databases.
     image: postgres:16.16-bookworm
     environment:
       POSTGRES_USER: temporal
@@ -55,7 +55,7 @@ services:
       timeout: 3s
       retries: 20
 
-  # Creates and upgrades Temporal's tables, then ends.
+  # Creates and upgrades Temporal's tables, then exits.
   temporal-schema:
     image: temporalio/admin-tools:1.32.2
     entrypoint: ['/bin/sh', '/temporal-schema.sh']
@@ -82,9 +82,10 @@ services:
       POSTGRES_USER: temporal
       POSTGRES_PWD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD in .env}
       BIND_ON_IP: 0.0.0.0
-      # Its services are all in this container, and talk to one another by this address.
+      # All Temporal services run in this container, and reach one another at this address.
       TEMPORAL_BROADCAST_ADDRESS: 127.0.0.1
-      # Who gets in may do everything, so only the manager's own programs do. People get to `logins`, which knows their roles.
+      # Temporal gives every client full access, so only the manager's own programs may connect. People connect to the `logins`
+      # service, which enforces their roles.
       FRONTEND_GRPC_PORT: '7232'
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true'
       TEMPORAL_TLS_SERVER_CA_CERT: /tls/programs.crt
@@ -96,7 +97,7 @@ services:
       TEMPORAL_TLS_FRONTEND_KEY: /tls/temporal.key
       TEMPORAL_TLS_FRONTEND_SERVER_NAME: temporal
       TEMPORAL_TLS_REFRESH_INTERVAL: 1h
-      # Each shard costs CPU, also at rest. A manager keeps the number that its database was made with, whatever stands here later.
+      # Each shard uses CPU, even when idle. The number is fixed when the database is created; changing it later has no effect.
       NUM_HISTORY_SHARDS: '64'
       DYNAMIC_CONFIG_FILE_PATH: /etc/temporal/config/dynamicconfig/cke.yaml
     networks: [database, temporal, web]
@@ -113,7 +114,7 @@ services:
       prepare: { condition: service_completed_successfully }
       temporal-schema: { condition: service_completed_successfully }
 
-  # Creates the namespace and the search attributes, then ends.
+  # Creates the namespace and the search attributes, then exits.
   temporal-namespace:
     image: temporalio/admin-tools:1.32.2
     entrypoint: ['/bin/sh', '/temporal-namespace.sh']
@@ -133,7 +134,7 @@ services:
   temporal-ui:
     <<: *restart
     image: temporalio/ui:2.58.1
-    # The key is another user's.
+    # Runs as root, because the TLS key belongs to another user.
     user: '0:0'
     environment:
       TEMPORAL_ADDRESS: temporal:7232
@@ -141,13 +142,14 @@ services:
       TEMPORAL_TLS_CERT: /tls/temporal.crt
       TEMPORAL_TLS_KEY: /tls/temporal.key
       TEMPORAL_TLS_ENABLE_HOST_VERIFICATION: 'true'
-      # It has no login: whoever opens a page may only read.
+      # The Web UI has no login, so it is read-only by default.
       TEMPORAL_DISABLE_WRITE_ACTIONS: ${TEMPORAL_DISABLE_WRITE_ACTIONS:-true}
       TEMPORAL_DEFAULT_NAMESPACE: cke
-      # Asked by the browser, not by this container: the worker decrypts what the pages show, for browsers with its cookie.
+      # The browser calls this endpoint, not this container. The worker decrypts the data on the pages for browsers that have the
+      # worker's login cookie.
       TEMPORAL_CODEC_ENDPOINT: http://127.0.0.1:9465
       TEMPORAL_CODEC_INCLUDE_CREDENTIALS: 'true'
-      # Becomes a value in a YAML file: no colon, no quotes.
+      # This text is inserted into a YAML file, so it must not contain colons or quotes.
       TEMPORAL_CODEC_DEFAULT_ERROR_MESSAGE: To read what is encrypted here, open the link that this command prints — cke-client web-ui
       TEMPORAL_CODEC_DEFAULT_ERROR_LINK: http://127.0.0.1:9465
     networks: [web]
@@ -158,19 +160,20 @@ services:
     depends_on:
       temporal: { condition: service_healthy }
 
-  # Starts sealed and waits for a person: docs/install-manager.md, "Initialise Vault", and docs/manager-care.md, "Unseal Vault".
+  # Vault starts sealed, and an operator must unseal it. See docs/install-manager.md, "Initialise Vault", and docs/manager-care.md,
+  # "Unseal Vault".
   vault:
     <<: *restart
     image: hashicorp/vault:1.21.4
     command: ['server']
-    # Its audit log is here, too: who used which key.
+    # The container's log includes Vault's audit log, which records who used which key.
     logging:
       driver: json-file
       options: { max-size: 50m, max-file: '10', compress: 'true' }
     environment:
       VAULT_ADDR: https://127.0.0.1:8200
       VAULT_CACERT: /tls/ca.crt
-      # Memory locking is off (vault.hcl), so the capability for it is not needed.
+      # Memory locking is off (see vault.hcl), so Vault does not need the IPC_LOCK capability.
       SKIP_SETCAP: 'true'
     networks: [default]
     volumes:
@@ -180,7 +183,7 @@ services:
     ports:
       - '127.0.0.1:8200:8200'
     healthcheck:
-      # 0 is unsealed, 2 is sealed: both are a Vault that answers.
+      # Exit code 0 means unsealed and 2 means sealed. In both cases Vault is responding.
       test: ['CMD-SHELL', 'vault status >/dev/null 2>&1; test $$? -ne 1']
       interval: 5s
       timeout: 3s
@@ -188,7 +191,8 @@ services:
     depends_on:
       prepare: { condition: service_completed_successfully }
 
-  # The management etcd: declarations, records and history of all clusters. The common name of a client's certificate is its user.
+  # The management etcd stores the declarations, records and history of all clusters. The common name in a client's certificate is
+  # the client's etcd user.
   etcd:
     <<: *restart
     image: quay.io/coreos/etcd:v3.7.4
@@ -205,7 +209,7 @@ services:
       - --trusted-ca-file=/tls/ca.crt
       - --cert-file=/tls/server.crt
       - --key-file=/tls/server.key
-      # It would ask etcd in its own name, whoever asks.
+      # The gRPC gateway would forward every client's requests under etcd's own identity.
       - --enable-grpc-gateway=false
       - --auto-compaction-mode=periodic
       - --auto-compaction-retention=1h
@@ -229,8 +233,9 @@ services:
     depends_on:
       prepare: { condition: service_completed_successfully }
 
-  # Gives the management etcd its roles and users, and lets people's clients use Temporal within their roles. After an upgrade from release
-  # 0.1.0 it first lets the login files of that release go on until they have expired: docs/manager-care.md, "From release 0.1.0".
+  # Creates the roles and users of the management etcd, and limits each person's Temporal requests to that person's role. After an
+  # upgrade from release 0.1.0, the login files of that release keep working until they expire: see docs/manager-care.md, "From
+  # release 0.1.0".
   logins:
     <<: [*restart, *hardened]
     image: cke-temporal:0.2.0
@@ -244,7 +249,7 @@ services:
       - manager-tls:/tls:ro
     ports:
       - '127.0.0.1:7232:7232'
-      # Closed on a new manager.
+      # Only for login files of release 0.1.0. On a new manager, nothing listens on this port.
       - '127.0.0.1:7233:7233'
     depends_on:
       etcd: { condition: service_healthy }
@@ -255,7 +260,7 @@ services:
     image: cke-temporal:0.2.0
     user: '${CKE_UID:-10001}:${CKE_UID:-10001}'
     init: true
-    # Activities get 20 s to end, then they are cancelled and taken up again by the next worker.
+    # Activities get 20 s to finish. They are then cancelled, and the next worker retries them.
     stop_grace_period: 45s
     tmpfs: [/tmp]
     environment:
@@ -264,9 +269,9 @@ services:
     volumes:
       - ./deploy/cke.yaml:/etc/cke/cke.yaml:ro
       - worker-tls:/tls:ro
-      # Written when a secret-id is exchanged.
+      # Writable, because the worker stores its new Vault secret-id here after a rotation.
       - credentials:/var/lib/cke/credentials
-      # Of the clusters' etcd: before members change, and by etcd_backup.
+      # Snapshots of the clusters' etcd, taken before each membership change and on the etcd_backup schedule.
       - snapshots:/var/lib/cke/snapshots
     ports:
       - '127.0.0.1:9464:9464'
@@ -277,7 +282,7 @@ services:
       etcd: { condition: service_healthy }
       vault: { condition: service_healthy }
 
-  # docker compose run --rm client status: cke-client in the directory you stand in.
+  # Runs cke-client in your current directory, for example: docker compose run --rm client status
   client:
     <<: *hardened
     image: cke-temporal:0.2.0
@@ -289,7 +294,8 @@ services:
     healthcheck: { disable: true }
     tmpfs: [/tmp]
     environment:
-      # Docker keeps it on disk as long as the container is there: let cke-client ask for it, or use --vault-token-stdin.
+      # Docker keeps this token on disk for as long as the container exists. Instead, let cke-client prompt for the token, or use
+      # --vault-token-stdin.
       VAULT_TOKEN: ${VAULT_TOKEN:-}
       CKE_OPERATOR: ${CKE_OPERATOR:-}
       CKE_CLUSTER: ${CKE_CLUSTER:-}
@@ -300,12 +306,13 @@ services:
       - credentials:/var/lib/cke/credentials
       - ${PWD:-.}:/work
 
-  # docker compose run --rm -T login-file NAME --ssh USER@THIS-MACHINE: a file for cke-client on another machine.
+  # Prints a login file for cke-client on another machine:
+  # docker compose run --rm -T login-file NAME --ssh USER@THIS-MACHINE
   login-file:
     <<: *hardened
     image: cke-temporal:0.2.0
     profiles: [client]
-    # Reads the CA's key, which is root's, and the credentials, which are the worker's.
+    # This service reads the CA's key, which root owns, and the credentials, which the worker's user owns.
     user: '0:0'
     cap_add: [DAC_READ_SEARCH]
     entrypoint: [cke-client, login-file, --ca, /ca, --address, 127.0.0.1]
@@ -319,9 +326,10 @@ services:
       - manager-tls:/tls:ro
       - credentials:/var/lib/cke/credentials:ro
 
-# Who is in none with a server can't reach it: a container beside Temporal reaches neither the management etcd nor Vault.
+# A container can reach a server only if they share a network. For example, a container that is only on Temporal's networks can't
+# reach the management etcd or Vault.
 networks:
-  # Vault's. It has this name since there was no other, and `init --bound-cidr` may name its addresses.
+  # Vault's network. It was once the only network, and keeps its name because `init --bound-cidr` may refer to its addresses.
   default:
   database:
   etcd:

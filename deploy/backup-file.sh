@@ -1,6 +1,6 @@
-# Functions of backup.sh and restore.sh: how a backup is encrypted.
+# Functions that encrypt and decrypt a backup, shared by backup.sh and restore.sh.
 
-# password_in SETTINGS: the last line that sets one counts, as for docker compose.
+# password_in SETTINGS: prints the backup password. If several lines set a password, the last line wins, as in docker compose.
 password_in() {
   sed -n 's/^BACKUP_PASSWORD=\(..*\)/\1/p' "$1" | tail -n 1
 }
@@ -10,7 +10,8 @@ encrypt() {
   BACKUP_PASSWORD=$(password_in "$1") openssl enc -aes-256-cbc -pbkdf2 -pass env:BACKUP_PASSWORD -in "$2"
 }
 
-# decrypt SETTINGS BACKUP DIRECTORY: unpacks the backup. Version 0.1.0 took all lines that set a password for one.
+# decrypt SETTINGS BACKUP DIRECTORY: unpacks the backup.
+# The second attempt is for backups of version 0.1.0, which joined all BACKUP_PASSWORD lines into one password.
 decrypt() {
   decrypt_with "$(password_in "$1")" "$2" "$3" || decrypt_with "$(sed -n 's/^BACKUP_PASSWORD=//p' "$1")" "$2" "$3"
 }

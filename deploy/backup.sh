@@ -1,6 +1,6 @@
 #!/bin/sh
-# Writes an encrypted backup of the manager to standard output: docs/manager-care.md, "Backups".
-# Of three managers: backup.sh deploy/three
+# Writes an encrypted backup of the manager to standard output: see docs/manager-care.md, "Backups".
+# For a manager on three machines, run: backup.sh deploy/three
 set -eu
 umask 077
 . "$(dirname "$0")/backup-file.sh"
@@ -17,13 +17,14 @@ stop() {
   exit 1
 }
 
-# Shows what a command prints only when it fails: cron mails every line.
+# Captures the command's output, which is shown only on failure, because cron mails any output.
 compose() {
   docker compose "$@" >"$work/log" 2>&1
 }
 
-# An operator's token, read from standard input, makes a token that can take snapshots and nothing else. It is kept beside Vault's data,
-# which is all that it gives access to, and expires 32 days after its last use.
+# Takes a Vault snapshot. If standard input has an operator's token, the script first uses it to create a backup token, which can
+# only take snapshots. The backup token is stored next to Vault's data, and gives access to nothing but that data. It expires 32
+# days after its last use.
 snapshot_vault='
   umask 077
   token=/vault/file/backup-token
@@ -35,16 +36,16 @@ snapshot_vault='
   fi
   VAULT_TOKEN=$(cat $token)
   vault token renew >/dev/null
-  # Of three Vaults only the active one gives a snapshot.
+  # With three Vault servers, only the active server can take a snapshot.
   active=$(vault status | sed -n "s/^Active Node Address  *//p")
   VAULT_ADDR=${active:-$VAULT_ADDR} vault operator raft snapshot save /tmp/vault.snapshot'
 
-# ask_vault TOKEN: the token is in no command line and in no container's environment.
+# ask_vault TOKEN: passes the token on standard input, so that it never appears in a command line or a container's environment.
 ask_vault() {
   printf '%s\n' "$1" | compose exec -T vault sh -euc "$snapshot_vault"
 }
 
-# Has a person at a terminal type the token, which is not shown.
+# Prompts for the token on the terminal, without echoing it.
 type_token() {
   bash -c 'read -rsp "Operator token for Vault (not shown): " token && echo >&2 && printf %s "$token"'
 }
@@ -53,16 +54,16 @@ type_token() {
 operator=${VAULT_TOKEN-}
 unset VAULT_TOKEN
 
-# Vault comes last: its snapshot then has every key that the other files name.
+# Back up Vault last, so that its snapshot contains every key that the other files refer to.
 mkdir "$work/backup"
-compose exec -T etcd etcdctl snapshot save /tmp/etcd.snapshot || stop 'the management etcd gave no snapshot'
-compose cp etcd:/tmp/etcd.snapshot "$work/backup/" || stop 'the snapshot could not be copied'
+compose exec -T etcd etcdctl snapshot save /tmp/etcd.snapshot || stop 'the snapshot of the management etcd failed'
+compose cp etcd:/tmp/etcd.snapshot "$work/backup/" || stop 'the etcd snapshot could not be copied'
 compose cp worker:/var/lib/cke/credentials "$work/backup/" || stop 'the credentials could not be copied'
 compose exec -T vault vault status || stop 'Vault is sealed: docker compose exec vault vault operator unseal'
 ask_vault "$operator" || { [ -t 0 ] && ask_vault "$(type_token)"; } ||
-  stop 'Vault gave no snapshot. The first backup needs an operator token: run it in a terminal, which asks for it'
-compose cp vault:/tmp/vault.snapshot "$work/backup/" || stop 'the snapshot could not be copied'
-compose cp vault:/vault/file/backup-token "$work/backup/" || stop 'the token for backups could not be copied'
+  stop 'the Vault snapshot failed. The first backup needs an operator token: run backup.sh in a terminal, and it prompts for the token'
+compose cp vault:/tmp/vault.snapshot "$work/backup/" || stop 'the Vault snapshot could not be copied'
+compose cp vault:/vault/file/backup-token "$work/backup/" || stop 'the backup token could not be copied'
 
 tar -czf "$work/tar" -C "$work/backup" .
 encrypt .env "$work/tar"

@@ -1,9 +1,10 @@
-# Settings of the worker and of cke-client inside docker compose. Paths of secrets, never secrets.
+# Settings of the worker and cke-client under docker compose. This file holds only the paths of secrets, never the secrets themselves.
 temporal:
   address: temporal:7232
   namespace: cke
   ui: http://127.0.0.1:8080
-  # Published on this machine's loopback only: it decrypts for the Web UI, once a person has opened the link of `cke-client web-ui`.
+  # The codec server is published only on this machine's loopback address. It decrypts data for the Web UI after the user has opened
+  # the link that `cke-client web-ui` prints.
   codec_server: 0.0.0.0:9465
   codec_login: true
   tls:

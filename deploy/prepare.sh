@@ -1,6 +1,7 @@
 #!/bin/sh
-# Makes the manager's own CA and the certificates of its etcd, its Vault, its Temporal and its clients, each into the directory that only
-# its owner mounts. Runs at each start: what is valid for another 30 days is left alone.
+# Creates the manager's own CA, and issues the certificates of its etcd, Vault, Temporal and clients. Each certificate goes into a
+# directory that only its owner mounts. The script runs at each `docker compose up`, and keeps certificates that are valid for at
+# least 30 more days.
 set -eu
 umask 077
 
@@ -15,7 +16,8 @@ make_authority() {
     -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign
 }
 
-# A CA below that one, for the manager's own programs. Temporal believes it alone: people's certificates come from the first.
+# Creates an intermediate CA for the manager's own programs. Temporal trusts only this CA, and so rejects people's certificates,
+# which the root CA signs.
 make_programs_authority() {
   openssl verify -CAfile "$ca/ca.crt" "$ca/programs.crt" >/dev/null 2>&1 && return
   openssl ecparam -name prime256v1 -genkey -noout -out "$ca/programs.key"
@@ -25,7 +27,8 @@ make_programs_authority() {
 }
 
 # is_good FILE EXTENDED-KEY-USAGES COMMON-NAME
-# Whether a certificate of the CA $authority is valid for another month, and has this name, these usages and no other.
+# Succeeds if the certificate is signed by the CA $authority, is valid for another 30 days, and has this common name and exactly
+# these usages.
 is_good() {
   usages=$(echo "$2" | sed 's/serverAuth/TLS Web Server Authentication/; s/clientAuth/TLS Web Client Authentication/; s/,/, /')
   openssl x509 -checkend $month -noout -in "$1" >/dev/null 2>&1 &&
@@ -35,7 +38,8 @@ is_good() {
 }
 
 # issue DIRECTORY NAME OWNER EXTENDED-KEY-USAGES SUBJECT-ALTERNATIVE-NAMES [COMMON-NAME]
-# The CA $authority signs. Only clients get clientAuth: the certificate of etcd or Vault opens no server.
+# The CA $authority signs the certificate. Only clients get clientAuth, so the server certificates of etcd and Vault can't be used
+# to log in anywhere.
 issue() {
   directory=$1 name=$2 owner=$3 purpose=$4 names=$5 common_name=${6:-$2}
   if ! is_good "$directory/$name.crt" "$purpose" "$common_name"; then
@@ -46,7 +50,7 @@ issue() {
       "extendedKeyUsage=$purpose" "subjectAltName=$names" > "$work/extensions"
     openssl x509 -req -sha256 -in "$work/request" -CA "$ca/$authority.crt" -CAkey "$ca/$authority.key" -CAcreateserial \
       -days $days -extfile "$work/extensions" -out "$work/$name.crt"
-    # For servers and clients that know only the first CA.
+    # Append the intermediate CA for servers and clients that know only the root CA.
     [ $authority = ca ] || cat "$ca/$authority.crt" >> "$work/$name.crt"
     cp "$work/$name.key" "$work/$name.crt" "$directory/"
     rm -r "$work"
@@ -63,18 +67,18 @@ make_programs_authority
 
 authority=ca
 issue /out/etcd server 0 serverAuth DNS:etcd,DNS:localhost,IP:127.0.0.1
-# For etcdctl in etcd's container. The common names of clients are users of etcd.
+# For etcdctl in etcd's container. A client's common name is its etcd user.
 issue /out/etcd root 0 clientAuth DNS:manager
-# 100 is the user vault of the official image.
+# 100 is the UID of the user vault in the official image.
 issue /out/vault server 100 serverAuth DNS:vault,DNS:localhost,IP:127.0.0.1
-# People's clients see it where they use Temporal.
+# The server certificate of the gateway through which people's clients reach Temporal.
 issue /out/manager gateway "$CKE_UID" serverAuth DNS:localhost,IP:127.0.0.1
 
 authority=programs
-# 1000 is the user temporal of the official images. Temporal's services are clients of one another.
+# 1000 is the UID of the user temporal in the official images. Temporal's services are clients of one another, so they also need clientAuth.
 issue /out/temporal temporal 1000 serverAuth,clientAuth DNS:temporal,DNS:localhost,IP:127.0.0.1
 install -m 0644 "$ca/programs.crt" /out/temporal/
-# For cke-client on the manager, which gives people their rights. The worker can't.
+# cke-client on the manager is the etcd user root, because it grants people their roles. The worker can't grant roles.
 issue /out/manager client "$CKE_UID" clientAuth DNS:manager root
 issue /out/worker client "$CKE_UID" clientAuth DNS:worker worker
 

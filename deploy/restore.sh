@@ -1,12 +1,12 @@
 #!/bin/sh
-# Makes a manager from a backup on a machine that has none: docs/manager-care.md, "Restore the manager".
-# With --check: makes it beside the running manager, which is left alone, and deletes it again.
+# Restores a manager from a backup, on a machine that has no manager: see docs/manager-care.md, "Restore the manager".
+# With --check, restores a temporary copy next to the running manager, and then deletes the copy. The running manager is not affected.
 set -eu
 umask 077
 
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-# After a signal, too, the trap above or the one that takes its place ends this script.
+# Exit on a signal, so that the EXIT trap (the one above, or its later replacement) still cleans up.
 trap 'exit 1' HUP INT TERM
 : >"$work/log"
 
@@ -18,20 +18,21 @@ stop() {
 
 mode=restore
 if [ "${1-}" = --check ]; then mode=check && shift; fi
-[ $# = 1 ] || stop 'name the backup: deploy/restore.sh [--check] FILE'
+[ $# = 1 ] || stop 'specify the backup file: deploy/restore.sh [--check] FILE'
 backup=$(realpath "$1")
 cd "$(dirname "$0")/.."
 settings=.env
 if [ $mode = check ]; then export COMPOSE_PROJECT_NAME=cke-check; fi
 if [ $mode = check ] && [ ! -e .env ]; then
-  # One of three managers.
+  # This machine is one of three managers.
   settings=deploy/three/.env
   CKE_UID=$(sed -n 's/^CKE_UID=//p' $settings)
   export CKE_UID POSTGRES_PASSWORD=unused
 fi
 project=$(docker compose config | sed -n 's/^name: //p')
 
-# Snapshots of clusters are in no backup, and may be there from before: they stay. Those of a check have another name.
+# Lists the project's volumes except cke_snapshots. That volume may be left from an earlier manager, and must be kept because no
+# backup contains the clusters' snapshots. The snapshot volume of --check has a different name, so it is listed.
 volumes() {
   docker volume ls --quiet --filter "label=com.docker.compose.project=$project" | grep -vx cke_snapshots || true
 }
@@ -40,15 +41,15 @@ volumes() {
 mkdir "$work/backup"
 . deploy/backup-file.sh
 decrypt $settings "$backup" "$work/backup" 2>"$work/log" ||
-  stop "$backup is damaged, or was made with another BACKUP_PASSWORD than the one in $settings"
+  stop "$backup is damaged, or was not encrypted with the BACKUP_PASSWORD in $settings"
 
-# Deletes what this script has made, unless the manager is complete.
+# Removes the temporary containers. Also removes the other containers and the volumes, unless the restore has completed.
 clean() {
   docker rm --force "$project-restored-etcd" "$project-restored-vault" >/dev/null 2>&1 || true
   [ $mode = complete ] || { docker compose down --remove-orphans && docker volume rm $(volumes); } >/dev/null 2>&1 || true
 }
 trap 'clean; rm -r "$work"' EXIT
-# A check that was killed has left its volumes.
+# An earlier check that was killed may have left its volumes behind.
 [ $mode = restore ] || clean
 
 compose() {
@@ -60,7 +61,7 @@ once() {
   compose run --rm -T --no-deps --volume "$work/backup:/backup:ro" --entrypoint "$@"
 }
 
-# Starts a service without its ports, which the running manager uses.
+# Starts a service without publishing its ports, which a running manager may be using.
 serve() {
   compose run --detach --no-deps --name "$project-restored-$1" "$1"
 }
@@ -84,7 +85,8 @@ is_sealed() {
   [ $code = 2 ]
 }
 
-# Only an unsealed Vault takes a snapshot. Its own key and token end with that, and the keys of the old Vault unseal it.
+# Only an unsealed Vault can restore a snapshot, so initialise Vault with a temporary key and root token. The restore invalidates
+# both. After the restore, the keys of the old Vault unseal the new Vault.
 restore_vault='
   vault operator init -key-shares=1 -key-threshold=1 >/tmp/new
   vault operator unseal "$(sed -n "s/^Unseal Key 1: //p" /tmp/new)" >/dev/null
@@ -101,13 +103,13 @@ serve etcd
 serve vault
 wait_until is_sealed
 docker exec --interactive "$project-restored-vault" sh -euc "$restore_vault" \
-  <"$work/backup/vault.snapshot" >"$work/log" 2>&1 || stop 'Vault refused its snapshot'
+  <"$work/backup/vault.snapshot" >"$work/log" 2>&1 || stop 'Vault could not restore the snapshot'
 wait_until is_sealed
-# With its token, backups go on without a person. Backups of earlier releases don't have it.
+# Restore the backup token, so that unattended backups keep working. Backups of earlier releases don't contain this token.
 [ ! -e "$work/backup/backup-token" ] ||
   docker cp "$work/backup/backup-token" "$project-restored-vault:/vault/file/" >"$work/log" 2>&1 ||
-  stop 'the token for backups could not be copied'
-# Until it restarts, Vault may expect as many unseal keys as before the snapshot: one.
+  stop 'the backup token could not be copied'
+# Until it restarts, Vault may still expect a single unseal key, as it did before the restore.
 docker restart "$project-restored-vault" >/dev/null
 wait_until is_sealed
 wait_until ask etcd etcdctl endpoint health
@@ -116,11 +118,11 @@ echo "Backup of $(date -r "$work/backup/etcd.snapshot" '+%F %R'), clusters: $clu
 
 if [ $mode = check ]; then
   [ -t 0 ] || exit 0
-  echo 'Type the unseal keys, to see that they open this Vault, or press Ctrl-C.'
+  echo 'Enter the unseal keys to check that they unseal the restored Vault, or press Ctrl-C.'
   until ask vault vault status >/dev/null; do
     code=0
     docker exec --interactive --tty "$project-restored-vault" vault operator unseal || code=$?
-    # After a wrong key (2) the next one is asked for. Ctrl-C ends with 1.
+    # A wrong key gives exit code 2, and the loop prompts again. Ctrl-C gives exit code 1.
     [ $code != 1 ] || exit 1
   done
   echo 'The unseal keys are right.'
@@ -131,11 +133,11 @@ docker rm --force "$project-restored-etcd" "$project-restored-vault" >/dev/null
 compose up --detach
 mode=complete
 cat <<'TEXT'
-The manager runs. Next:
+The manager is running. Next steps:
   docker compose exec vault vault operator unseal    # with the keys of the old Vault
 TEXT
 echo "  alias cke-client='docker compose --file $PWD/docker-compose.yml run --rm client'"
-# Three managers log in to Vault without credentials.
+# A backup of three managers has no AppRole credentials, because three managers log in to Vault with certificates.
 for cluster in $clusters; do
   [ -e "$work/backup/credentials/$cluster/role-id" ] || echo "  cke-client init $cluster"
 done

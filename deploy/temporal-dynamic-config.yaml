@@ -1,4 +1,5 @@
-# A shard looks into its queue up to 500 times a second instead of 20: one step after another takes milliseconds, not 50 ms each.
+# Let each shard poll its queue up to 500 times a second instead of 20. The delay between consecutive steps drops from 50 ms to a
+# few milliseconds.
 history.transferProcessorMaxPollRPS:
   - value: 500
     constraints: {}

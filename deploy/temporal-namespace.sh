@@ -1,5 +1,5 @@
 #!/bin/sh
-# Creates the namespace and the search attributes that the workflows set. May be repeated.
+# Creates the namespace and the search attributes that the workflows set. The script is safe to run again.
 set -eu
 
 namespace=cke

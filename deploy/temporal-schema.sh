@@ -1,6 +1,7 @@
 #!/bin/sh
-# Creates Temporal's two databases and brings their tables to the version of this image. May be repeated: each command leaves
-# alone what is there. Connection and password: SQL_PLUGIN, SQL_HOST, SQL_PORT, SQL_USER, SQL_PASSWORD.
+# Creates Temporal's two databases, and migrates their tables to the version of this image. The script is safe to run again: each
+# command skips work that is already done. The connection settings come from SQL_PLUGIN, SQL_HOST, SQL_PORT, SQL_USER and
+# SQL_PASSWORD.
 set -eu
 
 schema=/etc/temporal/schema/postgresql/v12

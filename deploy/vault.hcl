@@ -1,4 +1,4 @@
-# Vault of the manager: one server with integrated storage, TLS with the manager's own CA.
+# The manager's Vault: one server with integrated storage. Its TLS certificate comes from the manager's own CA.
 ui            = false
 disable_mlock = true
 api_addr      = "https://vault:8200"

@@ -1,4 +1,4 @@
-# kube-bench for nodes of this program. How to use it: docs/cis-benchmark.md.
+# kube-bench configuration for the nodes that this program builds. For usage, see docs/cis-benchmark.md.
 master:
   components: [apiserver, scheduler, controllermanager, etcd]
   apiserver:

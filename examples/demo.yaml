@@ -1,6 +1,6 @@
-# The cluster of `npm run demo`: three control planes and two workers, all of them namespaces on this machine.
-# The addresses are those of the lab named "default" (bridge 10.88.0.0/24, nodes from .11 on); the demo rewrites
-# them when its lab has other ones.
+# The cluster of `npm run demo`: three control planes and two workers. Each node is a set of Linux namespaces on this machine.
+# The addresses belong to the lab named "default" (bridge 10.88.0.0/24, nodes from .11 upwards). The demo rewrites
+# them if its lab uses other addresses.
 name: demo
 kubernetes_version: 1.37.3
 
@@ -25,7 +25,7 @@ nodes:
     user: cke
 
 service_subnet: 10.96.0.0/16
-# Each node gets a /24 of this; the lab routes them between its nodes.
+# Each node gets a /24 of this subnet. The lab routes these subnets between its nodes.
 pod_subnet: 10.244.0.0/16
 
 options:
@@ -34,12 +34,12 @@ options:
       apiVersion: kubelet.config.k8s.io/v1beta1
       kind: KubeletConfiguration
       cgroupDriver: cgroupfs
-      # The machine that carries the lab may have swap.
+      # The machine that hosts the lab may have swap.
       failSwapOn: false
     cni_conf_file:
       name: 10-ptp.conflist
-      # ptp, not bridge: the lab's kernel may lack br_netfilter, without which a Service does not answer a client on the
-      # same node's bridge.
+      # Uses ptp instead of bridge, because the lab's kernel may lack br_netfilter. Without that module, a client gets no
+      # response from a Service whose pod is on the same bridge.
       content: |
         {
           "cniVersion": "0.4.0",
@@ -63,7 +63,7 @@ options:
       apiVersion: kubeproxy.config.k8s.io/v1alpha1
       kind: KubeProxyConfiguration
       mode: nftables
-      # A namespace may not change the machine's connection tracking limits.
+      # A process in a network namespace can't change the host's connection tracking limits.
       conntrack:
         maxPerCore: 0
         min: 0

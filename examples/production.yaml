@@ -1,23 +1,24 @@
-# A cluster as you would keep it on servers of your own: three control planes, three workers. Every field is described in
-# docs/declaration.md; `cke-client validate FILE` checks a file without any server, `--output yaml` shows every default.
+# A typical cluster on your own servers: three control planes and three workers. docs/declaration.md describes every field.
+# `cke-client validate FILE` checks a file without contacting any server. Add `--output yaml` to see every default.
 
-# Lower case; it becomes part of paths, certificates and ids, and cannot be changed later.
+# The name must be lower case. It becomes part of paths, certificates and ids, and cannot be changed later.
 name: production
 
-# An exact version. Upgrades go one minor at a time; etcd and CoreDNS follow the release of this program.
+# Give an exact version, and upgrade one minor version at a time. The release of this program sets the etcd and CoreDNS versions.
 kubernetes_version: 1.37.3
 
 nodes:
   - address: 10.20.0.11
-    # The Kubernetes node name; the address when absent.
+    # The Kubernetes node name. It defaults to the address.
     hostname: cp-1
-    # Needs to be in the group docker, nothing else.
+    # The SSH user must be in the docker group, and needs no other privileges.
     user: cke
     control_plane: true
     labels:
       topology.kubernetes.io/zone: rack-1
     ssh:
-      # ssh-keyscan 10.20.0.11 | ssh-keygen -lf - ; without it the key is pinned on first contact.
+      # Get the fingerprint with: ssh-keyscan 10.20.0.11 | ssh-keygen -lf -
+      # Without host_key, the manager pins the key that it sees on first contact.
       host_key: SHA256:n4VJq0mNQ7oMHNM9P3pYj2sVxQdIuT1kR8wA6bCzLfE
   - address: 10.20.0.12
     hostname: cp-2
@@ -56,19 +57,19 @@ nodes:
 # Ordinary pods stay off the control planes.
 taint_control_plane: true
 
-# Cluster IPs. Cannot be changed later; must overlap neither the nodes nor the pods.
+# The range of cluster IPs. It cannot be changed later, and must not overlap the node addresses or the pod subnet.
 service_subnet: 10.96.0.0/16
-# Each node gets a /24 of it. Leave it out when your network plug-in hands out addresses by itself (Cilium, Coil, …).
+# Each node gets a /24 of this subnet. Omit pod_subnet if your network plug-in assigns pod addresses itself (Cilium, Coil, …).
 pod_subnet: 10.244.0.0/16
 node_cidr_mask_size: 24
 
-# Where cluster DNS asks for names outside of the cluster.
+# Upstream resolvers for names outside the cluster.
 dns_servers: [10.20.0.2, 10.20.0.3]
 
 options:
   etcd:
     extra_args:
-      # Milliseconds; the election timeout is at least five heartbeats.
+      # Both timings are in milliseconds. The election timeout must be at least five heartbeat intervals.
       - --heartbeat-interval=100
       - --election-timeout=1000
       - --quota-backend-bytes=8589934592
@@ -100,7 +101,7 @@ options:
       kind: KubeProxyConfiguration
       mode: nftables
   kubelet:
-    # A running kubelet is restarted when its settings change; pods go on running.
+    # Restart a running kubelet when its settings change. Pods keep running.
     in_place_update: true
     cri_endpoint: /run/containerd/containerd.sock
     config:
@@ -109,7 +110,7 @@ options:
       cgroupDriver: systemd
       containerLogMaxSize: 20Mi
       maxPods: 110
-    # Written once the node has its share of pod_subnet, which takes the place of $POD_CIDR.
+    # This file is written once the node has its part of pod_subnet. $POD_CIDR is replaced with that part.
     cni_conf_file:
       name: 10-bridge.conflist
       content: |
@@ -133,35 +134,36 @@ options:
           ]
         }
 
-# Images come from a mirror of yours; a single one can be named in full, best with its digest.
+# Images are pulled from your mirror. You can also override a single image with its full name, preferably including its digest.
 images:
   registry_mirror: registry.example.com/mirror
   rivers: registry.example.com/haproxy:3.0.25
 
 ssh:
   port: 22
-  # A new control plane gets the cluster's keys only with a declared host_key, or after a person has confirmed its key.
+  # A new control plane gets the cluster's keys only if its host_key is declared, or if an operator has confirmed its host key.
   require_host_keys: true
-  # All nodes are reached through this machine. Leave it out when the manager reaches them directly.
+  # The manager reaches all nodes through this machine. Omit bastion if the manager can reach them directly.
   bastion:
     address: 192.0.2.10
     user: cke
 
-# The cluster is looked at this often when nothing happens; events wake it within seconds.
+# How often the manager checks an idle cluster. Events trigger a check within seconds.
 reconcile:
   interval_seconds: 60
 
 certificates:
   lifetime_hours: 8760
   renew_before_hours: 720
-  # Names and addresses of the load balancer in front of the API servers: cke-client kubeconfig --server https://k8s.example.com:6443
+  # Names and addresses of the load balancer in front of the API servers. To get a kubeconfig that uses the load balancer:
+  # cke-client kubeconfig --server https://k8s.example.com:6443
   sans: [k8s.example.com, 10.20.0.10]
 
-# Refuses a declaration with another number of control planes, whoever edits it.
+# The manager refuses a declaration with a different number of control planes, no matter who edited it.
 constraints:
   control_plane_count: 3
 
-# These wait for `cke-client approve`.
+# These kinds of change wait for `cke-client approve`.
 approvals:
   required_for: [data-loss, control-plane-removal, version-upgrade]
   expire_after_hours: 24
@@ -169,7 +171,7 @@ approvals:
 notifications:
   webhooks:
     - name: operations
-      # The address holds a token, so it is kept in Vault under this name.
+      # The webhook's URL contains a token, so the URL is stored in Vault under this name.
       url_secret: operations-webhook
       events: [blocked, approval-needed, crash-loop, failed, certificate-expiry]
 
@@ -177,7 +179,7 @@ update_strategy:
   max_concurrent_updates: 10
   api_server_drain_seconds: 5
 
-# Snapshots at 02:30 UTC every night; thirty are kept.
+# Take a snapshot at 02:30 UTC every night, and keep the latest 30.
 etcd_backup:
   schedule: 30 2 * * *
   retention: 30

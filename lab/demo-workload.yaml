@@ -1,4 +1,4 @@
-# What the demo runs on its cluster: three pods that answer with their names, and a Service in front of them.
+# The demo's workload: three pods that respond with their names, and a Service in front of them.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -33,7 +33,7 @@ spec:
   selector: { app: echo }
   ports: [{ port: 80, targetPort: 8080 }]
 ---
-# Asks the others from inside the cluster.
+# Sends requests to the echo pods from inside the cluster.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-// Runs on whatever Node a fresh machine has, before anything is installed: no dependencies, no TypeScript.
+// This script runs on a fresh machine with any version of Node.js, so it must not use dependencies or TypeScript.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
@@ -10,7 +10,7 @@ const read = (path) => {
   }
 };
 
-/** npm leaves the lock it installed inside node_modules, without the root entry and the packages of other platforms. */
+/** npm records the installed packages in node_modules/.package-lock.json, except the root entry and packages for other platforms. */
 const wanted = read('../package-lock.json') ?? {};
 const installed = read('../node_modules/.package-lock.json');
 const missing = Object.entries(wanted).filter(

@@ -1,4 +1,4 @@
-// Runs on whatever Node a fresh machine has, before anything is installed: no dependencies, no TypeScript.
+// This script runs on a fresh machine with any version of Node.js, so it must not use dependencies or TypeScript.
 import { spawnSync } from 'node:child_process';
 import { existsSync, statfsSync } from 'node:fs';
 import { homedir, totalmem } from 'node:os';
@@ -7,13 +7,13 @@ import { env, getuid, platform } from 'node:process';
 
 const gibibyte = 2 ** 30;
 
-/** The first run builds the lab's programs: it needs Go, and more disk than later ones. */
+/** The first run builds the lab's programs, so it needs Go, and more disk space than later runs. */
 const cache = env.CKE_LAB_CACHE ?? join(env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'cke-lab');
 const isFirstRun = ![join(cache, 'bin'), ...(env.PATH ?? '').split(':')].some((directory) =>
   existsSync(join(directory, 'kube-apiserver')),
 );
 
-/** Go 1.21 and later fetch the version that a module asks for, unless they are told not to. */
+/** Go 1.21 and later download the Go version that a module requires, unless GOTOOLCHAIN forbids it. */
 function canBuild() {
   const ask = (go) => spawnSync(go, ['env', 'GOVERSION', 'GOTOOLCHAIN'], { cwd: '/', encoding: 'utf8' }).stdout;
   const [version = '', toolchain = ''] = (ask('go') || ask('/usr/local/go/bin/go') || '').split('\n');
@@ -21,7 +21,7 @@ function canBuild() {
   return minor >= 26 || (minor >= 21 && toolchain.includes('auto'));
 }
 
-/** What the demo can't install itself, in the order in which a person would see to it. */
+/** Requirements that the demo can't install itself, in the order in which a user would fix them. */
 const needs = [
   {
     what: 'Linux: the nodes are Linux namespaces',
@@ -29,12 +29,12 @@ const needs = [
     fix: 'use a machine or virtual machine with Debian 12 or 13, or Ubuntu 24.04',
   },
   {
-    what: 'root: only root may make namespaces that run Docker',
+    what: 'root: only root can create namespaces that run Docker',
     isThere: () => getuid?.() === 0,
     fix: 'repeat the command with sudo, or as root',
   },
   {
-    what: 'a machine where root may make namespaces; many containers forbid it',
+    what: 'a machine where root can create namespaces; many containers forbid it',
     isThere: () =>
       getuid?.() !== 0 || spawnSync('unshare', ['--mount', '--net', '--pid', '--fork', 'true']).status === 0,
     fix: 'use a real or virtual machine, or a privileged container',
@@ -47,17 +47,17 @@ const needs = [
   {
     what: '6 GiB of memory',
     isThere: () => totalmem() > 5 * gibibyte,
-    fix: `give this machine more than its ${(totalmem() / gibibyte).toFixed(1)} GiB`,
+    fix: `add memory: this machine has ${(totalmem() / gibibyte).toFixed(1)} GiB`,
   },
   {
-    what: 'Go 1.26, which builds Kubernetes, Temporal and Vault at the first run',
+    what: 'Go 1.26, which builds Kubernetes, Temporal and Vault on the first run',
     isThere: () => !isFirstRun || canBuild(),
     fix: 'install it from https://go.dev/dl to /usr/local/go',
   },
   {
-    what: '10 GiB of free disk for the first run',
+    what: '10 GiB of free disk space for the first run',
     isThere: () => !isFirstRun || freeSpace(homedir()) > 10 * gibibyte,
-    fix: `make room below ${homedir()}`,
+    fix: `free up disk space under ${homedir()}`,
   },
 ];
 

@@ -1,15 +1,15 @@
 #!/bin/sh
-# In a container that sees all keys of a machine:
-#   has-ca        prints whether the manager's CA is there: yes or no
-#   make MACHINE  prints an archive with the CAs and new certificates for a machine's programs; makes the CAs where there are none
-#   install       reads such an archive, and gives each program its own
+# Runs in a container that mounts all keys of a machine. Commands:
+#   has-ca        prints whether this machine has the manager's CA: yes or no
+#   make MACHINE  creates any missing CAs, and prints an archive with the CAs and new certificates for the machine's programs
+#   install       reads such an archive, and installs each program's files in that program's volume
 set -eu
 umask 077
 
 ca=/out/ca
 key='-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc'
 
-# make_authority DIRECTORY NAME [DIRECTORY-OF-ITS-SIGNER]: makes a CA where there is none.
+# make_authority DIRECTORY NAME [DIRECTORY-OF-ITS-SIGNER]: creates a CA, unless the directory already has one.
 make_authority() {
   [ ! -s "$1/ca.key" ] || return 0
   mkdir -p "$1"
@@ -18,7 +18,8 @@ make_authority() {
     -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign
 }
 
-# Who vouches for the PostgreSQL that Temporal uses: this CA for that of Patroni, else the one in .env, else those of the Internet.
+# Prints the CAs with which Temporal verifies PostgreSQL. For Patroni, this is the manager's CA. For an external server, it is
+# POSTGRES_CA from .env, or the public CAs if POSTGRES_CA is not set.
 postgres_authorities() {
   if [ -z "$POSTGRES_HOST" ]; then
     cat "$ca/ca.crt"
@@ -29,13 +30,14 @@ postgres_authorities() {
   fi
 }
 
-# authorities PROGRAM…: prints their CAs.
+# authorities PROGRAM…: prints the CA certificate of each program.
 authorities() {
   for each; do cat "$ca/$each/ca.crt"; done
 }
 
-# Each program has a CA of its own below that of the manager, so that etcd, Patroni and Temporal can refuse the others. PostgreSQL knows its users
-# by the common name. The CA of people's certificates is known to the service logins only.
+# Each program has its own intermediate CA under the manager's CA, so that etcd, Patroni and Temporal can reject the programs that
+# need no access. PostgreSQL identifies its users by the common name. Only the `logins` service trusts the CA that signs people's
+# certificates.
 make() {
   make_authority "$ca" 'cke manager'
   make_authority "$ca/people" 'people of the cke manager'
@@ -48,7 +50,7 @@ make() {
       -CA "$ca/$program/ca.crt" -CAkey "$ca/$program/ca.key" -subj "/CN=$program" \
       -addext "subjectAltName=DNS:$1,DNS:manager,DNS:localhost,IP:127.0.0.1" -addext basicConstraints=critical,CA:FALSE \
       -addext keyUsage=critical,digitalSignature -addext extendedKeyUsage=serverAuth,clientAuth
-    # For those who know the manager's CA only.
+    # Append the intermediate CA for peers that know only the manager's CA.
     authorities "$program" >> "$work/$program/tls.crt"
   done
   cp -R "$ca" "$work/ca"
@@ -57,7 +59,7 @@ make() {
   authorities postgres manager > "$work/postgres/clients.crt"
   postgres_authorities > "$work/temporal/postgres-ca.crt"
   cp "$ca/people/ca.crt" "$work/manager/people.crt"
-  # HAProxy wants both in one file.
+  # HAProxy needs the certificate and the key in one file.
   cat "$work/manager/tls.crt" "$work/manager/tls.key" > "$work/manager/tls.pem"
   tar -C "$work" -c .
 }

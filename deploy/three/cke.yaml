@@ -1,6 +1,7 @@
-# Settings of the worker and of cke-client on each of three machines. Paths of secrets, never secrets.
+# Settings of the worker and cke-client on each of the three machines. This file holds only the paths of secrets, never the secrets
+# themselves.
 temporal:
-  # HAProxy, which leads to a Temporal that runs.
+  # The local HAProxy, which forwards to a running Temporal server.
   address: 127.0.0.1:7233
   namespace: cke
   ui: http://127.0.0.1:8080
@@ -10,7 +11,7 @@ temporal:
     ca_file: /tls/ca.crt
     cert_file: /tls/tls.crt
     key_file: /tls/tls.key
-    # In the certificate of each machine.
+    # Every machine's certificate contains this name.
     server_name: manager
 etcd:
   endpoints: [https://manager-1:2379, https://manager-2:2379, https://manager-3:2379]

@@ -1,8 +1,8 @@
-# The manager on three machines. This file is the same on each of them; .env, which set-up.sh writes, says which one it is.
-# How to start it: docs/three-managers.md.
+# The manager on three machines. This file is the same on every machine; set-up.sh writes the machine's name and address to .env. To
+# start the manager, see docs/three-managers.md.
 #
-# Everything uses the machine's own network. Ports that other machines reach want a client certificate of the manager's CA;
-# all others are on the loopback address.
+# The services use the host network. Ports that other machines can reach require a client certificate from the manager's CA, except
+# the optional port in vault-for-nodes.hcl. All other ports listen on the loopback address.
 name: cke-three
 
 x-common: &common
@@ -14,7 +14,7 @@ x-common: &common
   logging:
     driver: json-file
     options: { max-size: 10m, max-file: '3' }
-  # The memory of each of them holds keys.
+  # Core dumps are disabled because every service holds keys in memory.
   ulimits: &no-core-dumps { core: 0 }
 
 x-hardened: &hardened
@@ -23,17 +23,17 @@ x-hardened: &hardened
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
 
-# Which PostgreSQL Temporal uses: that of Patroni, or one that .env names.
+# The PostgreSQL server that Temporal uses: either Patroni's primary, or an external server set in .env.
 x-postgres:
   host: &postgres-host ${POSTGRES_HOST:-127.0.0.1}
   port: &postgres-port ${POSTGRES_PORT:-5432}
   user: &postgres-user ${POSTGRES_USER:-temporal}
   password: &postgres-password ${POSTGRES_PASSWORD:-}
-  # With the profile patroni only: a server that wants certificates of another CA would refuse this one.
+  # The client certificate is sent only with the profile patroni. An external server that trusts another CA would reject it.
   certificate: &postgres-certificate ${COMPOSE_PROFILES:+/tls/tls.crt}
   key: &postgres-key ${COMPOSE_PROFILES:+/tls/tls.key}
 
-# set-up.sh runs them.
+# One-off jobs that set-up.sh runs.
 x-once: &once
   profiles: [tools]
   network_mode: host
@@ -42,7 +42,8 @@ x-once: &once
   ulimits: *no-core-dumps
 
 services:
-  # The management etcd: declarations, records and history of all clusters, and which PostgreSQL is the primary.
+  # The management etcd stores the declarations, records and history of all clusters. It also records which PostgreSQL server is the
+  # primary.
   etcd:
     <<: *common
     image: quay.io/coreos/etcd:v3.7.4
@@ -55,10 +56,10 @@ services:
       - --listen-peer-urls=https://${ADDRESS}:2380
       - --initial-advertise-peer-urls=https://${MACHINE}:2380
       - --initial-cluster=manager-1=https://manager-1:2380,manager-2=https://manager-2:2380,manager-3=https://manager-3:2380
-      # Only read where there is no data: "existing" on a machine that replaces another.
+      # etcd reads this flag only if it has no data yet. The value is "existing" on a machine that replaces a lost machine.
       - --initial-cluster-state=${ETCD_CLUSTER_STATE:-new}
       - --client-cert-auth
-      # The worker, Patroni and etcdctl.
+      # Accepts the certificates of the worker, Patroni and etcdctl.
       - --trusted-ca-file=/tls/clients.crt
       - --cert-file=/tls/tls.crt
       - --key-file=/tls/tls.key
@@ -78,12 +79,12 @@ services:
       - etcd-tls:/tls:ro
       - etcd:/var/lib/etcd
 
-  # Starts sealed and waits for a person: docs/three-managers.md, "Open Vault".
+  # Vault starts sealed, and an operator must unseal it. See docs/three-managers.md, "Open Vault".
   vault:
     <<: *common
     image: hashicorp/vault:1.21.4
     command: server -config=/vault/for-people.hcl ${VAULT_FOR_NODES:+-config=/vault/for-nodes.hcl}
-    # Its audit log is here, too: who used which key.
+    # The container's log includes Vault's audit log, which records who used which key.
     logging:
       driver: json-file
       options: { max-size: 50m, max-file: '10', compress: 'true' }
@@ -95,7 +96,7 @@ services:
       VAULT_CACERT: /tls/ca.crt
       VAULT_CLIENT_CERT: /tls/tls.crt
       VAULT_CLIENT_KEY: /tls/tls.key
-      # Memory locking is off (vault.hcl), so the capability for it is not needed.
+      # Memory locking is off (see vault.hcl), so Vault does not need the IPC_LOCK capability.
       SKIP_SETCAP: 'true'
     volumes:
       - ./vault.hcl:/vault/config/vault.hcl:ro
@@ -111,13 +112,13 @@ services:
     image: cke-postgres:0.2.0
     build: postgres
     init: true
-    # It hands over to a standby before it ends.
+    # Gives the primary time to hand over to a standby before it exits.
     stop_grace_period: 1m
     environment:
       PATRONI_NAME: ${MACHINE}
       PATRONI_RESTAPI_LISTEN: ${ADDRESS}:8008
       PATRONI_RESTAPI_CONNECT_ADDRESS: ${MACHINE}:8008
-      # Who gets in may change PostgreSQL's settings, some of which are commands: HAProxy and patronictl.
+      # Only HAProxy and patronictl need this API. Its clients can change PostgreSQL's settings, some of which are shell commands.
       PATRONI_RESTAPI_CAFILE: /tls/clients.crt
       PATRONI_POSTGRESQL_LISTEN: ${ADDRESS}:5432
       PATRONI_POSTGRESQL_CONNECT_ADDRESS: ${MACHINE}:5432
@@ -126,7 +127,7 @@ services:
       - postgres-tls:/tls:ro
       - postgres:/var/lib/postgresql/data
 
-  # Leads programs of this machine to PostgreSQL's primary (port 5432) and to a Temporal that runs (port 7233).
+  # Routes this machine's programs to the PostgreSQL primary (port 5432) and to a running Temporal server (port 7233).
   proxy:
     <<: *common
     image: haproxy:3.0.25
@@ -135,7 +136,7 @@ services:
       - ./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
       - manager-tls:/tls:ro
 
-  # Creates and upgrades Temporal's tables, then ends.
+  # Creates and upgrades Temporal's tables, then exits.
   temporal-schema:
     <<: *once
     entrypoint: ['/bin/sh', '/temporal-schema.sh']
@@ -170,7 +171,7 @@ services:
       SQL_CERT_KEY: *postgres-key
       BIND_ON_IP: ${ADDRESS}
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true'
-      # Who gets in may do everything: the worker, and Temporal's own services.
+      # Temporal gives every client full access, so it accepts only the certificates of the worker and of its own services.
       TEMPORAL_TLS_SERVER_CA_CERT: /tls/clients.crt
       TEMPORAL_TLS_SERVER_CERT: /tls/tls.crt
       TEMPORAL_TLS_SERVER_KEY: /tls/tls.key
@@ -180,14 +181,14 @@ services:
       TEMPORAL_TLS_FRONTEND_KEY: /tls/tls.key
       TEMPORAL_TLS_FRONTEND_SERVER_NAME: manager
       TEMPORAL_TLS_REFRESH_INTERVAL: 1h
-      # For ever: it cannot be changed once there is data. When a machine dies, the others take over its shards one by one.
+      # This number cannot be changed once the database has data. When a machine fails, the other machines take over its shards one by one.
       NUM_HISTORY_SHARDS: '64'
       DYNAMIC_CONFIG_FILE_PATH: /etc/temporal/config/dynamicconfig/cke.yaml
     volumes:
       - ./temporal-dynamic-config.yaml:/etc/temporal/config/dynamicconfig/cke.yaml:ro
       - temporal-tls:/tls:ro
 
-  # Creates the namespace and the search attributes, then ends.
+  # Creates the namespace and the search attributes, then exits.
   temporal-namespace:
     <<: *once
     entrypoint: ['/bin/sh', '/temporal-namespace.sh']
@@ -200,12 +201,13 @@ services:
       - ../temporal-namespace.sh:/temporal-namespace.sh:ro
       - temporal-tls:/tls:ro
 
-  # It can't be told to listen on the loopback address only: that is what its own network is for.
+  # The Web UI can't be configured to listen only on the loopback address. It therefore uses a bridge network and publishes its port
+  # on loopback.
   temporal-ui:
     <<: *common
     network_mode: bridge
     image: temporalio/ui:2.58.1
-    # The key is another user's.
+    # Runs as root, because the TLS key belongs to another user.
     user: '0:0'
     environment:
       TEMPORAL_ADDRESS: ${MACHINE}:7233
@@ -213,13 +215,14 @@ services:
       TEMPORAL_TLS_CERT: /tls/tls.crt
       TEMPORAL_TLS_KEY: /tls/tls.key
       TEMPORAL_TLS_ENABLE_HOST_VERIFICATION: 'true'
-      # It has no login: whoever opens a page may only read.
+      # The Web UI has no login, so it is read-only by default.
       TEMPORAL_DISABLE_WRITE_ACTIONS: ${TEMPORAL_DISABLE_WRITE_ACTIONS:-true}
       TEMPORAL_DEFAULT_NAMESPACE: cke
-      # Asked by the browser, not by this container: the worker decrypts what the pages show, for browsers with its cookie.
+      # The browser calls this endpoint, not this container. The worker decrypts the data on the pages for browsers that have the
+      # worker's login cookie.
       TEMPORAL_CODEC_ENDPOINT: http://127.0.0.1:9465
       TEMPORAL_CODEC_INCLUDE_CREDENTIALS: 'true'
-      # Becomes a value in a YAML file: no colon, no quotes.
+      # This text is inserted into a YAML file, so it must not contain colons or quotes.
       TEMPORAL_CODEC_DEFAULT_ERROR_MESSAGE: To read what is encrypted here, open the link that this command prints — cke-client web-ui
       TEMPORAL_CODEC_DEFAULT_ERROR_LINK: http://127.0.0.1:9465
     volumes:
@@ -227,7 +230,7 @@ services:
     ports:
       - '127.0.0.1:8080:8080'
 
-  # Lets people's clients use Temporal and the management etcd within their roles: docs/three-managers.md, "People".
+  # Limits each person's requests to Temporal and the management etcd to that person's role: see docs/three-managers.md, "People".
   logins:
     <<: [*common, *hardened]
     image: cke-temporal:0.2.0
@@ -245,7 +248,7 @@ services:
     build: { context: ../.., args: { CKE_UID: '${CKE_UID}' } }
     user: '${CKE_UID}:${CKE_UID}'
     init: true
-    # Activities get 20 s to end, then they are cancelled and taken up again by another worker.
+    # Activities get 20 s to finish. They are then cancelled, and another worker retries them.
     stop_grace_period: 45s
     tmpfs: [/tmp]
     environment:
@@ -253,12 +256,12 @@ services:
     volumes:
       - ./cke.yaml:/etc/cke/cke.yaml:ro
       - manager-tls:/tls:ro
-      # A copy of the keys for what Temporal stores.
+      # Holds a copy of the keys that encrypt Temporal's data.
       - credentials:/var/lib/cke/credentials
-      # Of the clusters' etcd: before members change, and by etcd_backup.
+      # Snapshots of the clusters' etcd, taken before each membership change and on the etcd_backup schedule.
       - snapshots:/var/lib/cke/snapshots
 
-  # docker compose run --rm client status: cke-client in the directory you stand in.
+  # Runs cke-client in your current directory, for example: docker compose run --rm client status
   client:
     <<: *hardened
     network_mode: host
@@ -272,7 +275,8 @@ services:
     healthcheck: { disable: true }
     tmpfs: [/tmp]
     environment:
-      # Docker keeps it on disk as long as the container is there: let cke-client ask for it, or use --vault-token-stdin.
+      # Docker keeps this token on disk for as long as the container exists. Instead, let cke-client prompt for the token, or use
+      # --vault-token-stdin.
       VAULT_TOKEN: ${VAULT_TOKEN:-}
       CKE_OPERATOR: ${CKE_OPERATOR:-}
       CKE_CLUSTER: ${CKE_CLUSTER:-}
@@ -282,14 +286,15 @@ services:
       - credentials:/var/lib/cke/credentials
       - ${PWD:-.}:/work
 
-  # docker compose run --rm -T login-file NAME --ssh USER@THIS-MACHINE: a file for cke-client on another machine.
+  # Prints a login file for cke-client on another machine:
+  # docker compose run --rm -T login-file NAME --ssh USER@THIS-MACHINE
   login-file:
     <<: *hardened
     network_mode: host
     configs: *machines
     image: cke-temporal:0.2.0
     profiles: [tools]
-    # Reads the CA's key, which is root's.
+    # This service reads the CA's key, which root owns.
     user: '0:0'
     cap_add: [DAC_READ_SEARCH]
     entrypoint: [cke-client, login-file, --ca, /ca/people, --people, /etc/cke/people.yaml]
@@ -302,7 +307,7 @@ services:
       - ca:/ca:ro
       - manager-tls:/tls:ro
 
-  # Makes the certificates of a machine, or gives each program its own: set-up.sh has it do so.
+  # set-up.sh runs this service to issue a machine's certificates, and to install each certificate in its program's volume.
   certificates:
     network_mode: none
     image: cke-temporal:0.2.0

@@ -1,4 +1,4 @@
-# PostgreSQL on three machines. The machine's name and addresses are in the environment (docker-compose.yml).
+# PostgreSQL on three machines. The machine's name and addresses come from environment variables (see docker-compose.yml).
 scope: cke
 etcd3:
   hosts: ['manager-1:2379', 'manager-2:2379', 'manager-3:2379']
@@ -14,15 +14,15 @@ ctl:
   cacert: /tls/ca.crt
   certfile: /tls/tls.crt
   keyfile: /tls/tls.key
-# For the first start only; later: patronictl edit-config.
+# These settings apply only at the first start. To change them later, use patronictl edit-config.
 bootstrap:
   dcs:
-    # A transaction that Temporal was told of is on two machines.
+    # A commit is confirmed to Temporal only after two machines have stored it.
     synchronous_mode: true
     postgresql:
       use_pg_rewind: true
       parameters:
-        # Temporal opens up to 120 on each machine.
+        # Temporal opens up to 120 connections from each machine.
         max_connections: 400
   initdb:
     - encoding: UTF8
@@ -39,7 +39,7 @@ postgresql:
     ssl_ca_file: /tls/ca.crt
     ssl_cert_file: /tls/tls.crt
     ssl_key_file: /tls/tls.key
-  # From other machines with a certificate of the user's name; there are no passwords.
+  # Network clients log in with a certificate whose common name is their user name. There are no passwords.
   pg_hba:
     - local all all peer
     - local replication all peer

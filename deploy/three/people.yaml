@@ -1,4 +1,5 @@
-# Where people's clients find the servers of a machine: login-file writes this into their login files, with a certificate of their own.
+# The addresses at which people's clients reach a machine's servers. login-file copies these settings into each login file, together
+# with the person's own certificate.
 temporal:
   address: 127.0.0.1:7232
   namespace: cke

@@ -1,8 +1,9 @@
-# A shard looks into its queue up to 500 times a second instead of 20: one step after another takes milliseconds, not 50 ms each.
+# Let each shard poll its queue up to 500 times a second instead of 20. The delay between consecutive steps drops from 50 ms to a
+# few milliseconds.
 history.transferProcessorMaxPollRPS:
   - value: 500
     constraints: {}
-# The servers find one another by TLS with client certificates, too.
+# Temporal's servers also use TLS with client certificates to discover one another.
 system.enableRingpopTLS:
   - value: true
     constraints: {}

@@ -1,4 +1,4 @@
-# Vault of the manager on three machines. Names and addresses of the machine are in the environment (docker-compose.yml).
+# The manager's Vault on three machines. The machine's name and addresses come from environment variables (see docker-compose.yml).
 ui            = false
 disable_mlock = true
 

@@ -1,12 +1,12 @@
-// Prints NetBox's devices as the machines of an inventory. In the template:
+// Prints NetBox's devices as an inventory's list of machines. Use it in the template like this:
 //   inventory: {command: [node, /etc/cke/netbox.mjs, 'https://netbox.example.com/api/dcim/devices/?tag=kubernetes', /etc/cke/netbox-token]}
-// The custom field ssh_host_key of a device, such as SHA256:…, is the SSH host key of its node.
+// A device's custom field ssh_host_key holds the fingerprint of the node's SSH host key (SHA256:…).
 import { readFileSync } from 'node:fs';
 
 const [, , address, tokenFile] = process.argv;
 const authorization = `Token ${readFileSync(tokenFile, 'utf8').trim()}`;
 
-/** What a device's status in NetBox means for its node. Devices of another status are not used. */
+/** Maps a device's status in NetBox to a machine state. Devices with any other status are not used. */
 const states = {
   active: 'healthy',
   failed: 'unhealthy',

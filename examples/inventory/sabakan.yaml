@@ -1,5 +1,5 @@
-# A template for a cluster whose machines sabakan lists: cke-client inventory set sabakan.yaml
-# Everything but `inventory` and `nodes` is as in cluster.yaml.
+# A template for a cluster whose machines come from sabakan. Apply it with: cke-client inventory set sabakan.yaml
+# All fields except `inventory` and `nodes` are the same as in cluster.yaml.
 name: production
 service_subnet: 10.96.0.0/16
 taint_control_plane: true
@@ -9,12 +9,12 @@ inventory:
     url: https://10.20.0.5:10443
 
 constraints:
-  # So many machines become control planes, in racks of their own where that is possible.
+  # This many machines become control planes, in separate racks if possible.
   control_plane_count: 3
-  # Percent of all machines. What would leave fewer workers waits for a person's approval.
+  # The percentage of all machines that must remain workers. A change that would leave fewer workers waits for approval.
   minimum_workers_rate: 60
 
-# One node for control planes, and one for the workers of each role.
+# One entry for the control planes, and one entry for the workers of each role.
 nodes:
   - user: cke
     control_plane: true

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Becomes PID 1 of a node: called inside fresh network, mount, UTS, PID, IPC and cgroup namespaces.
+# Becomes PID 1 of a node. The caller starts it in new network, mount, UTS, PID, IPC and cgroup namespaces.
 #   init.sh NODE_DIRECTORY LOWER_ROOT
-# NODE_DIRECTORY has upper/ and work/ (the root's changes), disk/ (everything under /var/lib), and files/, copied over the
-# root at each boot. The host adds eth0 while this runs.
+# NODE_DIRECTORY contains upper/ and work/ (changes to the root file system), disk/ (everything under /var/lib), and files/ (copied
+# over the root file system at each boot). The host adds eth0 while this script runs.
 set -eu
 node=$1
 lower=$2
@@ -26,8 +26,8 @@ mount -t tmpfs -o mode=1777 tmp "$root/tmp"
 
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
   mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
-  # A group with processes of its own may not pass controllers on. The one that started us, from outside our PID
-  # namespace and so shown as 0, is moved out by the host; everything else moves into a leaf.
+  # A cgroup that contains processes can't delegate controllers. The process that started this script is outside our PID namespace,
+  # so it is listed as PID 0. Wait for the host to move that process out, then move all other processes into a leaf cgroup.
   waited=0
   while grep -qx 0 "$root/sys/fs/cgroup/cgroup.procs" && [ "$waited" -lt 250 ]; do
     waited=$((waited + 1))
@@ -54,7 +54,7 @@ else
 fi
 
 mkdir -p "$root/run/lab"
-# The kernel is that of the whole lab: each boot of a machine gets an id of its own all the same.
+# All nodes share the host's kernel, so give each boot of a node its own boot id.
 cat /proc/sys/kernel/random/uuid >"$root/run/lab/boot_id"
 mount --bind "$root/run/lab/boot_id" "$root/proc/sys/kernel/random/boot_id"
 cp "$(dirname "$0")/services.sh" "$root/run/lab/services.sh"

@@ -1,9 +1,9 @@
 #!/bin/sh
-# A node has no systemd: this is as much of systemctl as an operator needs for the services that services.sh keeps.
+# Lab nodes have no systemd. This script implements the systemctl commands that an operator needs for the services that services.sh runs.
 set -u
 
 usage() {
-  echo "the lab's systemctl knows start, stop, restart, reload, enable [--now], disable [--now], is-active, is-enabled, daemon-reload and reboot, not: $*" >&2
+  echo "the lab's systemctl supports start, stop, restart, reload, enable [--now], disable [--now], is-active, is-enabled, daemon-reload and reboot, not: $*" >&2
   exit 1
 }
 
@@ -36,7 +36,7 @@ stop() {
   while [ -d "/proc/$pid" ]; do sleep 0.1; done
 }
 
-# Returns when the service answers, as for units that notify systemd.
+# Returns once the service responds, as systemctl does for units of Type=notify.
 start() {
   rm -f "/run/lab/stopped/$1"
   waited=0

@@ -1,4 +1,5 @@
-# A pod on every node that answers with its name, and asks; three ways to reach them all.
+# A pod on every node that responds with its name and can send requests. The pods are reachable by cluster IP, node port and
+# headless Service.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: { name: everywhere }

@@ -1,4 +1,4 @@
-# A pod on every node that talks, answers and listens.
+# A pod on every node that writes a log, echoes its standard input, and serves HTTP.
 apiVersion: v1
 kind: Namespace
 metadata: { name: kubectl-story }

@@ -1,4 +1,4 @@
-# What metrics-server needs to be an add-on: who it is, what it may read, where it runs, and which API it serves.
+# metrics-server as an add-on: its ServiceAccount, RBAC rules, Service, Deployment and APIService.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: metrics-server, namespace: kube-system }

@@ -1,6 +1,6 @@
-# PostgreSQL 17 and Patroni, both as Debian 13 has them.
+# PostgreSQL 17 and Patroni, both from Debian 13's packages.
 FROM debian:trixie-slim
-# Patroni makes the database, not the package. certificates.sh gives user 5432 its key.
+# Patroni creates the database, so the package must not. The UID is 5432 because certificates.sh gives PostgreSQL's key to that UID.
 RUN groupadd --gid 5432 postgres \
     && useradd --uid 5432 --gid postgres --home-dir /var/lib/postgresql postgres \
     && mkdir -p /etc/postgresql-common /var/lib/postgresql/data \

@@ -1,4 +1,4 @@
-# What docker-compose.yml needs of the published postgres, with the PostgreSQL of the machine that it is made on.
+# Stands in for the published postgres image in docker-compose.yml. It uses the build machine's PostgreSQL.
 FROM cke.lab/postgresql
 RUN mkdir -m 1777 /tmp && ln -sf /usr/lib/postgresql/*/bin/* /usr/local/bin/
 COPY docker-entrypoint.sh /usr/local/bin/

@@ -1,5 +1,5 @@
 #!/bin/sh
-# At its first start it makes a cluster that POSTGRES_USER owns, with a database of that name.
+# At the first start, creates a PostgreSQL cluster that POSTGRES_USER owns, and a database named after that user.
 set -eu
 if [ "$(id -u)" = 0 ]; then
   mkdir -p "$PGDATA" /var/run/postgresql

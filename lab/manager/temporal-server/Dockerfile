@@ -1,4 +1,4 @@
-# What docker-compose.yml needs of the published temporalio/server.
+# Stands in for the published temporalio/server image in docker-compose.yml.
 FROM cke.lab/debian:12
 # Debian's BusyBox has no `nc -z`, which the published image has.
 RUN printf '#!/bin/bash\n[ "$1" = -z ] && exec 3<>"/dev/tcp/$2/$3"\n' >/usr/bin/nc && chmod 755 /usr/bin/nc \

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Where it listens on all addresses, the other services are told the container's own.
+# If Temporal listens on all addresses, it advertises the container's own address to its other services by default.
 set -eu
 own=$(hostname -i)
 export BIND_ON_IP="${BIND_ON_IP:-$own}"

@@ -1,4 +1,4 @@
-# What docker-compose.yml needs of the published temporalio/ui.
+# Stands in for the published temporalio/ui image in docker-compose.yml.
 FROM cke.lab/debian:12
 RUN groupadd --gid 1000 temporal && useradd --uid 1000 --gid 1000 --create-home temporal
 WORKDIR /home/ui-server

@@ -1,4 +1,4 @@
-# What docker-compose.yml needs of the published hashicorp/vault, whose user vault is number 100.
+# Stands in for the published hashicorp/vault image in docker-compose.yml. As in that image, the user vault has UID 100.
 FROM cke.lab/debian:12
 RUN groupadd --gid 1000 vault && (userdel "$(id -nu 100)" || true) && useradd --uid 100 --gid 1000 --no-create-home vault \
     && mkdir -p /vault/config /vault/file /vault/logs && chown -R vault:vault /vault

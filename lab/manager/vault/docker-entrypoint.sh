@@ -1,5 +1,5 @@
 #!/bin/sh
-# `server …` is Vault's command with the configuration in /vault/config; Vault runs as its own user.
+# `server …` runs `vault server` with the configuration in /vault/config. Vault runs as the user vault.
 set -eu
 [ "$1" != server ] || { shift && set -- vault server -config=/vault/config "$@"; }
 if [ "$1" != vault ] || [ "$(id -u)" != 0 ]; then exec "$@"; fi
