@@ -15,7 +15,10 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
   while (!taken(file, me)) {
     const holder = holderOf(file);
     if (holder !== undefined && !isAlive(holder)) {
-      rmSync(file, { force: true });
+      // Another waiter may have taken the lock since `holder` was read. A second lock makes the check and the removal one step.
+      await withLock(`${file}.takeover`, progress, async () => {
+        if (holderOf(file) === holder) rmSync(file, { force: true });
+      });
     } else {
       if (!told) progress.say(`waiting for process ${holder?.split('-')[0] ?? ''} that holds ${file}`);
       told = true;
