@@ -157,6 +157,13 @@ test('when many steps are running, only the first two are shown, and long titles
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
 });
 
+test.each(['…', '…, ', '… → '])('a title that is truncated right after "%s" ends in one ellipsis', (end) => {
+  const start = 'x'.repeat(99 - end.length);
+  const running = [{ step: `${start}${end}and the rest`, done: 0, of: 1 }];
+  const track = advance(atTheStart, progress({ ...prepare, running }), 0).track;
+  expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  ${start}…`);
+});
+
 test('between steps, the progress line shows what is being observed or waited for', () => {
   const looking = advance(atTheStart, progress({ ...prepare, running: [] }), 1000).track;
   expect(progressLine(looking, 3000)).toBe('looking at the cluster  2.0 s');

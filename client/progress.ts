@@ -97,9 +97,10 @@ const LONGEST = 100;
 
 /** The first few steps, shortened, followed by the number of remaining steps. */
 function fewOf(steps: string[]): string {
+  // A title may contain values that are already shortened. A cut right after such a value must not add a second ellipsis.
   const shown = steps
     .slice(0, MOST_STEPS)
-    .map((step) => (step.length <= LONGEST ? step : `${step.slice(0, LONGEST - 1)}…`));
+    .map((step) => (step.length <= LONGEST ? step : `${step.slice(0, LONGEST - 1).replace(/…\W*$/u, '')}…`));
   const more = steps.length - shown.length;
   return more === 0 ? shown.join(' | ') : `${shown.join(' | ')} and ${count(more, 'more step')}`;
 }
