@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isOldRuntime } from '../cluster/node-needs/old-runtimes.ts';
+import { podsLeft } from '../cluster/drain.ts';
 import { CkeError } from '../cluster/errors.ts';
 
 /** A pod that may not be evicted yet, and why. */
@@ -87,7 +88,7 @@ async function whyNotEmpty(node: string, { evict, observe }: DrainPorts): Promis
     const refusal = refused.find((one) => one.pod === pod);
     return refusal === undefined ? pod : `${pod} (${refusal.because})`;
   });
-  return `${pods.length === 1 ? '1 pod is' : `${pods.length} pods are`} left on it: ${shown.join(', ')}`;
+  return `${podsLeft(pods)} on it: ${shown.join(', ')}`;
 }
 
 async function whyNotBack(node: string, { observe }: DrainPorts): Promise<string | undefined> {

@@ -6,3 +6,8 @@ export function drainSentence({ since, refused }: DrainRecord): string {
   const more = refused.length > pods.length ? [`${refused.length - pods.length} more`] : [];
   return [`since ${since}`, [...pods, ...more].join('; ')].filter((part) => part !== '').join(': ');
 }
+
+/** Returns `1 pod is left` or `3 pods are left`. The text is part of the target of `drain-node` steps, which is hashed. */
+export function podsLeft(pods: readonly string[]): string {
+  return pods.length === 1 ? '1 pod is left' : `${pods.length} pods are left`;
+}

@@ -1,4 +1,5 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
+import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
 import { whyUnseen } from '../observation.ts';
 import type { DepartingNode, DrainRecord, KubernetesNode, Observation } from '../observation.ts';
@@ -115,7 +116,7 @@ export function drain(
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];
   const record = records.drains?.[name];
   const cordoned = kubernetesNode(facts.observation, name)?.schedulable === 'no';
-  const left = pods.length === 1 ? '1 pod is left to evict' : `${pods.length} pods are left to evict`;
+  const left = `${podsLeft(pods)} to evict`;
   if (record === undefined || !cordoned) return { kind: 'drain-node', target: { node: name, because: left } };
   if (pods.length === 0) return undefined;
   const spent = secondsBetween(record.since, at);
@@ -149,7 +150,7 @@ function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: Overdu
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
-    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${pods.length === 1 ? '1 pod is' : `${pods.length} pods are`} left (${each.join('; ')})`,
+    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${podsLeft(pods)} (${each.join('; ')})`,
     fix:
       'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
       (isDeparted(facts, name) ? `, or declare ${name} again` : ''),

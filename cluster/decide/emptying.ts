@@ -1,4 +1,5 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
+import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
 import { drain, drainSeconds } from './departing.ts';
 import type { Facts } from './facts.ts';
@@ -48,5 +49,5 @@ function whyNotEmpty({ observation }: Facts, name: string): string | undefined {
     const because = refused.find((one) => one.pod === pod)?.because;
     return because === undefined ? pod : `${pod} (${because})`;
   });
-  return `${pods.length === 1 ? '1 pod is' : `${pods.length} pods are`} left on it: ${each.join(', ')}`;
+  return `${podsLeft(pods)} on it: ${each.join(', ')}`;
 }
