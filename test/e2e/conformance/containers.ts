@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { lab } from '../story.ts';
 import type { Check } from './check.ts';
 import {
   eachSecond,
@@ -64,18 +65,12 @@ export const containers: Check[] = [
     what: 'exec passes on stdin, stdout, stderr and the exit code',
     run: async (place) => {
       await running(place, 'shell', pod([sleeping()]));
-      const { code, stdout, stderr } = await place.kubectl(
-        'exec',
-        'shell',
-        '--',
-        'sh',
-        '-c',
-        'echo out; echo err >&2; exit 7',
-      );
-      expect([code, stdout]).toEqual([7, 'out\n']);
-      expect(stderr).toContain('err');
-      const piped = await place.kubectl('exec', 'shell', '-i', '--', 'sh', '-c', 'read line; echo "read: $line"');
-      expect(piped.stdout).toBe('read: \n');
+      const script = 'read line; echo "read: $line"; echo to stderr >&2; exit 7';
+      const args = ['--namespace', place.namespace, 'exec', 'shell', '-i', '--', 'sh', '-c', script];
+      const { code, stdout, stderr } = await lab.run('kubectl', args, 'from stdin\n');
+      expect([code, stdout], stderr).toEqual([7, 'read: from stdin\n']);
+      // kubectl adds its own line about the exit code.
+      expect(stderr).toContain('to stderr\n');
     },
   },
   {

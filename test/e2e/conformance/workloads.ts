@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { declaredNames } from '../declaration.ts';
+import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
@@ -31,6 +32,26 @@ const rolledOut = (place: Place, name: string, replicas: number) =>
       [status?.replicas, status?.updatedReplicas, status?.availableReplicas].every((count) => count === replicas) &&
       status?.observedGeneration === metadata?.generation,
   );
+
+/**
+ * Watches the namespace's pods from before `act` until a pod is added, and returns the types of the events in order. Polling could miss
+ * a short overlap of two pods; a watch delivers every change.
+ */
+async function podEventsUntilAdded(place: Place, act: () => Promise<unknown>): Promise<string[]> {
+  const path = `/api/v1/namespaces/${place.namespace}/pods`;
+  const { metadata } = await place.api.json<{ metadata: { resourceVersion: string } }>({ path });
+  const typesOf = (text: string) =>
+    text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => fromJson<{ type: string }>(line).type);
+  const watching = place.api.ask({
+    path: `${path}?watch=true&resourceVersion=${metadata.resourceVersion}&timeoutSeconds=${patience.seconds}`,
+    enough: (text) => typesOf(text).includes('ADDED'),
+  });
+  const [{ text }] = await Promise.all([watching, act()]);
+  return typesOf(text);
+}
 
 export const workloads: Check[] = [
   {
@@ -65,7 +86,11 @@ export const workloads: Check[] = [
       await place.create('Deployment', 'web', { spec });
       await rolledOut(place, 'web', 1);
       const bad = [sleeping({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
-      await place.patch('Deployment', 'web', { spec: { template: { spec: { containers: bad } } } });
+      const events = await podEventsUntilAdded(place, () =>
+        place.patch('Deployment', 'web', { spec: { template: { spec: { containers: bad } } } }),
+      );
+      const order = events.filter((type) => type !== 'MODIFIED');
+      expect(order, 'the old pod is deleted before the new pod is added').toEqual(['DELETED', 'ADDED']);
       // Also require the new pod: the deadline may already be exceeded while the old pod is terminating.
       const made = await place.untilIs(
         'Deployment',
