@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
  */
 const longestSilenceMs = 7_000;
 
-/** A turn is the right of one activity attempt to act. The attempt loses its turn if it freezes, as measured by a monotonic clock. */
+/** Detects, with a monotonic clock, that an activity attempt has frozen. An attempt that has frozen may no longer act. */
 export interface Turn {
   /** Records a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
   beat(): 'kept' | 'lost';

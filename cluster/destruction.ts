@@ -27,7 +27,7 @@ export interface LeftNode {
   because: string;
 }
 
-/** Whether the cluster is being destroyed: `given up` if the order has this epoch and is unfinished, otherwise `wanted`. Pure. */
+/** Returns `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
 export const fateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 

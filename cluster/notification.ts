@@ -3,7 +3,7 @@ import type { Declaration } from './declaration/declaration.ts';
 import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
 import type { OperationReport } from './plan.ts';
 
-/** A notification, called a story in this code. Each story is sent only once. */
+/** A webhook notification, sent only once. Fields and variables call it a story. */
 export interface Story {
   event: NotificationEvent;
   /**

@@ -78,8 +78,8 @@ export function isOutForRepair(input: RepairInput, node: string): boolean {
 }
 
 /**
- * Whether a repair is in progress, which normally means that it has its turn (see `hasTurn`). While repairs are paused, the command of its
- * current step must also have started.
+ * Whether a repair is in progress: it has its turn (see `hasTurn`), and either repairs are not paused or its current step's command has
+ * already started.
  */
 export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
   hasTurn(record) && (record.command !== undefined || repairPause === undefined);

@@ -36,7 +36,7 @@ async function ask(lab: Lab, node: string, url: string): Promise<string> {
   throw failed(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
 }
 
-/** The answers that a pod got from the other pods, each on a node of its own, and from the Service. */
+/** The responses that one pod got from each `echo` pod (each runs on a different node) and from the Service. */
 export interface PodAnswers {
   readonly node: string;
   readonly answers: readonly string[];

@@ -10,7 +10,7 @@ export interface ImageFacts {
   readonly program: string;
   /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */
   readonly capabilities?: 'cap_net_bind_service=+ep';
-  /** `wrapper`: the links `iptables`, `iptables-save` … lead to a script that replaces them at its first call. */
+  /** `wrapper`: `iptables`, `iptables-save` etc. are links to a script. Its first call repoints them to the nft or legacy variant. */
   readonly iptables?: 'wrapper';
   /** The image's PATH. If omitted, the container runtime sets its default PATH. */
   readonly path?: string;

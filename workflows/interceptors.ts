@@ -12,8 +12,8 @@ import { argsOfSender } from './sender.ts';
 export function interceptors(): WorkflowInterceptors {
   let refusable = 0;
   /**
-   * A run may have accepted unencrypted inputs before this check existed, and a replay must accept those inputs again. With a single
-   * patch id, such a run would also accept all later unencrypted inputs, so each unencrypted input has its own patch id.
+   * A replay must accept the unencrypted inputs that its run accepted before this check existed. Each unencrypted input has its own patch
+   * id, because with one shared id that run would also accept all later unencrypted inputs.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;

@@ -37,7 +37,7 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
 }
 
 /**
- * Takes a verified snapshot, keeps it on this machine, and records it. Its data must not be older than the previous snapshot's (W-10).
+ * Takes a verified snapshot, keeps it on this machine, and records it. Its revision must not be below the previous snapshot's (W-10).
  * @throws CkeError with the same codes as `snapshotBeforeChange`
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {

@@ -20,7 +20,7 @@ export interface Round {
    */
   epoch?: number;
   setAside: SetAside[];
-  /** A saved plan, passed only in the first round. The plan's declaration is accepted if this round would plan the same steps. */
+  /** A saved plan, passed only in the first round. Its declaration is accepted only if this round plans the same steps. */
   planned?: PlannedChange;
   /** Who requested the operation. The name is shown to people who are asked for an approval. */
   requestedBy?: string;

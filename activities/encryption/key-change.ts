@@ -106,7 +106,7 @@ async function advanceKeyChange(
   });
   if (value.change === undefined)
     return { state: 'done', servers, because: `Secrets are written ${describeWritingKey(value)}` };
-  // Report `servers` as open (incomplete): the next stage either needs other keys, or has not been checked yet.
+  // `servers` is `open` (incomplete): the API servers either lack the next stage's keys, or have not been checked for that stage yet.
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
 }
 

@@ -87,7 +87,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       return noted;
     return { ...noted, authentication: await authenticationOf(reach, noted) };
   };
-  /** Observes the members again, right before a call that changes them. */
+  /** Observes the members afresh, before or after a call. Throws EtcdUnavailable if etcd is unobservable. */
   const facts = async (reach: ObserveEtcd): Promise<ObservedEtcd> => {
     const etcd = await observeMembers(observer, reach);
     if (etcd.state === 'unobservable') throw unavailable(reach.cluster, etcd.because);

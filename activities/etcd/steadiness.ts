@@ -1,7 +1,7 @@
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 
-/** If two observations are further apart than this, each member's time in sync restarts at 0: it may have fallen behind in between. */
+/** After a longer gap between two observations, each member's time in sync restarts at 0, since the member may have lagged unseen. */
 const longestGapMilliseconds = 90_000;
 
 interface SyncHistory {

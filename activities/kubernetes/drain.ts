@@ -44,7 +44,7 @@ export async function schedulabilityAt(server: ApiServer, node: string): Promise
   }
 }
 
-/** The settings of the declaration that select which pods are protected when their node is drained for a reboot. */
+/** Declared selectors for the pods that are protected during a drain for a reboot. */
 export type Protection = Pick<EvictionLimits, 'protected_namespaces' | 'protected_job_pods'>;
 
 /**

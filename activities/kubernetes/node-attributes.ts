@@ -15,7 +15,7 @@ export interface NodeUpdate {
   node: NodeDeclaration;
   /** The labels, annotations and taints that we have set on this node, according to our records. */
   owned: OwnedAttributes;
-  /** Records the attributes that are about to change; called before the change. */
+  /** Called before the patch, to record both the old and the new attributes as ours. */
   claim: (owned: OwnedAttributes) => Promise<void>;
 }
 

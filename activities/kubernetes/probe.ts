@@ -49,7 +49,7 @@ function ask({ address, credentials, agent }: ProbeInput, path: string): Promise
 
 /**
  * Returns why the KMS plugin is not ready, or undefined if it is ready. Uses Vault's own message (`* Vault is sealed`) if there is one. A
- * timeout points to Vault too, because the plugin retries Vault for some time before it answers.
+ * timeout is also blamed on Vault, because the plugin retries Vault for some time before it answers.
  */
 function whyWaiting(answer: ProbeResult): string | undefined {
   if (answer.state === 'silent') return pluginTimedOut;

@@ -14,7 +14,7 @@ interface Drain {
 interface EvictionInput extends Drain {
   purpose: DrainPurpose;
   kubernetes: Pick<Kubernetes, 'evictPods' | 'schedulability'>;
-  /** Optional eviction limits, in addition to PodDisruptionBudgets. */
+  /** Selects the protected pods; see `evictPodsAt`. If absent, only PodDisruptionBudgets limit evictions. */
   protection?: Protection;
   /** Called right before the first change. Throws if the change is no longer allowed. */
   mayAct: () => Promise<void>;

@@ -4,7 +4,7 @@ export interface Deadlines {
   connect: number;
   /** From the first SSH byte until the user is logged in. */
   handshake: number;
-  /** Opening one channel, or running the diagnostic command. */
+  /** Opening one channel, or running one short SSH command. */
   channel: number;
   /** Longest silence within a streamed answer (archives, pulls). */
   idle: number;

@@ -23,8 +23,8 @@ export interface NodeHost {
 const containerName = 'cke-reboot';
 
 /**
- * Milliseconds to wait for `systemctl reboot`. A timeout counts as success: systemd answers before it stops anything, so only the shutdown
- * can have kept the answer from reaching us.
+ * Milliseconds to wait for `systemctl reboot`. A timeout counts as success: systemd answers before it stops anything, so a missing answer
+ * means that the shutdown has begun.
  */
 const rebootRequestMilliseconds = 20_000;
 

@@ -27,7 +27,7 @@ export interface Nodes {
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;
-  /** Skips the usual pause after a refused login for all nodes of this cluster, because an operator may have fixed the cause. */
+  /** Shortens the pause after refused logins on this cluster's nodes, because an operator may have fixed the cause. */
   mayBeCured(cluster: string): void;
   close(): void;
 }

@@ -23,8 +23,8 @@ export interface NodeTarget extends SshEndpoint {
 }
 
 /**
- * Keepalive interval for worker nodes of a large cluster. With the default of 5 s, keepalives for 5,000 nodes would take half of this
- * process's time.
+ * Keepalive interval for worker nodes of a large cluster. At the default of 5 s, this process would spend half of its time on
+ * keepalives for 5,000 nodes.
  */
 const rareKeepaliveSeconds = 20;
 

@@ -43,7 +43,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   const update = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
-  /** An earlier attempt may have requested the reboot before its worker crashed. If so, waits to see whether the machine reboots. */
+  /** If an earlier attempt may have requested the reboot before its worker crashed, waits to see whether the machine goes down. */
   const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (let left = goingDownSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {

@@ -99,7 +99,7 @@ export function storeAccess(connection: StoreConnection): Access {
   const rolesOf = async (user: string) =>
     (await users()).includes(user) ? (await read((client) => client.userGet({ name: user }))).roles : [];
 
-  /** The clusters that a role currently may change, which are the clusters that existed when the role was last granted. */
+  /** The clusters that a role may change: those that existed when the role was last granted. */
   const clustersOf = async (role: PersonRole) => {
     const { perm } = await auth((client) => client.roleGet({ role: etcdRole(role) }));
     return [...new Set(perm.flatMap(({ key }) => clusterOfKey(key.toString()) ?? []))];

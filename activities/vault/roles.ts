@@ -16,7 +16,7 @@ import { kubeconfigRolePrefix } from './paths.ts';
 // them to issue certificates. The worker itself may write only two kinds of roles (see policy.ts): roles for kubeconfigs, whose
 // certificates expire after 48 hours, and roles for CertificateSigningRequests.
 
-/** Certificates that live this long or less are not stored in Vault: they expire before anybody could revoke them. */
+/** Vault does not store certificates with a lifetime of at most this many hours: they expire before anybody could revoke them. */
 export const keptBeyondHours = 48;
 
 /** Certificates are backdated, because the nodes' clocks may be behind Vault's. */

@@ -6,7 +6,7 @@ import { identityName } from './paths.ts';
 
 const day = 86_400;
 
-/** A secret-id is valid for 30 days. This is just below Vault's cap on that lifetime: the maximum lease TTL, 32 days by default. */
+/** A secret-id is valid for 30 days. Vault allows at most its maximum lease TTL, which is 32 days by default. */
 export const secretIdSeconds = 30 * day;
 
 export interface RenewSecretId {

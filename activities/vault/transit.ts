@@ -46,7 +46,7 @@ function wrongType(cluster: string, type: string): CkeError {
   });
 }
 
-/** Creates a new version of the key, unless a version newer than the given version exists. Returns the newest version. */
+/** Rotates the transit key, unless its latest version is already above `than`. Returns the newest version. */
 export async function ensureVersionAfter(call: SecretCall, than: number): Promise<number> {
   const before = await readTransitKey(call);
   if (before.latest > than) return before.latest;

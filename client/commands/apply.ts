@@ -80,8 +80,8 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // The operation stores a saved plan's declaration only if the plan is still valid, and `acceptUnderLock` waits for that new revision.
-  // An unchanged declaration gets no new revision, so then only the operation's result tells whether the plan was valid.
+  // With a saved plan, the operation stores the declaration, and only if the plan is still valid. `acceptUnderLock` waits for the new
+  // revision. An unchanged declaration gets no new revision: only the operation's result shows whether the plan was valid.
   const carryOut = before?.text === text ? requestPlanned : acceptUnderLock;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
   if (saved === undefined) await accept(session, { declaration, text, by, before });

@@ -13,7 +13,7 @@ import { stderr } from '../terminal.ts';
 
 type PauseOptions = ClusterOptions & OutputOptions & WaitOptions & { reason: string; node?: string };
 
-/** `cke-client pause`: records that nothing may be changed on the cluster until `resume`. */
+/** `cke-client pause`: stops all changes to the cluster, or with `--node` to one node, until `resume`. */
 export async function pauseClusterOrNode(session: Session, options: PauseOptions): Promise<void> {
   return options.node === undefined ? pause(session, options) : lease(session, { ...options, node: options.node });
 }

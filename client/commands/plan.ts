@@ -157,7 +157,7 @@ export function planText(
     .join('\n');
 }
 
-/** Formats the steps that are expected in later rounds, and the reason why the forecast ends where it does. */
+/** Formats the steps expected in later rounds, and why the forecast goes no further. */
 function forecastText({ rounds, ends }: Forecast): string[] {
   const lines = rounds.flatMap(({ phase, steps }, index) =>
     steps.map(({ title, disruption, risk }, at) => {

@@ -91,7 +91,7 @@ function repairsText(repairs: RepairView[], now: number): string {
 interface AwaitedRepairs {
   cluster: string;
   machines: string[];
-  /** The repair queue before the request. The wait ignores the repairs that were already finished then. */
+  /** The repair queue before the request. Repairs that had already finished by then are ignored. */
   before: RepairView[];
 }
 

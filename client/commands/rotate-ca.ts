@@ -121,7 +121,7 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
 /** Whether the rotation has begun, or has reported why it can't begin yet. In the second case it begins automatically later. */
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
-/** Suggests `status` for following the rotation. Repeating `rotate-ca` would start a second rotation if this one has ended. */
+/** Suggests `status`, not `rotate-ca`, to follow the rotation: after the rotation ends, `rotate-ca` would start another. */
 const begunText = (cluster: string, of: Rotatable) =>
   `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 

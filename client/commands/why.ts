@@ -92,7 +92,7 @@ function hasNoProblems({ node, blockers, failed }: NodeStory): boolean {
   return node.reachable === 'yes' && node.components.every(isWell) && blockers.length === 0 && failed.length === 0;
 }
 
-/** The text output. The worst news comes last, so that it is just above the prompt. */
+/** Formats the output of `why`. Failures and blockers come last, so that they are just above the prompt. */
 export function storyText(story: NodeStory, paint: Paint = plain): string {
   const { node, etcd, blockers, failed, leaving } = story;
   return [

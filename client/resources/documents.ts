@@ -4,7 +4,7 @@ import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { issueAnnotation } from '../../cluster/resources/user/definition.ts';
 import { isMapping, type Mapping } from '../../cluster/declaration/mapping.ts';
 
-/** One object of a file, and where it was found: `web.yaml, document 3`. */
+/** An object from a file, with its location, such as `web.yaml, document 3`. */
 export interface FoundObject {
   object: KubernetesObject;
   where: string;

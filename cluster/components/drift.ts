@@ -10,10 +10,9 @@ import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from
 const maxExplanationLength = 160;
 
 /**
- * Explains how a container differs from the desired spec. `labelJson` is the spec that the container was created from, as stored in its
- * label. The
- * result lists the changed fields as `old → new` in at most 160 characters, or is undefined if nothing differs. Certificate lifetimes and
- * renewal times are ignored, because changing them does not require a new container.
+ * Explains how a container's spec (`labelJson`, from its label) differs from the desired spec. Lists the changed fields as `old → new` in
+ * at most 160 characters, or returns undefined if nothing differs. Certificate lifetimes and renewal times are ignored, because changing
+ * them does not require a new container.
  */
 export function explainDrift(wanted: ComponentSpec, labelJson: string | undefined): string | undefined {
   if (labelJson === undefined) return 'it does not say which specification it was made from';

@@ -19,8 +19,8 @@ export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
 
 /**
  * Mounts the directory that stores the component's files (`.sets/<component>`), and the folders that contain the symlinks to those files.
- * With both mounted, the container sees renewed certificates, just as if all of `root` were mounted. Other components' symlinks in these
- * folders are dangling inside the container.
+ * Both mounts are needed for the container to see renewed certificates. Other components' symlinks in these folders dangle inside the
+ * container.
  */
 function ownFiles({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

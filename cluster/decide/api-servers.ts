@@ -78,8 +78,8 @@ const othersMayServe =
   'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints';
 
 /**
- * The API server of a new control plane starts only after its etcd member has become a voter. The reason is that the node's addition
- * may still be undone until then.
+ * The API server of a new control plane starts only after its etcd member has become a voter: until then, the node's addition may still
+ * be undone.
  */
 function hasVoterOrRuns({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
   if (container !== undefined || etcd.state !== 'observed') return true;

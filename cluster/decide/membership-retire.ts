@@ -4,10 +4,7 @@ import type { Step } from '../steps/step.ts';
 import { isPrepared, usableNode, type Facts } from './facts.ts';
 import type { MembershipContext } from './membership-change.ts';
 
-/**
- * Cleans up after members that were removed from etcd: their containers and data are still on their nodes. A node that can't be reached is
- * cleaned later.
- */
+/** Cleans up the containers and data of members that were removed from etcd. An unreachable node is cleaned later. */
 export function retire({ facts, etcd, record }: MembershipContext): Step[] {
   return Object.entries(record.memberships).flatMap(([node, membership]): Step[] => {
     if (!isGone({ facts, etcd }, node, membership) || !canBeReached(facts, node)) return [];

@@ -6,7 +6,7 @@ import type { ContainerObservation, ObservedNode } from '../observation.ts';
 import { wantedSpec } from './wanted-spec.ts';
 import type { Draft } from './predict.ts';
 
-/** A node that was not observed stays unknown. */
+/** Applies `change` to the observation of a declared or departing node. A node that was not observed stays unknown. */
 function changeNode({ observation }: Draft, name: string, change: (node: ObservedNode) => ObservedNode): void {
   const { nodes, departing = {} } = observation;
   const seen = nodes[name];

@@ -36,8 +36,8 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
   });
   if (all.length === 0) return { ...nothing, notes: [] };
   const whyNone = whyNoneBegins(facts, runnableSteps(facts, others));
-  // Nodes whose drain can't begin now still get a drain step, so that decide() asks for any missing approval. Reboots later in the queue
-  // don't wait for these nodes.
+  // Nodes whose drain can't begin now still get a drain step: decide() drops that step, but first requests any missing approval for it.
+  // Reboots later in the queue don't wait for these nodes.
   const heldUp = new Set(whyNone === undefined ? undrainableNodes(facts, all) : []);
   const free = all.filter(({ name }) => !heldUp.has(name));
   const next = whyNone === undefined ? nextReboots(facts, free) : { names: [], because: whyNone };

@@ -66,7 +66,7 @@ function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'
       as,
       because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
     };
-  // No API server is healthy, so this one can't be withdrawn from the endpoints. It is left alone: it will probably recover first.
+  // No API server is healthy, so this one can't be withdrawn from the endpoints. It will probably be the first to recover, so it is kept.
   if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
   return { as, because: someServes ? whyNotWithdrawn(facts, name) : undefined };
 }

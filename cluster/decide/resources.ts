@@ -50,7 +50,7 @@ function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean 
   return there > Math.floor(declaration.nodes.length / 2);
 }
 
-/** Matches the kubelet's message. Container runtimes append their own text to it. */
+/** Whether the kubelet reports a missing pod network. Matches a substring, because container runtimes append their own text. */
 const lacksNetwork = ({ ready, readyMessage }: KubernetesNode): boolean =>
   ready === 'false' && readyMessage.includes('container runtime network not ready');
 

@@ -51,7 +51,7 @@ function ofLeaving(facts: Facts): Step[] {
   });
 }
 
-/** Only containers with our label may be removed. */
+/** Whether the node has a container that it should not run and that may be removed now. Only containers with our label count. */
 function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component): boolean {
   const seen = usableNode(facts, node.name);
   if (seen?.containers[component]?.spec === undefined) return false;

@@ -77,7 +77,7 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Allows a downgrade, by removing it from `problems`, if no component runs the newer version yet. For example, that version may not exist,
+ * Removes the downgrade error from `problems` if no component runs the newer version yet. For example, that version may not exist,
  * or the upgrade may never have been approved. Every control plane must be observable, because an upgrade starts with the API servers and
  * etcd: an unreachable control plane may already run the newer version. No component may be newer than the version in `wished`, the new
  * declaration.

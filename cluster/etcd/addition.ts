@@ -49,9 +49,8 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 /**
  * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
  *
- * The limit does not apply when all voters are leaving, because no voter could be removed first. Before its removal, a leaving control
- * plane must be withdrawn from the API endpoints. The withdrawal waits for a declared control plane to handle requests, which first
- * requires a new member.
+ * The limit does not apply when all voters are leaving, because it would cause a deadlock. A voter is removed only after its API server is
+ * withdrawn from the endpoints. That requires a healthy API server on a declared control plane, which in turn requires a new member.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));

@@ -51,7 +51,7 @@ async function read(client: Client, run: { workflowId: string; runId?: string })
 
 const timeOf = (event: Events[number] | undefined): number => optionalTsToMs(event?.eventTime) ?? 0;
 
-/** Payloads are encrypted. */
+/** Decrypts and decodes a payload. */
 async function decoded(client: Client, payload: Payload | undefined): Promise<unknown> {
   return (await decodeOptionalSinglePayload(client.options.loadedDataConverter, payload)) ?? undefined;
 }

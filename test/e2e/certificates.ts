@@ -11,7 +11,7 @@ export interface Pair {
   readonly node: string;
   readonly path: string;
   readonly serial: string;
-  /** Whether the key matches the certificate. They do not match if different attempts to install the pair wrote them. */
+  /** Whether the key matches the certificate. A mismatch means that two different install attempts wrote them. */
   readonly fits: boolean;
 }
 

@@ -120,7 +120,7 @@ async function converged(): Promise<true | undefined> {
   return (await status()).status?.lastReport?.outcome === 'converged' || undefined;
 }
 
-/** Whether an operation finds nothing to do. */
+/** Requests a reconcile. Returns true if it converges without doing a step, otherwise undefined. */
 export async function nothingLeft(): Promise<true | undefined> {
   const { outcome, done } = await reconcile();
   return (outcome === 'converged' && done.length === 0) || undefined;

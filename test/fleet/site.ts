@@ -20,7 +20,7 @@ import { servers } from '../../lab/up.ts';
 import { endWorkers, startWorkers } from '../../lab/workers.ts';
 import type { FleetAnswer, FleetOrder, WholeFleetOptions } from './whole-fleet.ts';
 
-/** The whole program with real servers, and a fleet for it to build a cluster on. */
+/** A manager with real Temporal, Vault and etcd, and a fleet of simulated nodes to build a cluster on. */
 export interface FleetSite {
   directory: string;
   /** `settings` is the path of the manager's settings file; `sshKey` is the path of the key for logging in to nodes. */

@@ -45,7 +45,7 @@ function freeMachines(shape: Shape, declaration: Declaration): NodeDeclaration[]
   );
 }
 
-/** Machines of the first declaration. */
+/** The nodes that the fleet's first declaration had. */
 function original(shape: Shape, like: Declaration): NodeDeclaration[] {
   return [
     ...Array.from({ length: shape.controlPlanes }, (_, index) =>

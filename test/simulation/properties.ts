@@ -172,7 +172,7 @@ export function afterLook({ world, watch }: Pick<Subject, 'world' | 'watch'>, se
 export function afterEvent(world: World, watch: Watch): void {
   for (const name of watch.downBecauseOfUs) {
     const host = hostOf(world, name);
-    // An API server on a powered-off machine is not down because of us. One on a node that an operator excluded may stay down forever.
+    // An API server on a powered-off machine is not down because of us. On a node that an operator excluded, it may stay down forever.
     const isExcused = !isMaster(world, name) || host.power === 'off' || world.leftOut.has(name);
     if (isExcused || serves(world, host, 'kube-apiserver')) watch.downBecauseOfUs.delete(name);
   }

@@ -10,7 +10,7 @@ import { weatherOf } from './weathers.ts';
 export interface Played {
   violations: Violation[];
   trace: string[];
-  /** Simulated time: a measure of how much happened in events and rounds. */
+  /** The simulated time at the end of the schedule, in seconds. */
   seconds: number;
 }
 

@@ -168,8 +168,8 @@ export function tick(simulation: Simulation, seconds = 1): void {
 }
 
 /**
- * Runs all immediate consequences of an event. This works because the `nextTick` callback fires after all ready promises have
- * continued.
+ * Runs all immediate consequences of an event. This works because the `nextTick` callback fires after the microtask queue
+ * has drained.
  */
 export async function settle({ world, watch, more }: Simulation): Promise<void> {
   await new Promise<void>((resolve) => process.nextTick(resolve));

@@ -22,7 +22,7 @@ interface Neighbour {
 
 /**
  * P7: a container that we are about to start must be compatible with every container that is running or that Docker is restarting.
- * Machines that were off when the plan was made, and machines that nothing is known about, do not count: they come back unchanged.
+ * Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
  */
 export function keepsSkew({ world, host, container, decision }: Starting): void {
   const version = versionOf(world, container);

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 
-/** An upper limit, above the number of workflow runs in any measurement. */
+/** At most this many workflow runs are read. No measurement produces that many. */
 const mostRuns = 1000;
 
 /** Bytes of the largest payload in the histories of all workflows. */

@@ -6,7 +6,7 @@ import type { Kind, Kinds } from './kinds.ts';
 
 type Body<K extends Kind> = Omit<Kinds[K], 'apiVersion' | 'kind'>;
 
-/** How long anything may take on a machine that is busy with other things. */
+/** The timeout and polling interval of every wait. The timeout is long enough for a busy machine. */
 export const patience = { seconds: 150, everyMilliseconds: 400 };
 
 export type Merge = 'merge' | 'strategic-merge' | 'json';

@@ -32,7 +32,7 @@ const liveVoters = (world: World): string[] =>
     .map(({ node }) => node)
     .filter((node) => isMemberUp(world, node));
 
-/** This is the most frequently called function, so it allocates no list of members. */
+/** Whether a majority of the voters is up. Allocates no list, because it is the simulation's most frequently called function. */
 export function hasQuorum(world: World): boolean {
   let [live, all] = [0, 0];
   for (const { role, node } of world.etcd.members) {

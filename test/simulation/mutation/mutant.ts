@@ -4,8 +4,8 @@ import type { Edit } from './mutate.ts';
 import type { NamedTest } from './named-test.ts';
 
 /**
- * A version of the program that lacks one guard, or does something that a rule forbids outright. If a second guard would hide the
- * missing one, the second is removed too, and `removes` says so.
+ * A version of the program that lacks one guard, or does something that a rule forbids outright. If a second guard would mask the
+ * removal, the mutant lacks both guards, and `removes` names both.
  */
 export interface Mutant {
   /** The id of the rule or property in docs/rules.md, or a plain name if the guard has no id there. */

@@ -21,7 +21,7 @@ type Kind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provid
 
 const rare: Kind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
 
-/** Whichever kinds a schedule stresses, most events just let the work on the fleet continue. */
+/** Fills 48 slots: each rare kind once, the `stressed` kinds in addition, and ordinary fleet events in the rest. */
 const kindsOf = (stressed: Kind[]): Kind[] => {
   const special = [...rare, ...stressed];
   return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];

@@ -18,7 +18,7 @@ import { freshTruth, firstKey, type Truth } from './truth.ts';
 import { checkTrust } from './trust.ts';
 import { modelVault } from './vault.ts';
 
-/** A fleet whose files have contents, and the campaigns that change those contents. */
+/** A simulation that also models the certificates and keys in files, and the campaigns that rotate them. */
 export interface RotationScene {
   simulation: Simulation;
   truth: Truth;
