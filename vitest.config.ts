@@ -1,6 +1,6 @@
 import { env } from 'node:process';
 import { defineConfig } from 'vitest/config';
-import { FailuresAtOnce } from './test/run-all/failures-at-once.ts';
+import { ImmediateFailureReporter } from './test/run-all/failures-at-once.ts';
 import { Order } from './test/run-all/order.ts';
 
 /** The file to write the JSON report to. `npm test` sets this for each project. */
@@ -14,7 +14,10 @@ export default defineConfig({
   test: {
     pool: 'forks',
     sequence: { sequencer: Order },
-    reporters: report === undefined ? ['default'] : ['default', new FailuresAtOnce(), ['json', { outputFile: report }]],
+    reporters:
+      report === undefined
+        ? ['default']
+        : ['default', new ImmediateFailureReporter(), ['json', { outputFile: report }]],
     projects: [
       {
         test: {

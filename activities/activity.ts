@@ -1,9 +1,9 @@
 import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { CkeError } from '../cluster/errors.ts';
-import { createTurn, takingTurn } from './turn.ts';
+import { createFreezeDetector, runWithFreezeDetector } from './turn.ts';
 
-const beatMilliseconds = 2_000;
+const heartbeatMilliseconds = 2_000;
 
 /** An unexpected error's message is cut to this many characters before it is stored. The rest never leaves this process. */
 const maxUnexpectedMessageLength = 200;
@@ -39,15 +39,15 @@ export function asActivities<T extends object>(
 function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<Attempts>): AnyActivity {
   return async (input) => {
     const context = Context.current();
-    const turn = createTurn();
+    const turn = createFreezeDetector();
     const beat = setInterval(() => {
       turn.beat();
       context.heartbeat();
-    }, beatMilliseconds);
+    }, heartbeatMilliseconds);
     try {
-      return await takingTurn(turn, () => activity(input));
+      return await runWithFreezeDetector(turn, () => activity(input));
     } catch (error) {
-      const limit = isWithoutVault(error) ? withoutVault : attempts;
+      const limit = isVaultUnavailable(error) ? withoutVault : attempts;
       throw asFailure(error, context.info.attempt < limit ? 'may retry' : 'last attempt');
     } finally {
       clearInterval(beat);
@@ -55,7 +55,7 @@ function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Require
   };
 }
 
-function isWithoutVault(error: unknown): boolean {
+function isVaultUnavailable(error: unknown): boolean {
   return error instanceof CkeError && ['VaultSealed', 'VaultUnreachable'].includes(error.complaint.code);
 }
 

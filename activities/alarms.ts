@@ -8,7 +8,7 @@ const longestDelayMilliseconds = 60_000;
 const forgetMilliseconds = 120_000;
 
 /** A container that ran for this long is not in a crash loop. Docker uses the same time to reset its restart delay. */
-const steadyMilliseconds = 10_000;
+const stableRunMilliseconds = 10_000;
 
 export interface Alarm {
   /** Repeated alarms with the same key are delayed. */
@@ -52,7 +52,7 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
       const known = sources.get(key);
       const lived = now() - (startedAt.get(key) ?? now());
       startedAt.delete(key);
-      const fresh = known === undefined || lived > steadyMilliseconds || now() - known.lastAt > forgetMilliseconds;
+      const fresh = known === undefined || lived > stableRunMilliseconds || now() - known.lastAt > forgetMilliseconds;
       const source = fresh ? { raised: 0, lastAt: now() } : known;
       sources.set(key, { raised: source.raised + 1, lastAt: now() });
       waiting.set(key, because);

@@ -9,7 +9,7 @@ import {
   type PendingApproval,
 } from '../cluster/approval.ts';
 import { openRotations } from '../cluster/certificates/trust.ts';
-import { partsAskedAbout } from '../cluster/decide/asked-parts.ts';
+import { declarationPartsBehind } from '../cluster/decide/asked-parts.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -40,7 +40,7 @@ export function approvalFacts(
   return {
     revision,
     ...(policy && { policy }),
-    ...(ofCampaigns.length > 0 && { ofCampaigns: ofCampaigns.map(pendingOf) }),
+    ...(ofCampaigns.length > 0 && { ofCampaigns: ofCampaigns.map(pendingApprovalOf) }),
     fingerprintOf: (subject) => shortHashOf(subjectText(subject)),
     stateOf: (fingerprint) => {
       const answer = open.get(fingerprint)?.answer;
@@ -53,19 +53,19 @@ export function approvalFacts(
 }
 
 /** Returns a recorded approval request without its answer, for use in plans and reports. */
-export function pendingOf(record: ApprovalRecord): PendingApproval {
+export function pendingApprovalOf(record: ApprovalRecord): PendingApproval {
   const { requestedAt: _at, answer: _answer, spentAt: _spent, ...pending } = record;
   return pending;
 }
 
 /** A campaign (a long-running workflow, such as a CA rotation) continues after the cluster has converged, so its approvals are kept. */
-const kindsOfCampaigns = [rotationKind, exclusionKind];
+const campaignApprovalKinds = [rotationKind, exclusionKind];
 
 /** Returns the fingerprints of granted approvals that are no longer needed because the cluster has converged. */
 export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = [] }: Plan, now: Date): string[] {
   if (phase !== 'converged' || pending.length > 0) return [];
   return records
-    .filter((one) => isOpen(one, now) && one.answer?.answer === 'approved' && !kindsOfCampaigns.includes(one.kind))
+    .filter((one) => isOpen(one, now) && one.answer?.answer === 'approved' && !campaignApprovalKinds.includes(one.kind))
     .map(({ fingerprint }) => fingerprint);
 }
 
@@ -73,8 +73,8 @@ export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = 
 export function approvalActivities({ store }: { store: AnswerStore }): ApprovalActivities {
   return {
     answerApproval: async ({ cluster, ...answer }) => {
-      if (answer.answer === 'approved') await demandOtherApprover(store, cluster, answer);
-      return pendingOf(await store.approvals.answer(cluster, answer));
+      if (answer.answer === 'approved') await requireOtherApprover(store, cluster, answer);
+      return pendingApprovalOf(await store.approvals.answer(cluster, answer));
     },
 
     missingForRotation: async ({ cluster, of, to, by }) => {
@@ -103,7 +103,7 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
 type AnswerStore = Pick<Store, 'approvals' | 'declarations' | 'inventory'>;
 
 /** @throws CkeError ApprovalRefused when the policy in force forbids people to approve a change that they requested */
-async function demandOtherApprover(
+async function requireOtherApprover(
   store: AnswerStore,
   cluster: string,
   { fingerprint, by }: AnswerInput,
@@ -134,7 +134,7 @@ async function requestersOf(store: AnswerStore, cluster: string, question: Appro
   if (latest === undefined) return [];
   const requesters: string[] = [];
   let opened: Declaration | undefined;
-  let parts = partsAskedAbout(question);
+  let parts = declarationPartsBehind(question);
   let authors = await authorsOf(store, cluster, latest);
   for (let revision = latest.revision - 1; parts.length > 0; revision -= 1) {
     const before = await store.declarations.get(cluster, revision);

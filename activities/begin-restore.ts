@@ -4,16 +4,16 @@ import { CkeError } from '../cluster/errors.ts';
 import { quorum } from '../cluster/etcd/quorum.ts';
 import { mayRestore, type RestoreFacts } from '../cluster/etcd/restore.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../cluster/observation.ts';
-import { download, isInBucket, pathOfDownload, type DownloadPorts } from './backups/download.ts';
-import { dropDownload, openSnapshotFile, placeHere, type SnapshotFile } from './backups/snapshot-file.ts';
+import { downloadSnapshot, isInBucket, pathOfDownload, type DownloadPorts } from './backups/download.ts';
+import { dropDownload, openSnapshotFile, localPlaceOf, type SnapshotFile } from './backups/snapshot-file.ts';
 import type { RestoreActivities, RestoreOrder } from './contracts/operations.ts';
 import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import type { EtcdClusters } from './etcd/clusters.ts';
 import type { Nodes } from './node/nodes.ts';
-import { runningMembers, silentControlPlanes } from './running-members.ts';
-import { access } from './steps/etcd-access.ts';
-import { founding } from './steps/membership/first-membership.ts';
+import { runningMembers, unreachableControlPlanesError } from './running-members.ts';
+import { etcdAccessOf } from './steps/etcd-access.ts';
+import { newBootstrapRecord } from './steps/membership/first-membership.ts';
 import type { Store } from './store/store.ts';
 
 export interface RestorePorts extends DownloadPorts {
@@ -35,7 +35,7 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
     async beginRestore(order) {
       const { declaration } = await ports.declarations.get(order.cluster, 'latest');
       if (isInBucket(order.place)) return beginFromBucket(ports, declaration, order);
-      return begin(ports, declaration, { order, snapshot: await openSnapshotFile(order.place) });
+      return recordRestoreRequest(ports, declaration, { order, snapshot: await openSnapshotFile(order.place) });
     },
   };
 }
@@ -43,14 +43,14 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
 /** Begins a restore from the bucket. The downloaded snapshot is kept until the restore is done or refused. */
 async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
-  const place = placeHere(pathOfDownload(ports, declaration, order.place));
-  const known = demandBorn(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
+  const place = localPlaceOf(pathOfDownload(ports, declaration, order.place));
+  const known = requireBootstrappedEtcd(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
   const isOrdered = known.state === 'started' && known.restore?.place === place;
   // Check the quorum first, so that gigabytes are not downloaded for a restore that is then refused.
-  if (!isOrdered) await demandLostQuorum(ports, declaration, { order, known });
-  const snapshot = await download(ports, declaration, order.place);
+  if (!isOrdered) await requireLostQuorum(ports, declaration, { order, known });
+  const snapshot = await downloadSnapshot(ports, declaration, order.place);
   try {
-    await begin(ports, declaration, { order: { ...order, place }, snapshot });
+    await recordRestoreRequest(ports, declaration, { order: { ...order, place }, snapshot });
   } catch (error) {
     if (!isOrdered) await dropDownload(place);
     throw error;
@@ -62,11 +62,15 @@ interface RestoreInput {
   snapshot: SnapshotFile;
 }
 
-async function begin(ports: RestorePorts, declaration: Declaration, { order, snapshot }: RestoreInput): Promise<void> {
+async function recordRestoreRequest(
+  ports: RestorePorts,
+  declaration: Declaration,
+  { order, snapshot }: RestoreInput,
+): Promise<void> {
   const { cluster, place, by } = order;
   const { store } = ports;
   const { record, version } = await store.records.getEtcdRecord(cluster);
-  const known = demandBorn(cluster, record);
+  const known = requireBootstrappedEtcd(cluster, record);
   if (known.state === 'started' && known.restore?.digest === snapshot.digest) {
     if (known.restore.place === place) return;
     // The same snapshot is now at another location, because another worker took over the restore or the file was moved.
@@ -74,15 +78,15 @@ async function begin(ports: RestorePorts, declaration: Declaration, { order, sna
     await store.records.putEtcdRecord(cluster, moved, { version, epoch: await store.epochs.current(cluster) });
     return;
   }
-  await demandLostQuorum(ports, declaration, { order, known });
+  await requireLostQuorum(ports, declaration, { order, known });
   // Acquiring a new fencing epoch locks out running operations, whose changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
-  const { token, memberships } = founding(declaration);
+  const { token, memberships } = newBootstrapRecord(declaration);
   const restored: EtcdRecord = {
     state: 'started',
     token,
     memberships: { ...formerMemberships(declaration, known), ...memberships },
-    restore: { place, digest: snapshot.digest, by, at: new Date().toISOString(), before: directoriesOf(known) },
+    restore: { place, digest: snapshot.digest, by, at: new Date().toISOString(), before: preRestoreDirectories(known) },
   };
   await store.records.putEtcdRecord(cluster, restored, { version, epoch });
 }
@@ -98,7 +102,7 @@ function formerMemberships(declaration: Declaration, { memberships }: ExistingEt
  * Returns the directories that held the cluster's data before the restore. If an earlier restore is unfinished, returns the directories
  * from before that restore, because its new directories hold no data.
  */
-function directoriesOf({ state, memberships, restore }: ExistingEtcdRecord): Record<string, string> {
+function preRestoreDirectories({ state, memberships, restore }: ExistingEtcdRecord): Record<string, string> {
   if (state === 'started' && restore !== undefined) return restore.before;
   return Object.fromEntries(Object.entries(memberships).map(([node, { directory }]) => [node, directory]));
 }
@@ -112,19 +116,19 @@ interface QuorumCheck {
  * Checks that etcd may be restored: its quorum must be lost, and a person must have accepted the loss of writes.
  * @throws CkeError QuorumAtRisk with the member counts, or an error that names the unreachable nodes
  */
-export async function demandLostQuorum(
+export async function requireLostQuorum(
   ports: RestorePorts,
   declaration: Declaration,
   check: QuorumCheck,
 ): Promise<void> {
-  demandAllowed(check.order, await factsOf(ports, declaration, check));
+  requireRestoreAllowed(check.order, await observeRestoreFacts(ports, declaration, check));
 }
 
 /**
  * Collects the facts about etcd's quorum. Unreachable control planes are tolerated only if the other members form a quorum.
  * @throws CkeError that names the unreachable control planes
  */
-async function factsOf(
+async function observeRestoreFacts(
   ports: RestorePorts,
   declaration: Declaration,
   { order, known }: QuorumCheck,
@@ -132,10 +136,10 @@ async function factsOf(
   const { loss, lost = [] } = order;
   const rest = { snapshotRevision: undefined, currentRevision: undefined, loss };
   const { running, silent } = await runningMembers(ports, declaration, lost);
-  const etcd = await ports.etcd.observe(await access(ports, declaration));
-  const voters = etcd.state === 'observed' ? votersIn(etcd.members, running) : undefined;
+  const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
+  const voters = etcd.state === 'observed' ? countLiveVoters(etcd.members, running) : undefined;
   if (silent.length > 0 && (voters === undefined || voters.synced < quorum(voters.total)))
-    throw silentControlPlanes(declaration.name, silent, lost);
+    throw unreachableControlPlanesError(declaration.name, silent, lost);
   if (voters !== undefined) return { ...rest, voters };
   const total = Object.values(known.memberships).filter(({ state }) => state !== 'removed').length;
   // If a majority of the members is running but can't be queried, etcd may still have a quorum, so a person has to check first. The
@@ -148,7 +152,10 @@ async function factsOf(
  * Counts the voters. A running member counts as in sync even if this worker can't reach it, unless it has a CORRUPT alarm. The
  * member list was just read through a quorum, so etcd works, and the other members may still reach that member.
  */
-function votersIn(members: readonly EtcdMember[], running: readonly string[]): { synced: number; total: number } {
+function countLiveVoters(
+  members: readonly EtcdMember[],
+  running: readonly string[],
+): { synced: number; total: number } {
   const voters = members.filter(({ role }) => role === 'voter');
   const alive = voters.filter(
     ({ sync, node, alarms }) =>
@@ -158,7 +165,7 @@ function votersIn(members: readonly EtcdMember[], running: readonly string[]): {
 }
 
 /** @throws CkeError QuorumAtRisk */
-function demandAllowed({ cluster }: QuorumCheck['order'], facts: RestoreFacts): void {
+function requireRestoreAllowed({ cluster }: QuorumCheck['order'], facts: RestoreFacts): void {
   const verdict = mayRestore(facts);
   if (verdict.kind === 'allowed') return;
   throw new CkeError({
@@ -172,7 +179,7 @@ function demandAllowed({ cluster }: QuorumCheck['order'], facts: RestoreFacts): 
   });
 }
 
-export function demandBorn(cluster: string, record: EtcdRecord): ExistingEtcdRecord {
+export function requireBootstrappedEtcd(cluster: string, record: EtcdRecord): ExistingEtcdRecord {
   if (record.state === 'done' || (record.state === 'started' && record.restore !== undefined)) return record;
   throw new CkeError({
     code: 'InvalidRequest',

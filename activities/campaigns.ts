@@ -4,8 +4,15 @@ import { nodeNamed } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { RepairRecord } from '../cluster/observation.ts';
 import { viewReboots } from '../cluster/reboot.ts';
-import { demandSameRepair, hasTurn, machineAddress, operationOf, undeclared, viewRepairs } from '../cluster/repair.ts';
-import type { CampaignActivities, CampaignLook } from './contracts/campaigns.ts';
+import {
+  requireSameRepair,
+  hasTurn,
+  machineAddress,
+  repairOperationOf,
+  undeclaredRepairText,
+  viewRepairs,
+} from '../cluster/repair.ts';
+import type { CampaignActivities, CampaignCheckResult } from './contracts/campaigns.ts';
 import { judgeEdit, type AcceptedDeclarations } from './declarations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
@@ -48,7 +55,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async lookAtRenewal({ cluster, generation, ...scope }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       const observation = await observeCluster(observe, declaration);
-      return rotationState(viewCertificates({ declaration, observation }, scope), generation);
+      return renewalProgressOf(viewCertificates({ declaration, observation }, scope), generation);
     },
 
     async lookAtReplacement({ cluster, old, replacement }) {
@@ -92,11 +99,15 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
 
     async askForRepair({ cluster, machine, ...request }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      if (operationOf(declaration, request) === undefined)
-        throw new CkeError({ code: 'InvalidRequest', message: `${cluster}: ${undeclared(request)}`, remedy: 'never' });
+      if (repairOperationOf(declaration, request) === undefined)
+        throw new CkeError({
+          code: 'InvalidRequest',
+          message: `${cluster}: ${undeclaredRepairText(request)}`,
+          remedy: 'never',
+        });
       const address = machineAddress(declaration, machine);
       const queued = await store.repairs.ask(cluster, { ...request, address, source: 'person' });
-      demandSameRepair({ cluster, machine }, queued, request);
+      requireSameRepair({ cluster, machine }, queued, request);
     },
 
     async lookAtRepair({ cluster, machine }) {
@@ -128,7 +139,7 @@ function isCheckOverdue(record: RepairRecord | undefined): boolean {
   return Date.now() - Date.parse(record.unhealthyAt ?? record.at) > 120_000;
 }
 
-function rotationState({ certificates, unknown }: CertificatesView, generation: number): CampaignLook {
+function renewalProgressOf({ certificates, unknown }: CertificatesView, generation: number): CampaignCheckResult {
   const old = certificates.filter((one) => one.generation < generation);
   const [first] = old;
   if (first !== undefined)

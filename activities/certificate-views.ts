@@ -27,7 +27,7 @@ export function certificateViewActivities({
     checkFiles: async ({ cluster, node: only }) => {
       const { declaration } = await declarations.get(cluster, 'latest');
       const nodes = declaration.nodes.filter(({ name }) => (only ?? name) === name);
-      const unchecked = await Promise.all(nodes.map((node) => check(observe, declaration, node)));
+      const unchecked = await Promise.all(nodes.map((node) => checkNodeFiles(observe, declaration, node)));
       const { nodes: seen } = await observeCluster(observe, declaration);
       return unchecked.map((one): FileCheck => {
         if (one.because !== undefined) return { node: one.node, state: 'unknown', because: one.because };
@@ -48,7 +48,7 @@ export function certificateViewActivities({
 /**
  * Checks a node's files, and returns `because` if the check could not run. The findings are stored on the node for every worker to read.
  */
-async function check(
+async function checkNodeFiles(
   { nodes }: ObservePorts,
   declaration: Declaration,
   node: NodeDeclaration,

@@ -3,15 +3,15 @@ import { changesFrozenFields, judgeFrozenFields } from '../cluster/decide/frozen
 import {
   isMinorUpgrade,
   judgeObservedUpgrade,
-  withoutOvertaken,
-  withoutPreparedEtcd,
-  withoutTakenBack,
+  allowSkipIfAlreadyUpgraded,
+  allowSafeEtcdDowngrade,
+  allowRevertOfUnusedVersion,
 } from '../cluster/decide/upgrade-rules.ts';
-import { downgradeCode, judgeChange, skippedCode } from '../cluster/declaration/changes.ts';
+import { downgradeCode, validateChange, minorSkippedCode } from '../cluster/declaration/changes.ts';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
-import { judgeEnrolment, type OtherCluster } from '../cluster/declaration/enrolment.ts';
+import { validateEnrolment, type OtherCluster } from '../cluster/declaration/enrolment.ts';
 import { controlPlanes, controlPlaneNames } from '../cluster/declaration/nodes.ts';
-import { openDeclaration } from '../cluster/declaration/parse.ts';
+import { parseAcceptedDeclaration } from '../cluster/declaration/parse.ts';
 import type { Problem } from '../cluster/declaration/problem.ts';
 import type { ClusterView } from '../cluster/view.ts';
 import type { StoredDeclaration } from './store/declarations.ts';
@@ -41,15 +41,15 @@ export async function findChangeProblems(
   ports: ChangePorts,
   { accepted, wished, lost }: DeclarationChange,
 ): Promise<Problem[]> {
-  const elsewhere = judgeEnrolment(wished, await otherClusters(ports.store, wished.name));
+  const elsewhere = validateEnrolment(wished, await otherClusters(ports.store, wished.name));
   if (accepted === undefined) return elsewhere;
-  const written = [...judgeChange(accepted, lost ? withRollingReplace(wished) : wished), ...elsewhere];
-  const standing = await withoutRefuted(ports, written, { accepted, wished });
+  const written = [...validateChange(accepted, lost ? withRollingReplace(wished) : wished), ...elsewhere];
+  const standing = await dropDisprovedProblems(ports, written, { accepted, wished });
   return [...standing, ...(await observedProblems(ports, { accepted, wished, lost }))];
 }
 
 /** Returns the new control planes that have no declared SSH host key. This is a pure function. */
-export function withoutHostKey({
+export function newControlPlanesWithoutHostKey({
   accepted,
   wished,
 }: Pick<DeclarationChange, 'accepted' | 'wished'>): NodeDeclaration[] {
@@ -66,15 +66,19 @@ function withRollingReplace(wished: Declaration): Declaration {
  * Drops a problem about a downgrade or a skipped version if the versions that are actually running disprove it. A downgrade stays
  * refused while an operation is running, because the operation may start the newer version.
  */
-async function withoutRefuted(
+async function dropDisprovedProblems(
   ports: ChangePorts,
   written: Problem[],
   { accepted, wished }: { accepted: Declaration; wished: Declaration },
 ): Promise<Problem[]> {
-  if (!written.some(({ code }) => code === downgradeCode || code === skippedCode)) return written;
+  if (!written.some(({ code }) => code === downgradeCode || code === minorSkippedCode)) return written;
   const [operation, view] = await Promise.all([ports.operation(), ports.view()]);
-  const problems = withoutOvertaken(written, { wished, view });
-  const standing = withoutPreparedEtcd(withoutTakenBack(problems, { wished, view }), { accepted, wished, view });
+  const problems = allowSkipIfAlreadyUpgraded(written, { wished, view });
+  const standing = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { wished, view }), {
+    accepted,
+    wished,
+    view,
+  });
   if (operation === 'none') return standing;
   return problems.map((problem) => (standing.includes(problem) ? problem : { ...problem, hint: pauseFirstHint }));
 }
@@ -121,6 +125,6 @@ async function otherClusters(
 }
 
 function declaredNodes(latest: StoredDeclaration | undefined): OtherCluster['nodes'] {
-  const opening = openDeclaration(latest ?? { text: '' });
+  const opening = parseAcceptedDeclaration(latest ?? { text: '' });
   return opening.outcome === 'opened' ? opening.declaration.nodes : [];
 }

@@ -4,7 +4,7 @@ interface Limit {
 }
 
 /** Reads a stream to its end, or until it exceeds the limit. @throws the error that `tooLong` returns */
-export async function collect(
+export async function readStreamWithLimit(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   { mostBytes, tooLong }: Limit,
 ): Promise<Buffer> {

@@ -42,7 +42,7 @@ export async function runCommand(argv: readonly string[], options: CommandOption
       });
       return stdout;
     } catch (error) {
-      const failure = failed(argv, options, error);
+      const failure = commandFailedError(argv, options, error);
       if (attempt >= retries || failure.complaint.remedy === 'never') throw failure;
       await sleep(intervalSeconds * 1000);
       if (await options.isDone?.()) return '';
@@ -54,7 +54,7 @@ export async function runCommand(argv: readonly string[], options: CommandOption
  * Checks that the command's program is executable, without running it.
  * @throws CkeError NotHealthy if the worker can't run the program. `runCommand` throws the same error.
  */
-export async function demandProgram(
+export async function requireProgram(
   argv: readonly string[],
   names: Pick<CommandOptions, 'field' | 'machine'>,
 ): Promise<void> {
@@ -65,22 +65,22 @@ export async function demandProgram(
     places.map((place) => access(place, constants.X_OK).catch((error: unknown) => error)),
   );
   if (failures.includes(undefined)) return;
-  throw failed(argv, { ...names, timeoutSeconds: 0, retries: 0, intervalSeconds: 0 }, failures[0]);
+  throw commandFailedError(argv, { ...names, timeoutSeconds: 0, retries: 0, intervalSeconds: 0 }, failures[0]);
 }
 
-const noProgram = {
+const spawnErrorTexts = {
   ENOENT: 'the worker has no such program',
   EACCES: 'the worker may not run this file',
 };
 
-function failed(argv: readonly string[], options: CommandOptions, error: unknown): CkeError {
+function commandFailedError(argv: readonly string[], options: CommandOptions, error: unknown): CkeError {
   const { field, machine, timeoutSeconds, timeoutField } = options;
   const { code, killed, stderr = '' } = error as { code?: string | number; killed?: boolean; stderr?: string };
   const [lastStderrLine = ''] = stderr.trim().split('\n').slice(-1);
   const cannotRun = code === 'ENOENT' || code === 'EACCES';
   const timedOut = killed === true;
   const what = timedOut ? `took longer than ${timeoutSeconds} s` : 'failed';
-  const ending = cannotRun ? noProgram[code] : timedOut ? 'it was killed' : `exit code ${code}`;
+  const ending = cannotRun ? spawnErrorTexts[code] : timedOut ? 'it was killed' : `exit code ${code}`;
   return new CkeError({
     code: 'NotHealthy',
     message: `${machine === undefined ? '' : `${machine}: `}${field} ${what}: ${argv.join(' ')}`,

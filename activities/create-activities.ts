@@ -18,7 +18,7 @@ import { serversOf } from './kubernetes/servers-of.ts';
 import { notifyActivities } from './notify/notify.ts';
 import { operationActivities, viewActivities } from './operation.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
-import { createQuietNodes } from './observe/quiet-nodes.ts';
+import { createQuietNodeCache } from './observe/quiet-nodes.ts';
 import { peopleActivities } from './people.ts';
 import { recoveryActivities } from './recover.ts';
 import { rotationActivities } from './rotations.ts';
@@ -79,7 +79,7 @@ export function createActivities(ports: Ports): Activities {
   const places = createPlaces({ declarations, nodes, store, vault });
   const etcdPorts = { places, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
-  const quiet = createQuietNodes();
+  const quiet = createQuietNodeCache();
   const judgingUpgrades = (declaration: Declaration) => observeCluster(observe, declaration, { upgrades: 'judged' });
   const campaignPorts = {
     store,

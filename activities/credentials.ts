@@ -36,7 +36,10 @@ export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnC
   const getOrIssue = async (key: string, issue: () => Promise<ClientCredentials>): Promise<ClientCredentials> => {
     const known = await cache.get(key)?.catch(() => undefined);
     if (known !== undefined && known.renewAt > now()) return known.credentials;
-    const fresh = issue().then((credentials) => ({ credentials, renewAt: halfLife(credentials.certificate, now()) }));
+    const fresh = issue().then((credentials) => ({
+      credentials,
+      renewAt: renewalTimeOf(credentials.certificate, now()),
+    }));
     cache.set(key, fresh);
     return (await fresh).credentials;
   };
@@ -70,6 +73,6 @@ function cacheKey(purpose: string, { name, trust }: Declaration, authorities: Au
   return [purpose, name, ...pins.flat()].join(' ');
 }
 
-function halfLife(certificate: string, now: number): number {
+function renewalTimeOf(certificate: string, now: number): number {
   return now + (Date.parse(new X509Certificate(certificate).validTo) - now) / 2;
 }

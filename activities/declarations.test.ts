@@ -3,7 +3,7 @@ import { defaultKubernetesVersion } from '../cluster/declaration/minors.ts';
 import { document } from '../cluster/declaration/testing/minimal.ts';
 import { codeOf } from '../test/fixtures/code-of.ts';
 import { acceptedDeclarations, declarationOf, judgeDeclaration, judgeEdit } from './declarations.ts';
-import { ifAccepted } from './planned-change.ts';
+import { previewAcceptance } from './planned-change.ts';
 
 /** A declaration that today's rules refuse, as if it had been accepted before these rules existed. */
 const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
@@ -12,7 +12,7 @@ const stored = { revision: 3, text, by: 'alice', at: '2026-01-01T00:00:00Z' };
 test('an accepted declaration can still be loaded, even if it breaks rules that were added later', async () => {
   const { declaration } = await acceptedDeclarations({ get: async () => stored }).get('demo', 'latest');
   expect(declaration).toMatchObject({ name: 'demo', certificates: { lifetime_hours: 1_000_000 } });
-  expect(ifAccepted({ cluster: 'demo', latest: stored, text })).toMatchObject({ revision: 3 });
+  expect(previewAcceptance({ cluster: 'demo', latest: stored, text })).toMatchObject({ revision: 3 });
 });
 
 test('a revision is parsed only once, unless restoring a backup has changed its text', async () => {
@@ -28,7 +28,7 @@ test('a revision is parsed only once, unless restoring a backup has changed its 
 test('a new declaration is validated against today’s rules', async () => {
   const wished = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
   expect(await codeOf((async () => judgeDeclaration(wished))())).toBe('DeclarationRefused');
-  expect(await codeOf((async () => ifAccepted(wished))())).toBe('DeclarationRefused');
+  expect(await codeOf((async () => previewAcceptance(wished))())).toBe('DeclarationRefused');
 });
 
 test('when a node is replaced in a declaration that breaks a later rule, only the edit is validated', async () => {
@@ -57,7 +57,7 @@ test.each([
   { question: 'a version is declared', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: named('1.37.3'), version: '1.37.3' },
 ])('$question: Kubernetes $version', ({ latest, text: wished, version }) => {
   const next = { cluster: 'demo', latest: latest && { ...stored, ...latest }, text: wished };
-  expect(ifAccepted(next).declaration.kubernetes_version).toBe(version);
+  expect(previewAcceptance(next).declaration.kubernetes_version).toBe(version);
 });
 
 test('images named in a declaration are validated against the cluster’s current Kubernetes version', () => {

@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import {
-  openDeclaration,
+  parseAcceptedDeclaration,
   parseDeclaration,
-  type DeclarationParsing,
-  type InForce,
+  type DeclarationParseResult,
+  type VersionsAndDefaults,
 } from '../cluster/declaration/parse.ts';
 import type { Problem } from '../cluster/declaration/problem.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { Declarations as StoredDeclarations, StoredDeclaration } from './store/declarations.ts';
 
-export interface Accepted {
+export interface AcceptedRevision {
   declaration: Declaration;
   revision: number;
 }
@@ -18,20 +18,20 @@ export interface Accepted {
 /** Reads accepted declarations by revision. Each revision is parsed only once, because a revision never changes. */
 export interface AcceptedDeclarations {
   /** @throws CkeError DeclarationMissing, DeclarationRefused */
-  get(cluster: string, revision: number | 'latest'): Promise<Accepted>;
+  get(cluster: string, revision: number | 'latest'): Promise<AcceptedRevision>;
 }
 
 /** For each cluster the latest revision and the one before it are cached. */
 const keptPerCluster = 2;
 
 export function acceptedDeclarations(stored: Pick<StoredDeclarations, 'get'>): AcceptedDeclarations {
-  const parsed = new Map<string, (Accepted & { found: StoredDeclaration })[]>();
+  const parsed = new Map<string, (AcceptedRevision & { found: StoredDeclaration })[]>();
   return {
     async get(cluster, revision) {
       const known = parsed.get(cluster)?.find((one) => one.revision === revision);
       if (known) return known;
       const found = await stored.get(cluster, revision);
-      if (found === undefined) throw missing(cluster, revision);
+      if (found === undefined) throw declarationMissingError(cluster, revision);
       // Compare the whole content: after the management etcd is restored from a backup, the same revision number may have a different
       // text.
       const same = parsed.get(cluster)?.find((one) => isDeepStrictEqual(one.found, found));
@@ -52,9 +52,9 @@ export function declarationOf(
   cluster: string,
   { trust, ...accepted }: Pick<StoredDeclaration, 'text' | 'kubernetesVersion' | 'etcd' | 'defaults' | 'trust'>,
 ): Declaration {
-  const opening = openDeclaration(accepted);
+  const opening = parseAcceptedDeclaration(accepted);
   if (opening.outcome === 'refused')
-    throw refused(opening.problems, {
+    throw declarationRefusedError(opening.problems, {
       message: `${cluster}: this release can’t read the accepted declaration`,
       fix: 'use the release that accepted it, or a newer one',
     });
@@ -62,7 +62,7 @@ export function declarationOf(
 }
 
 /** Parses a stored revision without the state of CA rotations, so that the result can be compared with a declaration file. */
-export function declaredBy(cluster: string, { trust: _trust, ...rest }: StoredDeclaration): Declaration {
+export function declarationWithoutTrust(cluster: string, { trust: _trust, ...rest }: StoredDeclaration): Declaration {
   return declarationOf(cluster, rest);
 }
 
@@ -75,22 +75,22 @@ export interface NextDeclaration {
 }
 
 /** Validates a text as the next revision, by this release's rules. Versions and defaults that the text omits keep their current values. */
-export function parseNext({ cluster, latest, text }: NextDeclaration): DeclarationParsing {
+export function parseNextRevision({ cluster, latest, text }: NextDeclaration): DeclarationParseResult {
   if (latest === undefined) return parseDeclaration(text);
   return parseDeclaration(text, versionsInForce(cluster, latest));
 }
 
 /** Returns the current versions and defaults. They apply if the text of the next revision omits them. */
-export function versionsInForce(cluster: string, latest: StoredDeclaration): InForce {
+export function versionsInForce(cluster: string, latest: StoredDeclaration): VersionsAndDefaults {
   const { kubernetes_version: kubernetesVersion, defaults } = declarationOf(cluster, latest);
   return { kubernetesVersion, defaults, ...(latest.etcd !== undefined && { etcd: latest.etcd }) };
 }
 
 /** Validates a new text by this release's rules. @throws CkeError DeclarationRefused with every problem */
 export function judgeDeclaration(next: NextDeclaration): Declaration {
-  const parsing = parseNext(next);
+  const parsing = parseNextRevision(next);
   if (parsing.outcome === 'accepted') return parsing.declaration;
-  throw manyProblems(next.cluster, parsing.problems);
+  throw invalidDeclarationError(next.cluster, parsing.problems);
 }
 
 /**
@@ -99,25 +99,25 @@ export function judgeDeclaration(next: NextDeclaration): Declaration {
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
 export function judgeEdit({ cluster, latest, text }: NextDeclaration): Declaration {
-  const parsing = parseNext({ cluster, latest, text });
+  const parsing = parseNextRevision({ cluster, latest, text });
   if (parsing.outcome === 'accepted') return parsing.declaration;
-  const before = latest && parseNext({ cluster, latest, text: latest.text });
+  const before = latest && parseNextRevision({ cluster, latest, text: latest.text });
   const inherited = new Set(before?.outcome === 'refused' ? before.problems.map(problemKey) : []);
   const introduced = parsing.problems.filter((problem) => !inherited.has(problemKey(problem)));
   if (introduced.length === 0) return declarationOf(cluster, { ...latest, text });
-  throw manyProblems(cluster, introduced);
+  throw invalidDeclarationError(cluster, introduced);
 }
 
 const problemKey = ({ code, path }: Problem): string => `${code} ${path}`;
 
-function manyProblems(cluster: string, problems: Problem[]): CkeError {
-  return refused(problems, {
+function invalidDeclarationError(cluster: string, problems: Problem[]): CkeError {
+  return declarationRefusedError(problems, {
     message: `${cluster}: the declaration has ${problems.length === 1 ? '1 problem' : `${problems.length} problems`}`,
     fix: 'cke-client validate FILE lists all problems',
   });
 }
 
-function refused(problems: Problem[], wording: { message: string; fix: string }): CkeError {
+function declarationRefusedError(problems: Problem[], wording: { message: string; fix: string }): CkeError {
   return new CkeError({
     code: 'DeclarationRefused',
     ...wording,
@@ -130,7 +130,7 @@ function refused(problems: Problem[], wording: { message: string; fix: string })
 }
 
 /** Builds the error for a cluster that has no declaration, or for a revision that is no longer stored. */
-export function missing(cluster: string, revision: number | 'latest'): CkeError {
+export function declarationMissingError(cluster: string, revision: number | 'latest'): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',
     message:

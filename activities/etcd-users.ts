@@ -2,7 +2,7 @@ import type { EtcdUserActivities } from './contracts/access.ts';
 import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import type { EtcdClusters } from './etcd/clusters.ts';
-import { access } from './steps/etcd-access.ts';
+import { etcdAccessOf } from './steps/etcd-access.ts';
 import type { Store } from './store/store.ts';
 
 interface EtcdUserPorts {
@@ -16,7 +16,7 @@ export function etcdUserActivities(ports: EtcdUserPorts): EtcdUserActivities {
   return {
     async ensureEtcdUser({ cluster, ...wanted }) {
       const { declaration } = await ports.declarations.get(cluster, 'latest');
-      await ports.etcd.ensureUser({ ...(await access(ports, declaration)), wanted });
+      await ports.etcd.ensureUser({ ...(await etcdAccessOf(ports, declaration)), wanted });
     },
   };
 }

@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import { CkeError } from '../cluster/errors.ts';
 import type { Mandate } from './contracts/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
-import { hasLostTurn } from './turn.ts';
+import { wasAttemptFrozen } from './turn.ts';
 
 /** An activity attempt stops making changes this long before its timeout. At the timeout, Temporal starts the next attempt (E-04). */
 const marginMilliseconds = 5_000;
@@ -16,17 +16,18 @@ export interface Fence {
 export function createFence(epochs: Pick<Epochs, 'assertCurrent'>): Fence {
   return {
     async mayAct({ cluster, epoch }) {
-      stopWhenOutdated(cluster);
+      throwIfAttemptOutdated(cluster);
       await epochs.assertCurrent(cluster, epoch);
-      stopWhenOutdated(cluster);
+      throwIfAttemptOutdated(cluster);
     },
   };
 }
 
-function stopWhenOutdated(cluster: string): void {
+function throwIfAttemptOutdated(cluster: string): void {
   const { info, cancellationSignal } = Context.current();
   const age = Date.now() - info.currentAttemptScheduledTimestampMs;
-  if (!hasLostTurn() && !cancellationSignal.aborted && age < info.startToCloseTimeoutMs - marginMilliseconds) return;
+  if (!wasAttemptFrozen() && !cancellationSignal.aborted && age < info.startToCloseTimeoutMs - marginMilliseconds)
+    return;
   throw new CkeError({
     code: 'Fenced',
     message: `${cluster}: this attempt is outdated and stops without further changes`,

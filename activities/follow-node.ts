@@ -1,17 +1,17 @@
 import type { Alarms } from './alarms.ts';
-import type { WatchBegun } from './contracts/operations.ts';
+import type { WatchStartKind } from './contracts/operations.ts';
 import type { ContainerEvent } from './node/container-events.ts';
 import type { NodeDocker } from './node/docker.ts';
 import { fileContainerName } from './node/our-names.ts';
-import { isRefusal } from './node/refused-logins.ts';
-import { damagedCode } from './node/publish-script.ts';
+import { isLoginRefusal } from './node/refused-logins.ts';
+import { damagedExitCode } from './node/publish-script.ts';
 import type { EventStream } from './observe/quiet-nodes.ts';
 
 export interface FollowNode {
   node: string;
   docker: Pick<NodeDocker, 'events'>;
   alarms: Alarms;
-  begun: WatchBegun;
+  begun: WatchStartKind;
   signal: AbortSignal;
   /** Resolves when the node answers any other caller, such as an observation or a step. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
@@ -43,7 +43,7 @@ export async function followNode(input: FollowNode): Promise<void> {
           if (event.container !== fileContainerName || event.action !== 'die')
             return reportEvent({ node, alarms, event });
           // The helper container that installs and checks files exits after every run. Raise an alarm only if it reports new damage.
-          const areDamaged = event.exitCode === damagedCode;
+          const areDamaged = event.exitCode === damagedExitCode;
           if (areDamaged && !wereDamaged)
             alarms.raise({ key: `${fileContainerName} on ${node}`, because: `files on ${node} are damaged` });
           wereDamaged = areDamaged;
@@ -77,7 +77,7 @@ const longestPauseWhenRefused = 10_000;
  * that failed together are not all retried at once.
  */
 export function reconnectPause(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
-  const longest = isRefusal(error) ? longestPauseWhenRefused : longestPause;
+  const longest = isLoginRefusal(error) ? longestPauseWhenRefused : longestPause;
   const pause = Math.min(longest, Math.max(shortestPause, silentMilliseconds / 8));
   return Math.round(pause * (1 - chance / 3));
 }

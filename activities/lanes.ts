@@ -2,7 +2,11 @@
  * Calls `visit` for every item, with at most `limit` calls running at a time. Returns the results in the order of the items. Throws the
  * error of the first call that fails.
  */
-export async function mapLanes<T, R>(items: readonly T[], limit: number, visit: (item: T) => Promise<R>): Promise<R[]> {
+export async function mapWithConcurrency<T, R>(
+  items: readonly T[],
+  limit: number,
+  visit: (item: T) => Promise<R>,
+): Promise<R[]> {
   const results: R[] = [];
   const queue = [...items.entries()];
   const lane = async () => {

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { converged, declare } from '../cluster/decide/testing/fleet.ts';
 import type { Round } from './contracts/operations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
-import { createQuietNodes } from './observe/quiet-nodes.ts';
+import { createQuietNodeCache } from './observe/quiet-nodes.ts';
 import { operationActivities, viewActivities } from './operation.ts';
 
 const { declaration, observation } = converged(declare());
@@ -11,7 +11,7 @@ vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: vi.fn(async () 
 type Ports = Parameters<typeof operationActivities>[0];
 
 const mayBeCured = vi.fn();
-const quiet = createQuietNodes();
+const quiet = createQuietNodeCache();
 
 function operation(pause?: { by: string; because: string; at: string }, round: Partial<Round> = { epoch: 7 }) {
   const store = {

@@ -5,29 +5,29 @@ import { decide } from '../cluster/decide/decide.ts';
 import { forecast } from '../cluster/decide/forecast.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
-import { withStandingMembers } from '../cluster/etcd/standing-members.ts';
-import { losingSupport } from '../cluster/node-needs/old-runtimes.ts';
+import { withUnrecordedMembers } from '../cluster/etcd/standing-members.ts';
+import { deprecatedRuntimes } from '../cluster/node-needs/old-runtimes.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { subscriptionsOf } from '../cluster/notification.ts';
 import type { Plan } from '../cluster/plan.ts';
-import { countShares, isLarge, nodesOfShare, wantsFullLook } from '../cluster/shares.ts';
+import { countShares, isLargeCluster, nodesOfShare, needsFullObservation } from '../cluster/shares.ts';
 import { nodesOf } from '../cluster/steps/step.ts';
 import { viewCluster } from '../cluster/view.ts';
-import { approvalFacts, obsoleteApprovals, pendingOf } from './approvals.ts';
+import { approvalFacts, obsoleteApprovals, pendingApprovalOf } from './approvals.ts';
 import type { Decision, OperationActivities, Round, ViewActivities } from './contracts/operations.ts';
-import { missing, type AcceptedDeclarations } from './declarations.ts';
+import { declarationMissingError, type AcceptedDeclarations } from './declarations.ts';
 import { identityOf } from './plan-identity.ts';
-import { acceptPlanned, ifAccepted } from './planned-change.ts';
+import { acceptSavedPlan, previewAcceptance } from './planned-change.ts';
 import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
-import { digestOfNode, type LookAtNode, type QuietNodes } from './observe/quiet-nodes.ts';
+import { digestOfNode, type NodeQueryPolicy, type QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
 interface OperationPorts {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
   declarations: AcceptedDeclarations;
   observe: ObservePorts;
-  quiet: QuietNodes;
+  quiet: QuietNodeCache;
   /** Called with each observation. */
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
 }
@@ -47,26 +47,26 @@ export function operationActivities({
       const epoch = await epochOf(store, round);
       await store.approvals.spend(cluster, spent, { epoch });
       const { declaration, revision } = planned
-        ? ifAccepted({
+        ? previewAcceptance({
             cluster,
             latest: await store.declarations.get(cluster, 'latest'),
             text: planned.declaration,
           })
         : await declarations.get(cluster, 'latest');
-      const lookAtNode = wantsFullLook(round) ? fullLook(quiet, round) : quiet.askChanged;
+      const lookAtNode = needsFullObservation(round) ? fullObservationPolicy(quiet, round) : quiet.askChanged;
       const [seenNow, paused, records, policy] = await Promise.all([
         observeCluster(observe, declaration, { files: 'check when due', lookAtNode }),
         store.pauses.get(cluster),
         store.approvals.list(cluster),
         store.approvals.policy(cluster),
       ]);
-      const observation = withStandingMembers(seenNow);
+      const observation = withUnrecordedMembers(seenNow);
       if (observation !== seenNow) await recordMembers(store, { cluster, epoch }, observation);
       const now = new Date();
       const approvals = approvalFacts(records, revision, now, policy);
       const plan = decide({ declaration, observation, setAside, approvals });
       quiet.forget(cluster, plan.steps.flatMap(nodesOf));
-      if (planned) await acceptPlanned({ store, saved: planned, declaration, revision, plan, observation });
+      if (planned) await acceptSavedPlan({ store, saved: planned, declaration, revision, plan, observation });
       const inForce = policyInForce({ declaration, approvals });
       if (mustStorePolicy(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
       seen?.({ declaration, observation });
@@ -77,9 +77,9 @@ export function operationActivities({
         revision,
         intervalSeconds: secondsUntilReconcile(declaration, observation),
         lanes: lanesFor(declaration),
-        ...(isLarge(declaration) && { shares: countShares(declaration) }),
+        ...(isLargeCluster(declaration) && { shares: countShares(declaration) }),
         observedAt: observation.at,
-        ...listenersOf(declaration),
+        ...subscribedWebhooksOf(declaration),
         ...(paused && { paused: { by: paused.by, because: paused.because } }),
       };
     },
@@ -124,7 +124,7 @@ async function recordMembers(
 const isRequestedByPerson = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
   !['nobody', 'timer', 'event'].includes(requestedBy);
 
-const fullLook = (quiet: QuietNodes, { nodeDigests }: Round): LookAtNode =>
+const fullObservationPolicy = (quiet: QuietNodeCache, { nodeDigests }: Round): NodeQueryPolicy =>
   nodeDigests === undefined ? quiet.askAll : quiet.askUnconfirmed(nodeDigests);
 
 async function epochOf({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Round): Promise<number> {
@@ -147,10 +147,10 @@ async function requestApprovals({ store, declaration, round, plan }: ApprovalReq
   const by = round.requestedBy ?? 'nobody';
   const { expire_after_hours: expireAfterHours } = declaration.approvals;
   const records = await store.approvals.request(round.cluster, pending, { by, expireAfterHours, epoch: round.epoch });
-  return { ...plan, pending: pending.map((one, index) => ({ ...records.map(pendingOf)[index], ...one })) };
+  return { ...plan, pending: pending.map((one, index) => ({ ...records.map(pendingApprovalOf)[index], ...one })) };
 }
 
-function listenersOf(declaration: Declaration): Pick<Decision, 'webhooks'> {
+function subscribedWebhooksOf(declaration: Declaration): Pick<Decision, 'webhooks'> {
   const webhooks = subscriptionsOf(declaration);
   return webhooks.length === 0 ? {} : { webhooks };
 }
@@ -192,21 +192,21 @@ export function viewActivities({ store, declarations, observe }: ViewPorts): Pic
   return {
     view: async ({ cluster }) => {
       const { declaration, revision } = await declarations.get(cluster, 'latest');
-      const observation = withStandingMembers(await observeCluster(observe, declaration, { upgrades: 'judged' }));
+      const observation = withUnrecordedMembers(await observeCluster(observe, declaration, { upgrades: 'judged' }));
       return viewCluster({ declaration, revision, observation });
     },
     preview: async ({ cluster, text: proposed }) => {
       const latest = await store.declarations.get(cluster, 'latest');
       const text = proposed ?? latest?.text;
-      if (text === undefined) throw missing(cluster, 'latest');
-      const { declaration, revision } = ifAccepted({ cluster, latest, text });
-      const observation = withStandingMembers(await observeCluster(observe, declaration));
+      if (text === undefined) throw declarationMissingError(cluster, 'latest');
+      const { declaration, revision } = previewAcceptance({ cluster, latest, text });
+      const observation = withUnrecordedMembers(await observeCluster(observe, declaration));
       const [records, policy] = await Promise.all([store.approvals.list(cluster), store.approvals.policy(cluster)]);
       const approvals = approvalFacts(records, revision, new Date(), policy);
       const facts = { declaration, observation, setAside: [], approvals };
       const plan = decide(facts);
       const identity = identityOf({ plan, observation, revision, text });
-      const old = losingSupport(facts);
+      const old = deprecatedRuntimes(facts);
       return { ...plan, revision, forecast: forecast(facts), identity, ...(old.length > 0 && { oldRuntimes: old }) };
     },
   };

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import type { TLSConfig } from '@temporalio/client';
 import { CkeError } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
 import type { EtcdCredentials } from './etcd/client.ts';
 import type { ManagementEtcdSettings, TemporalTls } from './settings.ts';
 
 /** Reads the TLS files for the management etcd. @throws CkeError SettingsInvalid when a file is unreadable or has the wrong content */
 export const etcdCredentials = ({ ca_file, cert_file, key_file }: ManagementEtcdSettings): EtcdCredentials => ({
-  ca: pem('etcd.ca_file', ca_file),
-  certificate: pem('etcd.cert_file', cert_file),
-  privateKey: pem('etcd.key_file', key_file),
+  ca: readPemFile('etcd.ca_file', ca_file),
+  certificate: readPemFile('etcd.cert_file', cert_file),
+  privateKey: readPemFile('etcd.key_file', key_file),
 });
 
 /**
@@ -27,29 +27,32 @@ export function temporalTls({ ca_file, cert_file, key_file, server_name }: Tempo
   };
 }
 
-const temporalFile = (field: string, path: string): Buffer => Buffer.from(pem(`temporal.tls.${field}`, path));
+const temporalFile = (field: string, path: string): Buffer => Buffer.from(readPemFile(`temporal.tls.${field}`, path));
 
 /**
  * Reads the PEM file at `path`. `field` is the setting that contains the path, such as `etcd.key_file`.
  * @throws CkeError SettingsInvalid when the file cannot be read, or lacks the expected private key or certificate
  */
-export function pem(field: string, path: string): string {
+export function readPemFile(field: string, path: string): string {
   const text = textOf(field, path);
   const wanted = field.endsWith('key_file') ? 'private key' : 'certificate';
-  if (holds(text, wanted)) return text;
+  if (hasPemBlock(text, wanted)) return text;
   throw new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: ${field} of the settings names a file without a ${wanted}`,
-    got: text.trim() === '' ? 'an empty file' : (contents.find((content) => holds(text, content)) ?? 'no PEM file'),
+    got:
+      text.trim() === ''
+        ? 'an empty file'
+        : (pemBlockTypes.find((content) => hasPemBlock(text, content)) ?? 'no PEM file'),
     want: `a ${wanted} in PEM`,
     fix: `in the settings, set ${field} to the file that contains the ${wanted}`,
     remedy: 'never',
   });
 }
 
-const contents = ['private key', 'certificate'] as const;
+const pemBlockTypes = ['private key', 'certificate'] as const;
 
-const holds = (text: string, content: (typeof contents)[number]): boolean =>
+const hasPemBlock = (text: string, content: (typeof pemBlockTypes)[number]): boolean =>
   new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${content.toUpperCase()}-----`, 'm').test(text);
 
 function textOf(field: string, path: string): string {
@@ -59,7 +62,7 @@ function textOf(field: string, path: string): string {
     throw new CkeError({
       code: 'SettingsInvalid',
       message: `${path}: this file is configured in the settings, but cannot be read`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       fix: `correct ${field} in the settings, or run as the user who may read the file`,
       remedy: 'never',
     });

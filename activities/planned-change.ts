@@ -1,12 +1,12 @@
 import type { Observation } from '../cluster/observation.ts';
 import type { Plan } from '../cluster/plan.ts';
-import { demandUnchanged, type PlannedChange } from '../cluster/saved-plan.ts';
-import { declarationOf, judgeDeclaration, type Accepted, type NextDeclaration } from './declarations.ts';
+import { requireUnchanged, type PlannedChange } from '../cluster/saved-plan.ts';
+import { declarationOf, judgeDeclaration, type AcceptedRevision, type NextDeclaration } from './declarations.ts';
 import { identityOf } from './plan-identity.ts';
 import type { Store } from './store/store.ts';
 
 /** Returns the declaration and the revision that a text would get if it were accepted now. @throws CkeError DeclarationRefused */
-export function ifAccepted({ cluster, latest, text }: NextDeclaration): Accepted {
+export function previewAcceptance({ cluster, latest, text }: NextDeclaration): AcceptedRevision {
   if (latest?.text === text) return { declaration: declarationOf(cluster, latest), revision: latest.revision };
   const declaration = judgeDeclaration({ cluster, latest, text });
   return {
@@ -15,7 +15,7 @@ export function ifAccepted({ cluster, latest, text }: NextDeclaration): Accepted
   };
 }
 
-interface Proposal extends Accepted {
+interface Proposal extends AcceptedRevision {
   store: Pick<Store, 'declarations'>;
   saved: PlannedChange;
   /** The plan computed from the current observation. */
@@ -29,7 +29,7 @@ interface Proposal extends Accepted {
  * finds the declaration already accepted.
  * @throws CkeError StalePlan or StoreConflict; in both cases nothing was changed
  */
-export async function acceptPlanned({
+export async function acceptSavedPlan({
   store,
   saved,
   declaration,
@@ -38,7 +38,7 @@ export async function acceptPlanned({
   observation,
 }: Proposal): Promise<void> {
   const { cluster, declaration: text, by } = saved;
-  demandUnchanged(saved, { revision, identity: identityOf({ plan, observation, revision, text }) });
+  requireUnchanged(saved, { revision, identity: identityOf({ plan, observation, revision, text }) });
   const { kubernetes_version: kubernetesVersion, defaults } = declaration;
   await store.declarations.put(cluster, text, { by, kubernetesVersion, defaults, expectedRevision: revision - 1 });
 }

@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { ports } from '../cluster/components/endpoint.ts';
 import { accepted, document } from '../cluster/declaration/testing/minimal.ts';
 import { createAuthority, type TestAuthority } from '../test/fixtures/etcd-certificates.ts';
-import { startSshd, type Manner } from '../test/fixtures/sshd.ts';
+import { startSshd, type LoginBehaviour } from '../test/fixtures/sshd.ts';
 import { createNodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
 import { probeComponent } from './probe.ts';
@@ -32,7 +32,7 @@ afterEach(async () => {
 });
 
 interface Answer {
-  manner?: Manner;
+  manner?: LoginBehaviour;
   /** The HTTP status. If it is omitted, nothing listens on the port. */
   status?: number;
   /** Name of the certificate; kubelets have none. */

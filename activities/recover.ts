@@ -8,14 +8,14 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { knownNode } from '../cluster/declaration/enrolled.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { mayRecoverFrom, type Survivor } from '../cluster/etcd/recovery.ts';
-import { demandSnapshot } from './backups/download.ts';
-import { placeHere, snapshotDirectory } from './backups/snapshot-file.ts';
-import { demandBorn, demandLostQuorum, restoreActivities, type RestorePorts } from './begin-restore.ts';
-import type { RecoveryActivities, SurvivorsOrder } from './contracts/operations.ts';
+import { requireSnapshot } from './backups/download.ts';
+import { localPlaceOf, snapshotDirectory } from './backups/snapshot-file.ts';
+import { requireBootstrappedEtcd, requireLostQuorum, restoreActivities, type RestorePorts } from './begin-restore.ts';
+import type { RecoveryActivities, SurvivorsQuery } from './contracts/operations.ts';
 import type { EtcdClusters } from './etcd/clusters.ts';
 import type { Nodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
-import { access } from './steps/etcd-access.ts';
+import { etcdAccessOf } from './steps/etcd-access.ts';
 
 interface RecoveryPorts extends RestorePorts {
   etcd: Pick<EtcdClusters, 'observe' | 'statuses'>;
@@ -26,18 +26,18 @@ interface RecoveryPorts extends RestorePorts {
 
 export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
   const { declarations, store } = ports;
-  const checkRecovery = async (order: SurvivorsOrder) => {
+  const checkRecovery = async (order: SurvivorsQuery) => {
     const { cluster, from, place } = order;
     const { declaration } = await declarations.get(cluster, 'latest');
-    const known = demandBorn(cluster, (await store.records.getEtcdRecord(cluster)).record);
+    const known = requireBootstrappedEtcd(cluster, (await store.records.getEtcdRecord(cluster)).record);
     if (known.state === 'started' && from !== undefined)
       throw restoreInProgress(cluster, known.restore?.place ?? 'a snapshot');
     // Skip the quorum check if a restore is already in progress, so that the request can be repeated even if members are running again.
     if (known.state === 'done')
-      await demandLostQuorum(ports, declaration, { order: { ...order, loss: 'accepted' }, known });
-    if (place !== undefined) await demandSnapshot(ports, declaration, place);
+      await requireLostQuorum(ports, declaration, { order: { ...order, loss: 'accepted' }, known });
+    if (place !== undefined) await requireSnapshot(ports, declaration, place);
     const survivors = await survivorsOf(ports, declaration);
-    if (from !== undefined) demandNewest({ cluster, from }, survivors);
+    if (from !== undefined) requireNewestSurvivor({ cluster, from }, survivors);
     return { declaration, survivors };
   };
   return {
@@ -48,7 +48,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
       // An earlier attempt already started this restore, and its worker crashed before reporting success.
       if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
       const { declaration } = await checkRecovery(order);
-      const place = placeHere(await copyData(ports, declaration, from));
+      const place = localPlaceOf(await copyMemberDatabase(ports, declaration, from));
       await restoreActivities(ports).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
     },
   };
@@ -66,7 +66,7 @@ function restoreInProgress(cluster: string, place: string): CkeError {
   });
 }
 
-function demandNewest({ cluster, from }: { cluster: string; from: string }, survivors: Survivor[]): void {
+function requireNewestSurvivor({ cluster, from }: { cluster: string; from: string }, survivors: Survivor[]): void {
   const verdict = mayRecoverFrom(from, survivors);
   if (verdict.kind === 'allowed') return;
   throw new CkeError({
@@ -78,7 +78,7 @@ function demandNewest({ cluster, from }: { cluster: string; from: string }, surv
 }
 
 async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Promise<Survivor[]> {
-  const statuses = await ports.etcd.statuses(await access(ports, declaration));
+  const statuses = await ports.etcd.statuses(await etcdAccessOf(ports, declaration));
   const survivors = statuses.map(async ({ node, status }): Promise<Survivor> => {
     try {
       const data = await dataOf(ports, declaration, node);
@@ -122,7 +122,7 @@ const unchangedSeconds = 5;
  * snapshot. Returns the path of the copy.
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
-async function copyData(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
+async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
   const data = await dataOf(ports, declaration, node);
   if (data === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
   const { files, directory } = data;

@@ -75,10 +75,10 @@ async function textOf(file: FileSpec, { cluster, vault, pair }: Sources): Promis
     case 'private-key':
       return (await pair(file.certificate)).privateKey;
     case 'authority':
-      return vault.authorityBundle({ cluster, authority: file.authority, ...pinned(file) });
+      return vault.authorityBundle({ cluster, authority: file.authority, ...issuersOption(file) });
     case 'kubeconfig': {
       const { certificate, privateKey } = await pair(file.certificate);
-      const authority = await vault.authorityBundle({ cluster, authority: 'kubernetes', ...pinned(file) });
+      const authority = await vault.authorityBundle({ cluster, authority: 'kubernetes', ...issuersOption(file) });
       const user = file.certificate.commonName;
       return renderKubeconfig({ cluster: file.cluster, server: file.server, user, authority, certificate, privateKey });
     }
@@ -104,6 +104,6 @@ async function dockerConfig(
   return `${JSON.stringify({ auths: Object.fromEntries(await Promise.all(logins)) })}\n`;
 }
 
-function pinned({ issuers }: { issuers?: string[] }): { issuers?: string[] } {
+function issuersOption({ issuers }: { issuers?: string[] }): { issuers?: string[] } {
   return issuers === undefined ? {} : { issuers };
 }

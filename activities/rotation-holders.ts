@@ -1,5 +1,5 @@
-import { pluginAuthority } from '../cluster/certificates/certificate.ts';
-import { missingInLogin } from './rotation-login.ts';
+import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
+import { kmsLoginDriftReasons } from './rotation-login.ts';
 import { tokenSigner, trustedIssuers, type Rotatable, type Rotation } from '../cluster/certificates/trust.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -35,13 +35,13 @@ function wantedBundle(
 }
 
 /** Lists the reasons why Kubernetes, its pods or the KMS plugin's Vault login have not completed the rotation's current stage. */
-export async function missingHolders(
+export async function pendingTrustHolders(
   ports: HolderPorts,
   { declaration, of, rotation }: RotationInput,
 ): Promise<string[]> {
-  if (of === pluginAuthority) return missingInLogin(ports, { declaration, rotation });
+  if (of === kmsPluginAuthority) return kmsLoginDriftReasons(ports, { declaration, rotation });
   const servers = await serversOf(ports.credentials, declaration);
-  if (of === tokenSigner) return rotation.stage === 'overlap' ? missingTokens(ports, servers, rotation) : [];
+  if (of === tokenSigner) return rotation.stage === 'overlap' ? oldKeyTokenReasons(ports, servers, rotation) : [];
   if (of !== 'kubernetes') return [];
   const bundle = await wantedBundle(ports, { cluster: declaration.name, rotation });
   const namespaces = await ports.kubernetes.namespacesWithout({ ...servers, bundle });
@@ -58,7 +58,7 @@ export async function missingHolders(
   });
 }
 
-async function missingTokens(
+async function oldKeyTokenReasons(
   { kubernetes }: HolderPorts,
   servers: ApiServers,
   { pods, since }: Rotation,
@@ -75,7 +75,7 @@ const formatNames = (names: string[]): string =>
   names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', ');
 
 /**
- * Restarts each workload whose pods may trust only the old CA, once per rotation. `missingHolders` lists the pods that can't be restarted.
+ * Restarts each workload whose pods may trust only the old CA, once per rotation. `pendingTrustHolders` lists the pods that can't be restarted.
  */
 export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;
@@ -96,7 +96,10 @@ const configMapKeys = {
  * Removes the old CA from the client CAs that the API servers publish for extension API servers. The API servers never remove a CA from
  * that list themselves.
  */
-export async function forgetClientCa(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
+export async function unpublishOldClientCa(
+  ports: HolderPorts,
+  { declaration, of, rotation }: RotationInput,
+): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;
   const servers = await serversOf(ports.credentials, declaration);
   const certificate = await oldCa(ports, { cluster: declaration.name, of, name: rotation.from });

@@ -1,4 +1,4 @@
-import { pluginAuthority } from '../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
 import { trustedIssuers, type Rotation } from '../cluster/certificates/trust.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Vault } from './vault/vault.ts';
@@ -17,16 +17,19 @@ interface PluginRotation {
 }
 
 /** Reports a mismatch if the plugin's Vault login does not trust exactly the CAs of the current stage. Empty otherwise. */
-export async function missingInLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
+export async function kmsLoginDriftReasons({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
   const drift = await vault.kmsLoginDrift(loginOf(campaign));
   return drift === undefined ? [] : [drift];
 }
 
 /** Updates the plugin's Vault login to trust exactly the CAs of the current stage. Idempotent. */
-export async function settleLogin({ vault }: LoginPorts, campaign: PluginRotation): Promise<void> {
+export async function syncKmsLoginTrust({ vault }: LoginPorts, campaign: PluginRotation): Promise<void> {
   await vault.ensureKmsLoginTrust(loginOf(campaign));
 }
 
 function loginOf({ declaration, rotation }: PluginRotation) {
-  return { cluster: declaration.name, issuers: trustedIssuers({ [pluginAuthority]: rotation }, pluginAuthority) ?? [] };
+  return {
+    cluster: declaration.name,
+    issuers: trustedIssuers({ [kmsPluginAuthority]: rotation }, kmsPluginAuthority) ?? [],
+  };
 }

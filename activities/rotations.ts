@@ -1,16 +1,21 @@
-import { pluginAuthority } from '../cluster/certificates/certificate.ts';
-import { demandRotatable } from '../cluster/certificates/rotatable.ts';
-import { trustAfterStage, openRotations, signature, turnedBack } from '../cluster/certificates/trust.ts';
+import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
+import { requireRotatable } from '../cluster/certificates/rotatable.ts';
+import {
+  trustAfterStage,
+  openRotations,
+  signingIssuerFields,
+  rolledBackRotation,
+} from '../cluster/certificates/trust.ts';
 import type { ClusterTrust, Rotatable, Rotation } from '../cluster/certificates/trust.ts';
-import { missingForStage } from '../cluster/decide/rotation.ts';
+import { rotationStageObstacles } from '../cluster/decide/rotation.ts';
 import { CkeError } from '../cluster/errors.ts';
-import type { RotationActivities, RotationLook } from './contracts/campaigns.ts';
+import type { RotationActivities, RotationCheckResult } from './contracts/campaigns.ts';
 import type { OwnCredentials } from './credentials.ts';
-import type { Accepted, AcceptedDeclarations } from './declarations.ts';
+import type { AcceptedRevision, AcceptedDeclarations } from './declarations.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
-import type { Look } from './observe/ports.ts';
-import { forgetClientCa, missingHolders, restartPods } from './rotation-holders.ts';
-import { settleLogin } from './rotation-login.ts';
+import type { ClusterObserver } from './observe/ports.ts';
+import { unpublishOldClientCa, pendingTrustHolders, restartPods } from './rotation-holders.ts';
+import { syncKmsLoginTrust } from './rotation-login.ts';
 import type { Declarations } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 import type { Vault } from './vault/vault.ts';
@@ -18,7 +23,7 @@ import type { Vault } from './vault/vault.ts';
 export interface RotationPorts {
   store: Pick<Store, 'pauses'> & { declarations: Pick<Declarations, 'putTrust'> };
   declarations: AcceptedDeclarations;
-  look: Look;
+  look: ClusterObserver;
   now: () => Date;
   vault: Vault;
   kubernetes: Kubernetes;
@@ -41,10 +46,10 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const stored = await ports.declarations.get(cluster, 'latest');
       const known = rotationOf(stored, of);
       if (known !== undefined) return known;
-      demandRotatable(stored.declaration, of);
+      requireRotatable(stored.declaration, of);
       const [other] = openRotations(stored.declaration.trust);
       if (other !== undefined) throw oneAtATime(of, other.of);
-      const { issuer, insteadOf } = signature(stored.declaration.trust, of);
+      const { issuer, insteadOf } = signingIssuerFields(stored.declaration.trust, of);
       const from = issuer ?? (await vault.currentIssuer({ cluster, of }));
       await vault.prepareIssuer({ cluster, of, name: to });
       const declared = stored.declaration.ca_rotation.pods;
@@ -61,7 +66,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
         pods: pods ?? declared,
         ...(insteadOf !== undefined && { insteadOf }),
       };
-      await put(ports, cluster, { stored, of, next: rotation, by });
+      await storeTrustChange(ports, cluster, { stored, of, next: rotation, by });
       return rotation;
     },
 
@@ -69,28 +74,29 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const stored = await ports.declarations.get(cluster, 'latest');
       const known = rotationOf(stored, of);
       if (known === undefined) throw notRotating(cluster, of);
-      const turned = turn === 'back' ? turnedBack(known, now()) : known;
+      const turned = turn === 'back' ? rolledBackRotation(known, now()) : known;
       if (turned === undefined) throw tooLate(of, known);
       const next = {
         ...turned,
         without: [...new Set([...turned.without, ...without])],
         ...(pods && { pods }),
       };
-      if (JSON.stringify(next) !== JSON.stringify(known)) await put(ports, cluster, { stored, of, next, by });
+      if (JSON.stringify(next) !== JSON.stringify(known))
+        await storeTrustChange(ports, cluster, { stored, of, next, by });
       return next;
     },
 
-    lookAtRotation: ({ cluster, of }) => look(ports, { cluster, of }),
+    lookAtRotation: ({ cluster, of }) => checkRotationStage(ports, { cluster, of }),
 
     async advanceRotation({ cluster, of, stage }) {
       const stored = await ports.declarations.get(cluster, 'latest');
       const known = rotationOf(stored, of);
       // If the stage has changed, an earlier attempt of this activity has already advanced the rotation.
       if (known?.stage !== stage) return;
-      const seen = await look(ports, { cluster, of });
+      const seen = await checkRotationStage(ports, { cluster, of });
       if (seen.state !== 'complete') throw notComplete(of, seen);
       if (stage === 'drop-old') await vault.retireIssuer({ cluster, of, name: known.from, successor: known.to });
-      await put(ports, cluster, { stored, of, next: trustAfterStage(of, known, now()), by: known.by });
+      await storeTrustChange(ports, cluster, { stored, of, next: trustAfterStage(of, known, now()), by: known.by });
     },
 
     async settleHolders({ cluster, of }) {
@@ -98,25 +104,29 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const rotation = rotationOf(stored, of);
       if (rotation === undefined || (await store.pauses.get(cluster)) !== undefined) return;
       const { declaration } = stored;
-      if (of === pluginAuthority) await settleLogin(ports, { declaration, rotation });
+      if (of === kmsPluginAuthority) await syncKmsLoginTrust(ports, { declaration, rotation });
       if (rotation.stage === 'trust-both') await restartPods(ports, { declaration, of, rotation });
-      if (rotation.stage === 'drop-old') await forgetClientCa(ports, { declaration, of, rotation });
+      if (rotation.stage === 'drop-old') await unpublishOldClientCa(ports, { declaration, of, rotation });
     },
   };
 }
 
-function rotationOf({ declaration: { trust } }: Accepted, of: Rotatable): Rotation | undefined {
+function rotationOf({ declaration: { trust } }: AcceptedRevision, of: Rotatable): Rotation | undefined {
   return openRotations(trust).find((one) => one.of === of)?.rotation;
 }
 
 interface TrustChange {
-  stored: Accepted;
+  stored: AcceptedRevision;
   of: Rotatable;
   next: ClusterTrust[Rotatable] & object;
   by: string;
 }
 
-async function put({ store }: RotationPorts, cluster: string, { stored, of, next, by }: TrustChange): Promise<void> {
+async function storeTrustChange(
+  { store }: RotationPorts,
+  cluster: string,
+  { stored, of, next, by }: TrustChange,
+): Promise<void> {
   const trust = { ...stored.declaration.trust, [of]: next };
   await store.declarations.putTrust(cluster, trust, { by, expectedRevision: stored.revision });
 }
@@ -125,15 +135,18 @@ async function put({ store }: RotationPorts, cluster: string, { stored, of, next
  * Checks whether the current stage is complete, without changing anything. The CAs that Kubernetes publishes are checked only after all
  * components on the nodes have completed the stage.
  */
-async function look(ports: RotationPorts, { cluster, of }: { cluster: string; of: Rotatable }): Promise<RotationLook> {
+async function checkRotationStage(
+  ports: RotationPorts,
+  { cluster, of }: { cluster: string; of: Rotatable },
+): Promise<RotationCheckResult> {
   const stored = await ports.declarations.get(cluster, 'latest');
   const rotation = rotationOf(stored, of);
   if (rotation === undefined) return { state: 'over', missing: [], more: 0 };
   const { declaration } = stored;
   const pause = await ports.store.pauses.get(cluster);
   const observation = await ports.look(declaration);
-  const open = missingForStage({ declaration, observation, of, rotation }).map(({ because }) => because);
-  const held = open.length > 0 ? [] : await missingHolders(ports, { declaration, of, rotation });
+  const open = rotationStageObstacles({ declaration, observation, of, rotation }).map(({ because }) => because);
+  const held = open.length > 0 ? [] : await pendingTrustHolders(ports, { declaration, of, rotation });
   const all = [...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []), ...open, ...held];
   const shown = { missing: all.slice(0, maxReasons), more: Math.max(0, all.length - maxReasons) };
   return { state: all.length === 0 ? 'complete' : 'going on', rotation, ...shown };
@@ -158,7 +171,7 @@ const tooLate = (of: Rotatable, { to }: Rotation): CkeError =>
     `let the rotation finish, then rotate again; ${to} is trusted everywhere`,
   );
 
-const notComplete = (of: Rotatable, { missing: [first = ''] }: RotationLook): CkeError =>
+const notComplete = (of: Rotatable, { missing: [first = ''] }: RotationCheckResult): CkeError =>
   new CkeError({
     code: 'RotationRefused',
     message: `the current stage of the rotation of ${of} is no longer complete: ${first}`,

@@ -14,7 +14,7 @@ interface MemberPorts {
 }
 
 /** A declared control plane that can't be queried, and why. */
-export interface SilentNode {
+export interface UnreachableControlPlane {
   name: string;
   error: unknown;
 }
@@ -22,7 +22,7 @@ export interface SilentNode {
 export interface RunningMembers {
   /** Nodes on which etcd runs, or may run. */
   running: string[];
-  silent: SilentNode[];
+  silent: UnreachableControlPlane[];
 }
 
 /**
@@ -36,7 +36,7 @@ export async function runningMembers(
 ): Promise<RunningMembers> {
   const records = await store.records.all(declaration.name);
   const masters = new Set(controlPlaneNames(declaration));
-  const silent: SilentNode[] = [];
+  const silent: UnreachableControlPlane[] = [];
   const states = await Promise.all(
     etcdNodes(declaration, records).map(async ({ name }) => {
       const node = knownNode(declaration, name, records.nodes);
@@ -58,9 +58,13 @@ export async function runningMembers(
  * Builds the error for unreachable control planes, which block a restore. The error names each unreachable control plane, and explains how
  * to continue without it.
  */
-export function silentControlPlanes(cluster: string, silent: readonly SilentNode[], lost: readonly string[]): CkeError {
+export function unreachableControlPlanesError(
+  cluster: string,
+  silent: readonly UnreachableControlPlane[],
+  lost: readonly string[],
+): CkeError {
   const given = silent.find(({ name }) => lost.includes(name));
-  if (given !== undefined) return stillDeclared(given.name, lost);
+  if (given !== undefined) return lostNodeDeclaredError(given.name, lost);
   const complaints = silent.flatMap(({ error }) => (error instanceof CkeError ? [error.complaint] : []));
   const [{ code, fix } = { code: 'NodeUnreachable' as const, fix: undefined }] = complaints;
   const reasons = silent.map(({ name, error }) => (error instanceof Error ? error.message : name)).toSorted();
@@ -76,7 +80,7 @@ export function silentControlPlanes(cluster: string, silent: readonly SilentNode
   });
 }
 
-function stillDeclared(node: string, lost: readonly string[]): CkeError {
+function lostNodeDeclaredError(node: string, lost: readonly string[]): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${node} is listed in --lost, but is still declared as a control plane: etcd would not start without it`,

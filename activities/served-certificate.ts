@@ -6,7 +6,7 @@ import { ports } from '../cluster/components/endpoint.ts';
 const handshakeMilliseconds = 3_000;
 
 /** Ports on which components serve a certificate that they reload without a restart. */
-export const served: Partial<Record<Component, { kind: CertificateKind; port: number }[]>> = {
+export const reloadableCertificatePorts: Partial<Record<Component, { kind: CertificateKind; port: number }[]>> = {
   etcd: [
     { kind: 'etcd-server', port: ports.etcdClient },
     { kind: 'etcd-peer', port: ports.etcdPeer },
@@ -15,7 +15,7 @@ export const served: Partial<Record<Component, { kind: CertificateKind; port: nu
 };
 
 /**
- * The serial number of the certificate that a server presents now, in the format of `bareSerial`. The certificate is not verified, only
+ * The serial number of the certificate that a server presents now, in the format of `normalizeSerial`. The certificate is not verified, only
  * compared. Throws the connection's error.
  */
 export function servedSerial({ address, port }: { address: string; port: number }): Promise<string> {
@@ -29,7 +29,7 @@ export function servedSerial({ address, port }: { address: string; port: number 
       minVersion: 'TLSv1.3',
     });
     socket.on('secureConnect', () => {
-      resolve(bareSerial(socket.getPeerCertificate().serialNumber));
+      resolve(normalizeSerial(socket.getPeerCertificate().serialNumber));
       socket.destroy();
     });
     socket.on('timeout', () => socket.destroy(new Error('no answer in time')));
@@ -38,6 +38,6 @@ export function servedSerial({ address, port }: { address: string; port: number 
 }
 
 /** A serial number without colons and leading zeros, in lower case. */
-export function bareSerial(serial: string): string {
+export function normalizeSerial(serial: string): string {
   return serial.replaceAll(':', '').toLowerCase().replace(/^0+/u, '');
 }

@@ -4,8 +4,8 @@ import { env } from 'node:process';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
 import { CkeError } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
-import { nearest } from '../cluster/declaration/suggestion.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
+import { closestName } from '../cluster/declaration/suggestion.ts';
 
 /**
  * The addresses of the manager's Temporal, etcd and Vault servers. Both the worker and cke-client read these settings. The settings
@@ -43,11 +43,11 @@ function documentOf(path: string): unknown {
       : (message.split('\n')[0] ?? ''),
   );
   if (problems.length > 0) throw invalid(path, problems);
-  if (document.has('nodes')) throw declarationInstead(path);
+  if (document.has('nodes')) throw notSettingsFileError(path);
   return document.toJS() ?? {};
 }
 
-function declarationInstead(path: string): CkeError {
+function notSettingsFileError(path: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path} declares a cluster, but --config and CKE_CONFIG must name the settings file of the manager`,
@@ -57,7 +57,7 @@ function declarationInstead(path: string): CkeError {
 }
 
 /** The fix to suggest when neither --config nor CKE_CONFIG names a settings file. */
-const firstSettings =
+const missingSettingsFix =
   'cke-client login FILE, with a login file from the manager; on the manager itself, set CKE_CONFIG to the settings file, or write /etc/cke/cke.yaml (docs/settings.md shows one)';
 
 function textOf(path: string): string {
@@ -67,9 +67,9 @@ function textOf(path: string): string {
     throw new CkeError({
       code: 'SettingsInvalid',
       message: `${path}: the settings of cke cannot be read`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       want: 'a YAML file with temporal, etcd, vault and credentials_directory',
-      fix: path === DEFAULT_PATH ? firstSettings : 'name the settings file with --config or CKE_CONFIG',
+      fix: path === DEFAULT_PATH ? missingSettingsFix : 'name the settings file with --config or CKE_CONFIG',
       remedy: 'never',
     });
   }
@@ -140,7 +140,7 @@ function schema(directory: string) {
       codec_login: z.boolean().optional(),
       /** File with a token that gives access to the codec server. */
       codec_token_file: file.optional(),
-      tls: tls.refine(pairOrNothing, 'cert_file and key_file must be set together').optional(),
+      tls: tls.refine(hasCertAndKeyOrNeither, 'cert_file and key_file must be set together').optional(),
     }),
     etcd: z.strictObject({ endpoints: z.array(httpsUrl).min(1), ca_file: file, cert_file: file, key_file: file }),
     vault: z
@@ -152,8 +152,8 @@ function schema(directory: string) {
         cert_file: file.optional(),
         key_file: file.optional(),
       })
-      .refine(oneOfTwo, 'want either address or addresses, but not both')
-      .refine(pairOrNothing, 'cert_file and key_file must be set together')
+      .refine(hasOneAddressField, 'want either address or addresses, but not both')
+      .refine(hasCertAndKeyOrNeither, 'cert_file and key_file must be set together')
       .refine(hasAuthorityForPair, 'cert_file needs ca_file, the CA that signed it')
       .transform(({ address, addresses, ...others }) => ({ ...others, addresses: addresses ?? [address ?? ''] })),
     /** Directory with the files `<cluster>/role-id` and `<cluster>/secret-id`. The path is made absolute on loading. */
@@ -163,7 +163,7 @@ function schema(directory: string) {
   });
 }
 
-function pairOrNothing(tls: { cert_file?: unknown; key_file?: unknown }): boolean {
+function hasCertAndKeyOrNeither(tls: { cert_file?: unknown; key_file?: unknown }): boolean {
   return (tls.cert_file === undefined) === (tls.key_file === undefined);
 }
 
@@ -171,7 +171,7 @@ function hasAuthorityForPair({ ca_file, cert_file }: { ca_file?: unknown; cert_f
   return cert_file === undefined || ca_file !== undefined;
 }
 
-function oneOfTwo(vault: { address?: unknown; addresses?: unknown }): boolean {
+function hasOneAddressField(vault: { address?: unknown; addresses?: unknown }): boolean {
   return (vault.address === undefined) !== (vault.addresses === undefined);
 }
 
@@ -188,7 +188,7 @@ function describeIssue(issue: z.core.$ZodIssue): string {
 }
 
 function unknownKey(key: string): string {
-  const near = nearest(key, knownKeys);
+  const near = closestName(key, knownKeys);
   return `unknown key ${key}${near === undefined ? '' : `, did you mean ${near}?`}`;
 }
 

@@ -5,7 +5,7 @@ import type { AcceptedDeclarations } from './declarations.ts';
 import type { AuthorizedKeys } from './node/authorized-keys.ts';
 import type { Nodes } from './node/nodes.ts';
 import { bastionTarget, nodeTarget, type NodeTarget } from './node/target.ts';
-import { publicLineOf, type SshKeys } from './vault/ssh-keys.ts';
+import { authorizedKeyLineOf, type SshKeys } from './vault/ssh-keys.ts';
 import type { Vault } from './vault/vault.ts';
 
 interface SshKeyPorts {
@@ -40,7 +40,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
     async authoriseNextKey({ cluster, node }) {
       const { target, keys, door } = await at(cluster, node);
       if (keys.next === undefined) return;
-      await door.add(publicLineOf(keys.next, `cke-${cluster}`));
+      await door.add(authorizedKeyLineOf(keys.next, `cke-${cluster}`));
       if ((await door.tryKey(keys.next)) === 'is refused')
         throw sshdMismatch(
           target,
@@ -53,7 +53,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
       if (keys.previous === undefined) return;
       if ((await door.tryKey(keys.current)) === 'is refused')
         throw sshdMismatch(target, 'sshd refuses the new key, so the old key was not removed');
-      await door.remove(publicLineOf(keys.previous, `cke-${cluster}`));
+      await door.remove(authorizedKeyLineOf(keys.previous, `cke-${cluster}`));
       if ((await door.tryKey(keys.previous)) === 'opens')
         throw sshdMismatch(
           target,

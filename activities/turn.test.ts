@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { createTurn, hasLostTurn, takingTurn } from './turn.ts';
+import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './turn.ts';
 
 /** Whether an activity attempt still has its turn (the right to act) after heartbeats or checks at these seconds. */
 async function askedAt(...seconds: number[]): Promise<string> {
   const clock = { now: 0 };
-  const turn = createTurn(() => clock.now);
-  return takingTurn(turn, async () => {
+  const turn = createFreezeDetector(() => clock.now);
+  return runWithFreezeDetector(turn, async () => {
     const answers = seconds.map((at) => {
       clock.now = at * 1000;
-      return hasLostTurn();
+      return wasAttemptFrozen();
     });
     return answers.at(-1) === true ? 'lost' : 'kept';
   });
@@ -22,5 +22,5 @@ describe('an activity attempt keeps its turn, which is its right to act (E-04)',
     ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
   ])('%s', async (_, seconds, wanted) => expect(await askedAt(...seconds)).toBe(wanted));
 
-  test('code outside an activity has no turn to lose', () => expect(hasLostTurn()).toBe(false));
+  test('code outside an activity has no turn to lose', () => expect(wasAttemptFrozen()).toBe(false));
 });

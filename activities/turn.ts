@@ -4,34 +4,34 @@ import { AsyncLocalStorage } from 'node:async_hooks';
  * An activity attempt counts as frozen after this many milliseconds without a heartbeat. By the time a frozen attempt resumes, Temporal
  * may have started the next attempt (E-04).
  */
-const longestSilenceMs = 7_000;
+const maxHeartbeatGapMs = 7_000;
 
 /** Detects, with a monotonic clock, that an activity attempt has frozen. An attempt that has frozen may no longer act. */
-export interface Turn {
+export interface FreezeDetector {
   /** Records a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
   beat(): 'kept' | 'lost';
 }
 
-const turns = new AsyncLocalStorage<Turn>();
+const freezeDetectors = new AsyncLocalStorage<FreezeDetector>();
 
-export function createTurn(now: () => number = () => performance.now()): Turn {
+export function createFreezeDetector(now: () => number = () => performance.now()): FreezeDetector {
   const state = { last: now(), isLost: false };
   return {
     beat: () => {
       const at = now();
-      state.isLost ||= at - state.last > longestSilenceMs;
+      state.isLost ||= at - state.last > maxHeartbeatGapMs;
       state.last = at;
       return state.isLost ? 'lost' : 'kept';
     },
   };
 }
 
-/** Runs an attempt. Code inside the attempt can call `hasLostTurn` to check whether it may still act. */
-export function takingTurn<T>(turn: Turn, attempt: () => Promise<T>): Promise<T> {
-  return turns.run(turn, attempt);
+/** Runs an attempt. Code inside the attempt can call `wasAttemptFrozen` to check whether it may still act. */
+export function runWithFreezeDetector<T>(turn: FreezeDetector, attempt: () => Promise<T>): Promise<T> {
+  return freezeDetectors.run(turn, attempt);
 }
 
 /** Whether the calling attempt was frozen for so long that another attempt may have replaced it. */
-export function hasLostTurn(): boolean {
-  return turns.getStore()?.beat() === 'lost';
+export function wasAttemptFrozen(): boolean {
+  return freezeDetectors.getStore()?.beat() === 'lost';
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byVault } from '../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption } from '../cluster/decide/testing/fleet.ts';
 import { vaultUpkeepActivities } from './vault-upkeep.ts';
 
 const text = (encryption: string) => `name: alpha
@@ -27,7 +27,7 @@ async function tidied(stored: string | undefined): Promise<string[]> {
 }
 
 test.each([
-  ['with the kms provider, the KMS plugin’s CA is tidied too', text(byVault), ['server', 'vault-kms']],
+  ['with the kms provider, the KMS plugin’s CA is tidied too', text(vaultKmsEncryption), ['server', 'vault-kms']],
   [
     'with another provider, the KMS plugin’s CA does not exist and is skipped',
     text('{provider: secretbox}'),

@@ -1,5 +1,5 @@
-import { pluginAuthority } from '../cluster/certificates/certificate.ts';
-import { wrapsByVault } from '../cluster/declaration/encryption-provider.ts';
+import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
+import { usesKmsProvider } from '../cluster/declaration/encryption-provider.ts';
 import type { VaultUpkeepActivities } from './contracts/operations.ts';
 import { declarationOf } from './declarations.ts';
 import type { Store } from './store/store.ts';
@@ -15,14 +15,14 @@ export function vaultUpkeepActivities({ vault, store }: UpkeepPorts): VaultUpkee
   return {
     async tidyAuthority({ cluster, authority }) {
       // If the cluster does not use the encryption provider `kms`, the mount of the KMS plugin's CA might not exist.
-      if (authority === pluginAuthority && !(await hasPlugins(store, cluster))) return;
+      if (authority === kmsPluginAuthority && !(await usesKmsPlugin(store, cluster))) return;
       await vault.tidy({ cluster, authority });
     },
     renewSecretId: async ({ cluster }) => ({ secretId: await vault.renewSecretId({ cluster, when: 'due' }) }),
   };
 }
 
-async function hasPlugins(store: UpkeepPorts['store'], cluster: string): Promise<boolean> {
+async function usesKmsPlugin(store: UpkeepPorts['store'], cluster: string): Promise<boolean> {
   const stored = await store.declarations.get(cluster, 'latest');
-  return stored !== undefined && wrapsByVault(declarationOf(cluster, stored));
+  return stored !== undefined && usesKmsProvider(declarationOf(cluster, stored));
 }

@@ -1,22 +1,22 @@
 import { Context } from '@temporalio/activity';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import { departedNodes } from '../cluster/declaration/enrolled.ts';
-import { isLarge } from '../cluster/shares.ts';
-import type { WatchActivities, WatchBegun } from './contracts/operations.ts';
+import { isLargeCluster } from '../cluster/shares.ts';
+import type { WatchActivities, WatchStartKind } from './contracts/operations.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import { createAlarms, type Alarms } from './alarms.ts';
 import { followNode } from './follow-node.ts';
 import type { NodeDocker } from './node/docker.ts';
 import type { Nodes } from './node/nodes.ts';
 import { keyOfTarget, nodeTarget } from './node/target.ts';
-import type { QuietNodes } from './observe/quiet-nodes.ts';
+import type { QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
 export interface WatchPorts {
   store: Pick<Store, 'watch' | 'records'>;
   declarations: AcceptedDeclarations;
   nodes: Nodes;
-  quiet: QuietNodes;
+  quiet: QuietNodeCache;
   /** Raises an alarm (a request to wake the cluster's workflow) when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
   /** Makes this worker poll the cluster's own task queue and run the cluster's observations, until the signal aborts. Never throws. */
@@ -53,7 +53,7 @@ export function watchActivities({
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
           follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
-          if (isLarge(declaration)) pollingQueue ??= takeLooks(cluster, signal);
+          if (isLargeCluster(declaration)) pollingQueue ??= takeLooks(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. `store.watch` below triggers another `refresh` when a declaration
           // is stored or etcd is back.
@@ -76,10 +76,10 @@ export function watchActivities({
 
 interface FollowInput {
   nodes: Nodes;
-  quiet: QuietNodes;
+  quiet: QuietNodeCache;
   signal: AbortSignal;
   alarms: Alarms;
-  begun: WatchBegun;
+  begun: WatchStartKind;
 }
 
 type Follow = (declaration: Declaration, all: readonly NodeDeclaration[]) => void;

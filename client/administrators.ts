@@ -1,29 +1,29 @@
 import { get } from 'node:https';
 import type { ClientCredentials } from '../activities/credentials.ts';
-import { boundAdministrators } from '../cluster/declaration/defaults.ts';
+import { administratorsGroup } from '../cluster/declaration/defaults.ts';
 
 /** Milliseconds to wait for the API server, which may be unreachable from this machine. */
 const timeoutMs = 2_000;
 
-const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${boundAdministrators}`;
+const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${administratorsGroup}`;
 
 /**
  * Checks that a certificate of the group `cke:administrators` has rights, by using it to read the ClusterRoleBinding of that group.
  * Returns a warning if the request is forbidden. Returns undefined otherwise, including when no API server answers at `server`.
  */
-export function missingRights(server: string, credentials: ClientCredentials): Promise<string | undefined> {
+export function missingRightsWarning(server: string, credentials: ClientCredentials): Promise<string | undefined> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   const signal = AbortSignal.timeout(timeoutMs);
   return new Promise((resolve) => {
     const request = get(new URL(bindingPath, server), { ca, cert, key, signal, agent: false }, (response) => {
       response.resume();
-      resolve(response.statusCode === 403 ? notBound : undefined);
+      resolve(response.statusCode === 403 ? missingBindingWarning : undefined);
     });
     request.on('error', () => resolve(undefined));
   });
 }
 
-const notBound =
-  `this kubeconfig has no rights: the ClusterRoleBinding ${boundAdministrators} is missing, or names other groups. ` +
+const missingBindingWarning =
+  `this kubeconfig has no rights: the ClusterRoleBinding ${administratorsGroup} is missing, or names other groups. ` +
   'The manager creates the binding as soon as an API server is up, and restores it at each reconcile. ' +
   'Until then, use: cke-client kubeconfig --group system:masters';

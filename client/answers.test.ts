@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { PendingApproval } from '../cluster/approval.ts';
-import { pendingText, wholeFingerprint } from './answers.ts';
+import { pendingText, expandFingerprint } from './answers.ts';
 
 const upgrade: PendingApproval = {
   kind: 'upgrade',
@@ -23,7 +23,7 @@ describe('finding the pending approval that an operator means', () => {
     ['enough of its digits', '3f9c2a71d', [upgrade, other]],
     ['in capitals', '3F9C2A71', [upgrade]],
   ])('%s', (_case, given, pending) => {
-    expect(wholeFingerprint(given, pending)).toBe(upgrade.fingerprint);
+    expect(expandFingerprint(given, pending)).toBe(upgrade.fingerprint);
   });
 
   test.each([
@@ -32,7 +32,7 @@ describe('finding the pending approval that an operator means', () => {
     ['an unknown fingerprint', '00000000000000000000', [upgrade], 'does not wait for an answer'],
     ['no approval is pending', upgrade.fingerprint, [], 'does not wait for an answer'],
   ])('refused: %s', (_case, given, pending, because) => {
-    expect(() => wholeFingerprint(given, pending)).toThrow(because);
+    expect(() => expandFingerprint(given, pending)).toThrow(because);
   });
 });
 

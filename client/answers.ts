@@ -6,12 +6,12 @@ import { chosenCluster } from './cluster-name.ts';
 import { operatorName } from './operator.ts';
 import type { ClusterOptions, OutputOptions } from './options.ts';
 import { print } from './output.ts';
-import { askProgress, askStatus, tellAnswer } from './requests.ts';
+import { askProgress, askStatus, sendApprovalAnswer } from './requests.ts';
 import type { Session } from './session.ts';
 
 /** Minimum length of an abbreviated fingerprint, in hex digits. */
-const fewestDigits = 8;
-const tooShort = `is too short: give at least ${fewestDigits} digits, and enough to match only one pending approval`;
+const minFingerprintDigits = 8;
+const tooShort = `is too short: give at least ${minFingerprintDigits} digits, and enough to match only one pending approval`;
 
 type AnswerOptions = ClusterOptions & OutputOptions & { reason?: string };
 
@@ -26,9 +26,9 @@ export const giveAnswer =
     const client = await session.temporal();
     const pending = await pendingApprovals(client, cluster);
     const by = operatorName(session);
-    const question = await tellAnswer(client, cluster, {
+    const question = await sendApprovalAnswer(client, cluster, {
       answer,
-      fingerprint: wholeFingerprint(fingerprint, pending),
+      fingerprint: expandFingerprint(fingerprint, pending),
       by,
       ...(options.reason !== undefined && { reason: options.reason }),
     });
@@ -49,10 +49,10 @@ async function pendingApprovals(client: Client, cluster: string): Promise<Pendin
  * Expands the prefix `start` to the full fingerprint of a pending approval. Pure.
  * @throws CkeError ApprovalRefused if the prefix is too short, or does not match exactly one pending approval
  */
-export function wholeFingerprint(start: string, pending: PendingApproval[]): string {
+export function expandFingerprint(start: string, pending: PendingApproval[]): string {
   const found = pending.filter(({ fingerprint }) => fingerprint.startsWith(start.toLowerCase()));
   const [only] = found;
-  if (only !== undefined && found.length === 1 && start.length >= fewestDigits) return only.fingerprint;
+  if (only !== undefined && found.length === 1 && start.length >= minFingerprintDigits) return only.fingerprint;
   throw new CkeError({
     code: 'ApprovalRefused',
     message: `${start} ${found.length === 0 ? 'does not wait for an answer' : tooShort}`,

@@ -5,40 +5,40 @@ import { CkeError } from '../cluster/errors.ts';
 
 /** Parsers for command-line arguments. They reject invalid values before any server is contacted, and return valid text unchanged. */
 
-export function ipAddress(text: string): string {
-  return demand(text, isIP(text) !== 0, 'want an IP address, such as 10.0.0.17.');
+export function ipAddressArgument(text: string): string {
+  return requireValidArgument(text, isIP(text) !== 0, 'want an IP address, such as 10.0.0.17.');
 }
 
-export function network(text: string): string {
+export function networkArgument(text: string): string {
   const [address = '', bits = '0', ...rest] = text.split('/');
   const longest = isIP(address) === 6 ? 128 : 32;
   const isNetwork = isIP(address) !== 0 && /^\d{1,3}$/u.test(bits) && Number(bits) <= longest && rest.length === 0;
-  return demand(text, isNetwork, 'want a network, such as 10.0.0.0/28.');
+  return requireValidArgument(text, isNetwork, 'want a network, such as 10.0.0.0/28.');
 }
 
-export function apiAddress(text: string): string {
+export function apiAddressArgument(text: string): string {
   // kubectl also accepts HOST:PORT without a scheme.
   const isAddress = URL.canParse(text.includes('://') ? text : `https://${text}`) && !/\s/u.test(text);
-  return demand(text, isAddress, 'want an address of the API, such as https://k8s.example.com:6443.');
+  return requireValidArgument(text, isAddress, 'want an address of the API, such as https://k8s.example.com:6443.');
 }
 
-export function fingerprint(text: string): string {
-  return demand(
+export function fingerprintArgument(text: string): string {
+  return requireValidArgument(
     text,
     /^[0-9a-f]{8,}$/iu.test(text),
     'want at least the first 8 digits of a fingerprint from cke-client status.',
   );
 }
 
-export function snapshotPlace(text: string): string {
-  return demand(
+export function snapshotArgument(text: string): string {
+  return requireValidArgument(
     text,
     /^(s3:\/\/[^/]+|(?!s3:)[^/:]+:)?\/./u.test(text),
     'want machine:/path or s3://bucket/key, as shown by cke-client etcd backups.',
   );
 }
 
-export function hostKey(text: string): string {
+export function hostKeyArgument(text: string): string {
   try {
     hostKeyPolicy(text);
     return text;
@@ -48,7 +48,7 @@ export function hostKey(text: string): string {
   }
 }
 
-function demand(text: string, isValid: boolean, want: string): string {
+function requireValidArgument(text: string, isValid: boolean, want: string): string {
   if (isValid) return text;
   throw new InvalidArgumentError(want);
 }

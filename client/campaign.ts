@@ -44,7 +44,7 @@ export type CampaignState = 'running' | 'over' | 'cancelled';
 /** @throws the error with which the campaign failed */
 export async function stateOfCampaign(client: Client, workflowId: string): Promise<CampaignState> {
   const handle = client.workflow.getHandle(workflowId);
-  const described = await handle.describe().catch(unlessGone);
+  const described = await handle.describe().catch(ignoreWorkflowNotFound);
   if (described === undefined) return 'over';
   const { status, raw } = described;
   if (status.name === 'CANCELLED' || raw.workflowExtendedInfo?.cancelRequested === true) return 'cancelled';
@@ -54,13 +54,13 @@ export async function stateOfCampaign(client: Client, workflowId: string): Promi
 }
 
 /** Returns a text such as `cancelled by alice` for a campaign that a person has cancelled. */
-export async function sayWhoCancelled(client: Client, workflowId: string): Promise<string> {
+export async function cancelledByText(client: Client, workflowId: string): Promise<string> {
   const { events } = await client.workflow.getHandle(workflowId).fetchHistory();
   const requests = (events ?? []).map((event) => event.workflowExecutionCancelRequestedEventAttributes?.identity);
   const by = requests.findLast((identity) => identity);
   return by ? `cancelled by ${by}` : 'cancelled';
 }
 
-export function unlessGone(error: unknown): undefined {
+export function ignoreWorkflowNotFound(error: unknown): undefined {
   if (!(error instanceof WorkflowNotFoundError)) throw error;
 }

@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import { certificateKinds, type CertificateKind } from '../cluster/certificates/certificate.ts';
-import { holdings } from '../cluster/certificates/holders.ts';
+import { certificateLocations } from '../cluster/certificates/holders.ts';
 import { components } from '../cluster/components/component.ts';
-import type { Scope } from '../cluster/certificates/view.ts';
+import type { CertificateScope } from '../cluster/certificates/view.ts';
 
 export interface ScopeOptions {
   kind?: CertificateKind;
@@ -10,7 +10,9 @@ export interface ScopeOptions {
 }
 
 /** The choices for `--kind`: the kinds of certificates that are installed on nodes. */
-const kinds = certificateKinds.filter((kind) => components.some((component) => component === holdings[kind].holder));
+const kinds = certificateKinds.filter((kind) =>
+  components.some((component) => component === certificateLocations[kind].holder),
+);
 
 export function withScope(command: Command): Command {
   return command
@@ -19,6 +21,6 @@ export function withScope(command: Command): Command {
 }
 
 /** Returns the scope that `--kind` and `--node` select. Without these flags, the scope covers all certificates. */
-export function certificateScope({ kind, node }: ScopeOptions): Scope {
+export function certificateScope({ kind, node }: ScopeOptions): CertificateScope {
   return { ...(kind && { kind }), ...(node !== undefined && { node }) };
 }

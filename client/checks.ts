@@ -11,7 +11,7 @@ export type CheckResult =
   | { check: string; state: 'skipped'; because: string };
 
 /** Runs one check. If `run` throws, the error is returned as a `bad` result. */
-export async function checked(check: string, run: () => Promise<string>): Promise<CheckResult> {
+export async function runCheck(check: string, run: () => Promise<string>): Promise<CheckResult> {
   try {
     return { check, state: 'ok', detail: await run() };
   } catch (error) {

@@ -5,7 +5,7 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { parseDeclaration } from '../cluster/declaration/parse.ts';
 import { changesBetween } from '../cluster/declaration/differences.ts';
 import { checkLine } from './checks.ts';
-import { choose } from './cluster-name.ts';
+import { selectCluster } from './cluster-name.ts';
 import { historyText } from './commands/history.ts';
 import { kubeconfigText } from './commands/kubeconfig.ts';
 import { lifetimeHours } from './options.ts';
@@ -14,8 +14,8 @@ import { reportText } from './report.ts';
 
 describe('choosing the cluster', () => {
   test('the named cluster is chosen, or else the only cluster', () => {
-    expect(choose('a', ['a', 'b'])).toBe('a');
-    expect(choose(undefined, ['a'])).toBe('a');
+    expect(selectCluster('a', ['a', 'b'])).toBe('a');
+    expect(selectCluster(undefined, ['a'])).toBe('a');
   });
 
   test.each<[string, string | undefined, string[], RegExp]>([
@@ -23,7 +23,7 @@ describe('choosing the cluster', () => {
     ['a mistyped name', 'prdo', ['prod', 'test'], /did you mean prod\?/u],
     ['no cluster exists', undefined, [], /no cluster has been declared yet/u],
   ])('%s', (_, named, known, text) => {
-    expect(() => choose(named, known)).toThrow(text);
+    expect(() => selectCluster(named, known)).toThrow(text);
   });
 });
 

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { PersonRole } from '../activities/vault/person-roles.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { newLoginText } from '../activities/new-login-text.ts';
-import { anybody } from './login-file.ts';
+import { placeholderPerson } from './login-file.ts';
 
 export interface ClientCertificate {
   /** PEM texts. */
@@ -90,7 +90,7 @@ function signingFailed(authority: string, error: unknown): CkeError {
     message: `the manager's CA in ${authority} cannot sign a certificate`,
     got: firstErrorLine ?? 'openssl failed',
     want: 'openssl 3, and read access to ca.crt and ca.key for the current user',
-    fix: newLoginText(anybody),
+    fix: newLoginText(placeholderPerson),
     remedy: 'never',
   });
 }

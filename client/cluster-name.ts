@@ -1,8 +1,8 @@
-import { beingDestroyed } from '../activities/store/destructions.ts';
+import { clusterDestroyedError } from '../activities/store/destructions.ts';
 import type { Destruction } from '../cluster/destruction.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { nearest } from '../cluster/declaration/suggestion.ts';
+import { closestName } from '../cluster/declaration/suggestion.ts';
 import { type ClusterOptions, namedCluster } from './options.ts';
 import type { Session } from './session.ts';
 
@@ -12,13 +12,13 @@ import type { Session } from './session.ts';
  * @throws CkeError ClusterDestroyed if the cluster is being destroyed or was destroyed
  */
 export async function chosenCluster(session: Session, options: ClusterOptions): Promise<string> {
-  const { cluster, destruction } = await knownCluster(session, options);
-  if (destruction !== undefined) throw beingDestroyed(cluster, destruction);
+  const { cluster, destruction } = await chosenClusterEvenIfDestroyed(session, options);
+  if (destruction !== undefined) throw clusterDestroyedError(cluster, destruction);
   return cluster;
 }
 
 /** Like `chosenCluster`, but also accepts a cluster that is being destroyed or was destroyed. */
-export async function knownCluster(
+export async function chosenClusterEvenIfDestroyed(
   session: Session,
   options: ClusterOptions,
 ): Promise<{ cluster: string; destruction?: Destruction }> {
@@ -26,7 +26,7 @@ export async function knownCluster(
   const named = namedCluster(options);
   const gone = named === undefined ? undefined : await destructions.get(named);
   if (named !== undefined && gone !== undefined) return { cluster: named, destruction: gone };
-  const cluster = choose(named, await declarations.clusters());
+  const cluster = selectCluster(named, await declarations.clusters());
   const destruction = named === undefined ? await destructions.get(cluster) : gone;
   return { cluster, ...(destruction && { destruction }) };
 }
@@ -35,7 +35,7 @@ export async function knownCluster(
  * Returns the name of the cluster in a declaration. If `--cluster` is given, it must name the same cluster.
  * @throws CkeError InvalidRequest when `--cluster` names another cluster
  */
-export function agreeOnName({ name }: Declaration, options: ClusterOptions): string {
+export function requireSameClusterName({ name }: Declaration, options: ClusterOptions): string {
   const named = namedCluster(options);
   if (named === undefined || named === name) return name;
   throw new CkeError({
@@ -48,8 +48,8 @@ export function agreeOnName({ name }: Declaration, options: ClusterOptions): str
 }
 
 /** Pure part of `chosenCluster`. */
-export function choose(named: string | undefined, known: readonly string[]): string {
-  if (known.length === 0) throw notDeclared(named);
+export function selectCluster(named: string | undefined, known: readonly string[]): string {
+  if (known.length === 0) throw noDeclaredClusterError(named);
   if (named !== undefined) return known.includes(named) ? named : unknownCluster(named, known);
   const [only, ...others] = known;
   if (only !== undefined && others.length === 0) return only;
@@ -63,7 +63,7 @@ export function choose(named: string | undefined, known: readonly string[]): str
 }
 
 function unknownCluster(named: string, known: readonly string[]): never {
-  const near = nearest(named, known);
+  const near = closestName(named, known);
   throw new CkeError({
     code: 'InvalidRequest',
     message: `there is no cluster ${named}${near === undefined ? '' : `; did you mean ${near}?`}`,
@@ -73,7 +73,7 @@ function unknownCluster(named: string, known: readonly string[]): never {
   });
 }
 
-function notDeclared(named: string | undefined): CkeError {
+function noDeclaredClusterError(named: string | undefined): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',
     message: `${named === undefined ? 'no cluster' : `no cluster ${named}`} has been declared yet`,

@@ -17,9 +17,9 @@ import { loadSettings, type Settings, settingsPath } from '../activities/setting
 import { personOf } from '../activities/store/people.ts';
 import { newLoginText } from '../activities/new-login-text.ts';
 import { userFolder } from '../activities/user-folder.ts';
-import { nearest } from '../cluster/declaration/suggestion.ts';
+import { closestName } from '../cluster/declaration/suggestion.ts';
 import { type Complaint, CkeError } from '../cluster/errors.ts';
-import { anybody, type LoginFile } from './login-file.ts';
+import { placeholderPerson, type LoginFile } from './login-file.ts';
 import type { Person } from '../activities/vault/login.ts';
 import type { ConnectionOptions } from './options.ts';
 
@@ -41,12 +41,12 @@ export type Context = {
     }
 );
 
-const folder = (): string => join(userFolder('XDG_CONFIG_HOME', '.config'), 'cke-client');
+const clientConfigFolder = (): string => join(userFolder('XDG_CONFIG_HOME', '.config'), 'cke-client');
 
-const contextsFolder = (): string => join(folder(), 'contexts');
+const contextsFolder = (): string => join(clientConfigFolder(), 'contexts');
 const settingsOf = (name: string): string => join(contextsFolder(), name, 'cke.yaml');
 /** A symbolic link to the directory of the current context. */
-const currentLink = (): string => join(folder(), 'current');
+const currentLink = (): string => join(clientConfigFolder(), 'current');
 
 /** Path of the settings file. In order of precedence: `--config`, CKE_CONFIG, the current context, /etc/cke/cke.yaml. */
 export function clientSettingsPath({ config }: ConnectionOptions): string {
@@ -68,10 +68,10 @@ export function usesLogin(options: ConnectionOptions): boolean {
  */
 export function loggedInPerson(options: ConnectionOptions, { etcd }: Settings): Person | undefined {
   if (!usesLogin(options)) return undefined;
-  return personWith(etcd.cert_file);
+  return personInCertificate(etcd.cert_file);
 }
 
-function personWith(certificate: string): Person {
+function personInCertificate(certificate: string): Person {
   const { CN: name, OU: role } = new X509Certificate(readFileSync(certificate)).toLegacyObject().subject;
   return { name: personOf(String(name)), ...(role !== undefined && { role: String(role) }) };
 }
@@ -84,7 +84,7 @@ export function clientSettings(options: ConnectionOptions): Settings {
   if ('complaint' in login) throw new CkeError(login.complaint);
   if (Date.parse(login.validUntil) > Date.now()) return login.settings;
   const ended = `your login to the manager ended at ${login.validUntil}`;
-  throw new CkeError(unusable(ended, path, personWith(login.settings.etcd.cert_file)));
+  throw new CkeError(unusableLoginComplaint(ended, path, personInCertificate(login.settings.etcd.cert_file)));
 }
 
 /** Returns the settings and the expiry time of a login, or the reason why the login is unusable. */
@@ -96,11 +96,13 @@ function openLogin(path: string): { settings: Settings; validUntil: string } | {
   } catch (error) {
     const { message, got } =
       error instanceof CkeError ? error.complaint : { message: path, got: 'the certificate beside it can’t be read' };
-    return { complaint: unusable(`your login to ${basename(dirname(path))} is damaged`, `${message}: ${got}`) };
+    return {
+      complaint: unusableLoginComplaint(`your login to ${basename(dirname(path))} is damaged`, `${message}: ${got}`),
+    };
   }
 }
 
-function unusable(message: string, got: string, person: Person = anybody): Complaint {
+function unusableLoginComplaint(message: string, got: string, person: Person = placeholderPerson): Complaint {
   return { code: 'SettingsInvalid', message, got, fix: newLoginText(person), remedy: 'never' };
 }
 
@@ -131,7 +133,7 @@ export function saveContext({ context, files }: LoginFile): void {
 
 /** @throws CkeError InvalidRequest if the context does not exist */
 export function useContext(name: string): void {
-  demandContext(name);
+  requireContext(name);
   const fresh = `${currentLink()}.new`;
   rmSync(fresh, { force: true });
   symlinkSync(join('contexts', name), fresh);
@@ -140,7 +142,7 @@ export function useContext(name: string): void {
 
 /** @throws CkeError InvalidRequest if the context does not exist */
 export function removeContext(name: string): void {
-  demandContext(name);
+  requireContext(name);
   if (currentContext() === name) rmSync(currentLink());
   rmSync(join(contextsFolder(), name), { recursive: true });
 }
@@ -164,10 +166,10 @@ function namesOfContexts(): string[] {
   }
 }
 
-function demandContext(name: string): void {
+function requireContext(name: string): void {
   const known = namesOfContexts();
   if (known.includes(name)) return;
-  const near = nearest(name, known);
+  const near = closestName(name, known);
   throw new CkeError({
     code: 'InvalidRequest',
     message: `there is no context ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,

@@ -2,18 +2,18 @@ import { readFile } from 'node:fs/promises';
 import process from 'node:process';
 import { text } from 'node:stream/consumers';
 import { minors } from '../cluster/declaration/minors.ts';
-import { type DeclarationParsing, headOf, parseDeclaration } from '../cluster/declaration/parse.ts';
+import { type DeclarationParseResult, peekNameAndVersion, parseDeclaration } from '../cluster/declaration/parse.ts';
 import { CkeError } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
-import { writtenDeclaration } from './printed-declaration.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
+import { unwrapValidateOutput } from './printed-declaration.ts';
 
 /**
  * Validates a declaration without a server. The Kubernetes version of an existing cluster is unknown here. So a declaration without a
  * version is valid if it is valid for a new cluster, or for at least one supported minor version.
  */
-export function parseAlone(source: string | Uint8Array): DeclarationParsing {
+export function parseDeclarationOffline(source: string | Uint8Array): DeclarationParseResult {
   const forNew = parseDeclaration(source);
-  if (forNew.outcome === 'accepted' || headOf(source).version === 'named') return forNew;
+  if (forNew.outcome === 'accepted' || peekNameAndVersion(source).version === 'named') return forNew;
   for (const { tested } of Object.values(minors).toReversed()) {
     const parsing = parseDeclaration(source, { kubernetesVersion: tested });
     if (parsing.outcome === 'accepted') return parsing;
@@ -25,14 +25,14 @@ export function parseAlone(source: string | Uint8Array): DeclarationParsing {
  * Reads a declaration from a file, or from standard input for `-`. Throws CkeError (`DeclarationMissing`) when the file cannot be read.
  */
 export async function readDeclaration(file: string): Promise<string | Uint8Array> {
-  if (file === '-') return writtenDeclaration(await text(process.stdin));
+  if (file === '-') return unwrapValidateOutput(await text(process.stdin));
   try {
-    return writtenDeclaration(utf16Decoded(await readFile(file)));
+    return unwrapValidateOutput(utf16Decoded(await readFile(file)));
   } catch (error) {
     throw new CkeError({
       code: 'DeclarationMissing',
       message: `${file}: cannot be read`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       want: 'a file with the declaration of a cluster',
       fix: 'name another file; cke-client new writes a first declaration',
       remedy: 'never',

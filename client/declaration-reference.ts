@@ -28,7 +28,7 @@ function sectionsOf(section: Section): Section[] {
     const path = section.path === '' ? name : `${section.path}.${name}`;
     const item = schema.type === 'array' && isSchema(schema.items) ? schema.items : undefined;
     const nested = item ?? schema;
-    if (nested.properties === undefined || isKubernetesOwn(nested)) return [];
+    if (nested.properties === undefined || isKubernetesType(nested)) return [];
     const about = schema.description ?? nested.description ?? '';
     return sectionsOf({ path: item === undefined ? path : `${path}[]`, about, schema: nested });
   });
@@ -96,16 +96,16 @@ function isSchema(value: unknown): value is Schema {
 }
 
 /** Whether this is a Kubernetes type that has its own reference documentation: a configuration document or a label selector. */
-function isKubernetesOwn({ properties = {} }: Schema): boolean {
+function isKubernetesType({ properties = {} }: Schema): boolean {
   return ('apiVersion' in properties && 'kind' in properties) || 'matchLabels' in properties;
 }
 
 /** The fields that all components have. */
 function serviceParams(root: Schema): string {
-  const rivers = inside(root, ['options', 'rivers']);
-  const { items: mount } = inside(rivers, ['extra_binds']);
+  const rivers = schemaAtPath(root, ['options', 'rivers']);
+  const { items: mount } = schemaAtPath(rivers, ['extra_binds']);
   if (!isSchema(mount)) throw new TypeError('extra_binds is no list');
-  const rows = commonFields.map((name) => row({ name, field: inside(rivers, [name]), required: [] }));
+  const rows = commonFields.map((name) => row({ name, field: schemaAtPath(rivers, [name]), required: [] }));
   const about =
     'Every component has these fields. Flags that the program sets itself, and flags that put data or safety at risk, are refused.';
   return [
@@ -116,7 +116,7 @@ function serviceParams(root: Schema): string {
   ].join('\n\n');
 }
 
-function inside(schema: Schema, names: string[]): Schema {
+function schemaAtPath(schema: Schema, names: string[]): Schema {
   return names.reduce((outer, name) => {
     const inner = outer.properties?.[name];
     if (!isSchema(inner)) throw new TypeError(`the schema has no ${name}`);

@@ -2,7 +2,7 @@ import type { DestructionProgress } from '../workflows/contracts.ts';
 import { count } from './output.ts';
 
 /** Returns the progress lines of `destroy` that are new since `before`. Each node is reported once, as cleaned or as not cleaned. */
-export function freshLines(before: DestructionProgress | undefined, now: DestructionProgress): string[] {
+export function newProgressLines(before: DestructionProgress | undefined, now: DestructionProgress): string[] {
   const known = new Set([...(before?.cleaned ?? []), ...(before?.left ?? []).map(({ node }) => node)]);
   const began = now.stage !== before?.stage && now.stage !== 'beginning' && now.stage !== 'done';
   return [

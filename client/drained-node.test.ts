@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
-import { type DrainPorts, type ServingNode, upgradeDrained } from './drained-node.ts';
+import { type DrainPorts, type ServingNode, drainAndUpgrade } from './drained-node.ts';
 
 const old: ServingNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: [] };
 const fresh: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
@@ -35,7 +35,7 @@ async function played({ looks, needed = [], fails, uncordon }: Story) {
     did.push('upgrade');
     if (fails !== undefined) throw new Error(fails);
   };
-  const error = await upgradeDrained('w-1', upgrade, ports).catch((reason: unknown) => reason);
+  const error = await drainAndUpgrade('w-1', upgrade, ports).catch((reason: unknown) => reason);
   return { did, error, last: looks };
 }
 

@@ -47,16 +47,20 @@ const recoverySeconds = 600;
  * not work.
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
-export async function upgradeDrained(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
+export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
   await ports.hold(node);
   const untilNotNeeded = () =>
-    until(() => ports.whyNeeded(node), { ...waiting(ports, node), fix: 'cke-client status' });
+    pollUntilClear(() => ports.whyNeeded(node), { ...recoveryLimits(ports, node), fix: 'cke-client status' });
   try {
     await untilNotNeeded();
     ports.tell(`${node}: draining`);
     const fix =
       'make these pods evictable (relax their PodDisruptionBudget, or add replicas) or run kubectl delete pod; then repeat the command';
-    await until(() => whyNotEmpty(node, ports), { ...waiting(ports, node), seconds: ports.drainSeconds, fix });
+    await pollUntilClear(() => whyNotEmpty(node, ports), {
+      ...recoveryLimits(ports, node),
+      seconds: ports.drainSeconds,
+      fix,
+    });
     // Check again: another control plane may have failed during the drain.
     await untilNotNeeded();
   } catch (error) {
@@ -68,13 +72,13 @@ export async function upgradeDrained(node: string, upgrade: () => Promise<void>,
   await upgrade();
   ports.tell(`${node}: waiting until its kubelet is Ready with the new runtime`);
   const fix = `${node} stays drained. When it is Ready: cke-client resume --node ${node}`;
-  await until(() => whyNotBack(node, ports), { ...waiting(ports, node), fix });
+  await pollUntilClear(() => whyNotUpgradedAndReady(node, ports), { ...recoveryLimits(ports, node), fix });
   await ports.uncordon(node);
   await ports.giveBack(node);
   ports.tell(`${node}: takes pods again`);
 }
 
-const waiting = ({ pauseMilliseconds }: DrainPorts, node: string) => ({
+const recoveryLimits = ({ pauseMilliseconds }: DrainPorts, node: string) => ({
   pauseMilliseconds,
   node,
   seconds: recoverySeconds,
@@ -91,7 +95,7 @@ async function whyNotEmpty(node: string, { evict, observe }: DrainPorts): Promis
   return `${podsLeft(pods)} on it: ${shown.join(', ')}`;
 }
 
-async function whyNotBack(node: string, { observe }: DrainPorts): Promise<string | undefined> {
+async function whyNotUpgradedAndReady(node: string, { observe }: DrainPorts): Promise<string | undefined> {
   const { ready, runtime } = await observe(node);
   if (isOldRuntime(runtime)) return `its kubelet still reports ${runtime}`;
   return ready === 'true' ? undefined : 'its kubelet is not Ready';
@@ -105,7 +109,7 @@ interface WaitLimits {
 }
 
 /** Polls until `reason` returns undefined. Also keeps polling after a retryable error, because an API server may be restarting. */
-async function until(
+async function pollUntilClear(
   reason: () => Promise<string | undefined>,
   { node, seconds, pauseMilliseconds, fix }: WaitLimits,
 ): Promise<void> {

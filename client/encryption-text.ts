@@ -1,6 +1,6 @@
 import {
   describeChange,
-  sayCipher,
+  describeCipher,
   stageText,
   writingCipher,
   type EncryptionRecord,
@@ -11,13 +11,13 @@ import type { Paint } from './paint.ts';
 /** The line of `status` about Secrets: how they are encrypted, or the progress of a key change. */
 export function encryptionLine(record: EncryptionRecord, paint: Paint): string {
   const { change } = record;
-  if (change === undefined) return `secrets    ${howWritten(record)}`;
+  if (change === undefined) return `secrets    ${encryptionStateText(record)}`;
   return `secrets    ${paint.yellow(`${describeChange(record, change)}, ${stageLine(change)}`)}`;
 }
 
-export function howWritten(record: EncryptionRecord): string {
+export function encryptionStateText(record: EncryptionRecord): string {
   const cipher = writingCipher(record);
-  return cipher === 'identity' ? 'in clear' : `encrypted with ${sayCipher(cipher)}`;
+  return cipher === 'identity' ? 'in clear' : `encrypted with ${describeCipher(cipher)}`;
 }
 
 /** One line about the stage of a key change: `rewriting (3 of 4): every Secret is rewritten, 312 of 500`. */

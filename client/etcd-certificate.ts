@@ -16,7 +16,7 @@ interface EtcdCertificateRequest {
  * Issues a client certificate for etcd, for use with `etcdctl`, and records the issuance. Prints the certificate and its key as JSON, to
  * standard output only.
  */
-export async function giveEtcdCertificate(
+export async function issueAndPrintEtcdCertificate(
   session: Session,
   { declaration, request }: EtcdCertificateRequest,
 ): Promise<void> {

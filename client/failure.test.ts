@@ -3,7 +3,7 @@ import { WorkflowFailedError, WorkflowUpdateRPCTimeoutOrCancelledError } from '@
 import { ActivityFailure, TerminatedFailure, TimeoutFailure } from '@temporalio/common';
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
-import { complaintOf, explainFailure, isPassing } from './failure.ts';
+import { complaintOf, explainFailure, isTransientTemporalError } from './failure.ts';
 
 const fromWorker = ApplicationFailure.create({
   message: 'cp-2 (10.0.0.12): Docker refused the connection',
@@ -108,8 +108,13 @@ describe('the error that a user sees when …', () => {
 });
 
 test('an unavailable server and a timeout count as transient errors; other errors are final', () => {
-  expect([grpc(14, ''), grpc(4, ''), grpc(5, ''), grpc(7, '')].map(isPassing)).toEqual([true, true, false, false]);
-  expect(isPassing(ckeError())).toBe(false);
+  expect([grpc(14, ''), grpc(4, ''), grpc(5, ''), grpc(7, '')].map(isTransientTemporalError)).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
+  expect(isTransientTemporalError(ckeError())).toBe(false);
 });
 
 function ckeError(): CkeError {

@@ -15,9 +15,9 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import { type Complaint, CkeError, describeComplaint } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
 import { noWorker } from './temporal.ts';
-import { asOnManager } from './tunnel.ts';
+import { untunnelComplaint } from './tunnel.ts';
 
 /** Formats any error for a terminal: what happened, why, and how to fix it. Never includes a stack trace. */
 export function explainFailure(error: unknown): string {
@@ -28,19 +28,23 @@ export function explainFailure(error: unknown): string {
  * Converts any error to a Complaint (error code, message and fix). Finds a CkeError however deeply Temporal has wrapped it. Local
  * addresses of SSH tunnels are replaced with the servers' addresses from the settings.
  */
-export const complaintOf = (error: unknown): Complaint => asOnManager(innermost(error));
+export const complaintOf = (error: unknown): Complaint => untunnelComplaint(innermostComplaint(error));
 
-function innermost(error: unknown): Complaint {
+function innermostComplaint(error: unknown): Complaint {
   if (error instanceof CkeError) return error.complaint;
-  if (error instanceof ApplicationFailure) return ofApplication(error);
+  if (error instanceof ApplicationFailure) return applicationComplaint(error);
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return noWorker().complaint;
-  if (isWrapper(error) && error.cause !== undefined) return innermost(error.cause);
+  if (isWrapper(error) && error.cause !== undefined) return innermostComplaint(error.cause);
   if (error instanceof WorkflowNotFoundError) return neverReconciled();
-  if (error instanceof QueryNotRegisteredError) return ofOtherVersion(error);
+  if (error instanceof QueryNotRegisteredError) return versionMismatchComplaint(error);
   if (error instanceof TimeoutFailure) return timedOut();
   if (error instanceof CancelledFailure || error instanceof TerminatedFailure) return cancelledOrTerminated(error);
   if (error instanceof ServerFailure) return unexpected(`Temporal's server: ${error.message}`);
-  return ofGrpc(error) ?? ofFile(error) ?? unexpected(error instanceof Error ? error.message : String(error));
+  return (
+    grpcComplaint(error) ??
+    fileWriteComplaint(error) ??
+    unexpected(error instanceof Error ? error.message : String(error))
+  );
 }
 
 function isWrapper(error: unknown): error is Error {
@@ -53,7 +57,7 @@ function isWrapper(error: unknown): error is Error {
 }
 
 /** Workers put the error code into the failure's type, the message into its message, and all other fields into its details. */
-function ofApplication(failure: ApplicationFailure): Complaint {
+function applicationComplaint(failure: ApplicationFailure): Complaint {
   const [rest] = failure.details ?? [];
   if (isComplaintDetails(rest)) return { ...rest, message: failure.message };
   return unexpected(failure.message);
@@ -72,7 +76,7 @@ function neverReconciled(): Complaint {
   };
 }
 
-function ofOtherVersion(error: Error): Complaint {
+function versionMismatchComplaint(error: Error): Complaint {
   return {
     code: 'InvalidRequest',
     message: 'the worker does not support this query: its version differs from this cke-client’s',
@@ -131,32 +135,33 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
   }),
 };
 
-function ofGrpc(error: unknown): Complaint | undefined {
+function grpcComplaint(error: unknown): Complaint | undefined {
   const inner = error instanceof ServiceError ? error.cause : error;
   if (!isGrpcServiceError(inner)) return undefined;
   const make = grpcComplaints[inner.code];
   return make === undefined ? unexpected(`Temporal: ${inner.details}`) : make(firstLine(inner.details));
 }
 
-const changesFile = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;
+const fileWriteSyscalls = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;
 
 /**
  * Describes a failed write to a file. Failed reads are reported elsewhere. The message says "a file" if the error has no path, as when a
  * write fails midway.
  */
-function ofFile(error: unknown): Complaint | undefined {
-  if (!(error instanceof Error && 'syscall' in error && changesFile.test(String(error.syscall)))) return undefined;
+function fileWriteComplaint(error: unknown): Complaint | undefined {
+  if (!(error instanceof Error && 'syscall' in error && fileWriteSyscalls.test(String(error.syscall))))
+    return undefined;
   return {
     code: 'InvalidRequest',
     message: `${'path' in error ? String(error.path) : 'a file'} cannot be written`,
-    got: fileTrouble(error, 'written'),
+    got: describeFileError(error, 'written'),
     fix: 'fix the cause, and repeat the command',
     remedy: 'never',
   };
 }
 
 /** Whether the same request may succeed a moment later, because a server or the worker is restarting. */
-export function isPassing(error: unknown): boolean {
+export function isTransientTemporalError(error: unknown): boolean {
   const inner = error instanceof ServiceError ? error.cause : error;
   return isGrpcServiceError(inner) && [1, 4, 8, 9, UNAVAILABLE].includes(inner.code);
 }

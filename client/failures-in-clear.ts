@@ -6,18 +6,18 @@ export type PendingActivity = NonNullable<RawWorkflowDescription['pendingActivit
 type Failure = NonNullable<PendingActivity['lastFailure']>;
 
 /** Decrypts the failures of the pending activities in a workflow description. The Temporal SDK does not decrypt these failures itself. */
-export function inClear(client: Client, activities: PendingActivity[]): Promise<PendingActivity[]> {
+export function decryptActivityFailures(client: Client, activities: PendingActivity[]): Promise<PendingActivity[]> {
   const codecs = client.options.dataConverter?.payloadCodecs ?? [];
   return Promise.all(
     activities.map(async (activity) =>
       activity.lastFailure
-        ? { ...activity, lastFailure: await failureInClear(codecs, activity.lastFailure) }
+        ? { ...activity, lastFailure: await decryptFailure(codecs, activity.lastFailure) }
         : activity,
     ),
   );
 }
 
-async function failureInClear(codecs: PayloadCodec[], failure: Failure): Promise<Failure> {
+async function decryptFailure(codecs: PayloadCodec[], failure: Failure): Promise<Failure> {
   const application = failure.applicationFailureInfo;
   const payloads = application?.details?.payloads;
   const message = await messageOf(codecs, failure);
@@ -26,21 +26,21 @@ async function failureInClear(codecs: PayloadCodec[], failure: Failure): Promise
     ...(message !== undefined && { message }),
     ...(application &&
       payloads && {
-        applicationFailureInfo: { ...application, details: { payloads: await decoded(codecs, payloads) } },
+        applicationFailureInfo: { ...application, details: { payloads: await decodePayloads(codecs, payloads) } },
       }),
   };
 }
 
 async function messageOf(codecs: PayloadCodec[], { encodedAttributes }: Failure): Promise<string | undefined> {
   if (!encodedAttributes) return undefined;
-  const [payload] = await decoded(codecs, [encodedAttributes]);
+  const [payload] = await decodePayloads(codecs, [encodedAttributes]);
   const attributes: unknown = payload && defaultPayloadConverter.fromPayload(payload);
   return typeof attributes === 'object' && attributes !== null && 'message' in attributes
     ? String(attributes.message)
     : undefined;
 }
 
-async function decoded(codecs: PayloadCodec[], payloads: Payload[]): Promise<Payload[]> {
+async function decodePayloads(codecs: PayloadCodec[], payloads: Payload[]): Promise<Payload[]> {
   let result = payloads;
   for (const codec of codecs) result = await codec.decode(result);
   return result;

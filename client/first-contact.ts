@@ -1,4 +1,4 @@
-import { withoutHostKey } from '../activities/change-rules.ts';
+import { newControlPlanesWithoutHostKey } from '../activities/change-rules.ts';
 import { describePolicy, fingerprintCommand, hostKeyPolicy } from '../activities/node/host-key.ts';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -6,7 +6,7 @@ import { askPlan } from './look.ts';
 import type { Session } from './session.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
-interface FirstContact {
+interface HostKeyConfirmation {
   text: string;
   wished: Declaration;
   /** Undefined for a new cluster. */
@@ -24,16 +24,16 @@ interface FirstContact {
  */
 export async function confirmHostKeys(
   session: Session,
-  { text, wished, accepted, answer = 'ask' }: FirstContact,
+  { text, wished, accepted, answer = 'ask' }: HostKeyConfirmation,
 ): Promise<void> {
-  const nodes = withoutHostKey({ accepted, wished });
+  const nodes = newControlPlanesWithoutHostKey({ accepted, wished });
   if (nodes.length === 0) return;
   const asksNobody = answer === 'yes' || !canAsk();
   if (asksNobody && !wished.ssh.require_host_keys) {
     stderr.write(`${wished.name}: ${trustOnFirstUseText(nodes)}\n`);
     return;
   }
-  const keys = await shownHostKeys(session, { text, cluster: wished.name, nodes });
+  const keys = await pinNewHostKeys(session, { text, cluster: wished.name, nodes });
   if (asksNobody) throw hostKeysRequired(nodes, keys);
   const unreachable = nodes.filter(({ name }) => !keys.has(name));
   if (unreachable.length > 0 && wished.ssh.require_host_keys) throw unseenHostKeys(unreachable);
@@ -47,20 +47,20 @@ export async function confirmHostKeys(
 }
 
 /** Host key fingerprints of new control planes, by node name. Only servers without a pinned key are contacted. */
-async function shownHostKeys(
+async function pinNewHostKeys(
   session: Session,
   { text, cluster, nodes }: { text: string; cluster: string; nodes: NodeDeclaration[] },
 ): Promise<Map<string, string>> {
-  const known = await seenHostKeys(session, cluster, nodes);
+  const known = await pinnedHostKeys(session, cluster, nodes);
   if (known.size === nodes.length) return known;
   stderr.write(`${cluster}: asking new control planes for their SSH host keys\n`);
   // Requesting a plan makes the worker contact these servers and pin their host keys. From then on, only the pinned keys are accepted.
   await askPlan(await session.temporal(), { cluster, text }).catch(() => undefined);
-  return seenHostKeys(session, cluster, nodes);
+  return pinnedHostKeys(session, cluster, nodes);
 }
 
 /** Fingerprints of the pinned host keys, by the name of the node. */
-export async function seenHostKeys(
+export async function pinnedHostKeys(
   session: Pick<Session, 'store'>,
   cluster: string,
   nodes: NodeDeclaration[],

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { outputFormats } from './options.ts';
 
 /** Adds the flags that may also come before the command. */
-export function withFlagsInFront(program: Command): Command {
+export function withGlobalFlags(program: Command): Command {
   return program
     .option('--config <file>', 'settings of the manager')
     .option('-c, --cluster <name>', 'which cluster')
@@ -16,7 +16,7 @@ export function withFlagsInFront(program: Command): Command {
  */
 function inheritFlags(command: Command): void {
   for (let before = command.parent; before !== null; before = before.parent) {
-    for (const { long, name } of given(before)) {
+    for (const { long, name } of flagsSetOnCommandLine(before)) {
       const has = command.options.some((option) => option.attributeName() === name);
       if (!has && name !== 'config') command.error(`error: ${command.name()} has no option ${long}`);
       if (has && command.getOptionValueSource(name) !== 'cli')
@@ -25,7 +25,7 @@ function inheritFlags(command: Command): void {
   }
 }
 
-function given(command: Command): { long: string; name: string }[] {
+function flagsSetOnCommandLine(command: Command): { long: string; name: string }[] {
   return command.options
     .map((option) => ({ long: option.long ?? option.flags, name: option.attributeName() }))
     .filter(({ name }) => command.getOptionValueSource(name) === 'cli');

@@ -9,7 +9,7 @@ import { stderr } from './terminal.ts';
  * Stores the add-on manifests and sets up the Temporal schedules for a declaration that was generated from an inventory. The client does
  * this because a worker can't.
  */
-export async function followDeclaration(session: Session, declaration: Declaration): Promise<void> {
+export async function syncAddonsAndSchedules(session: Session, declaration: Declaration): Promise<void> {
   const addons = await prepareAddons(session, declaration);
   await addons.store(operatorName(session));
   for (const change of addons.changes) stderr.write(`${declaration.name}: add-on ${addonChangeText(change)}\n`);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { OperationReport } from '../cluster/plan.ts';
-import { noted, withEarlier } from './follow.ts';
+import { recordFinishedOperation, withWatchedSteps } from './follow.ts';
 
 const report = (done: string[]): OperationReport => ({
   outcome: 'converged',
@@ -14,7 +14,7 @@ const report = (done: string[]): OperationReport => ({
 });
 const ended = (lastFinishedAt: string, done: string[]) => ({ lastFinishedAt, lastReport: report(done) });
 
-test.each<[string, Parameters<typeof noted>[1][], string[]]>([
+test.each<[string, Parameters<typeof recordFinishedOperation>[1][], string[]]>([
   ['the cluster’s first operation is included', [{}, {}, ended('t1', ['bootstrap etcd'])], ['bootstrap etcd']],
   [
     'an operation that ended before the request is left out',
@@ -43,7 +43,7 @@ test.each<[string, Parameters<typeof noted>[1][], string[]]>([
     ['a'],
   ],
 ])('steps reported after waiting: %s', (_, samples, done) => {
-  const account = samples.reduce(noted, {});
+  const account = samples.reduce(recordFinishedOperation, {});
   const last = samples.at(-1)?.lastReport ?? report([]);
-  expect(withEarlier(account, last).done).toEqual(done);
+  expect(withWatchedSteps(account, last).done).toEqual(done);
 });

@@ -3,17 +3,17 @@ import type { Client } from '@temporalio/client';
 import { CkeError } from '../cluster/errors.ts';
 import type { OperationReport } from '../cluster/plan.ts';
 import type { ClusterStatus } from '../workflows/contracts.ts';
-import { complaintOf, isPassing } from './failure.ts';
-import { interruption } from './interrupt.ts';
+import { complaintOf, isTransientTemporalError } from './failure.ts';
+import { abortOnCtrlC } from './interrupt.ts';
 import type { Sample } from './phases.ts';
 import { askOperation } from './retries.ts';
 import { ProgressView } from './progress.ts';
 import { askProgress, askStatus } from './requests.ts';
-import { createSilence, lostText } from './silence.ts';
+import { createNoResponseTimer, gaveUpWaitingText } from './silence.ts';
 
 const EVERY_MS = 500;
 
-export type Following =
+export type FollowResult =
   { ended: 'done'; report: FollowedReport; took: number } | { ended: 'detached' } | { ended: 'lost' };
 
 /** `durationMs` is the run time of the last operation, excluding time in the queue. Workers of older releases don't report it. */
@@ -23,8 +23,8 @@ export type FollowedReport = OperationReport & { durationMs?: number };
  * Shows progress until the reconcile request with the number `ticket` is complete. Stops watching on Ctrl-C, or when Temporal or the
  * worker has not answered for two minutes. In both cases the operation continues without this command.
  */
-export async function follow(client: Client, cluster: string, ticket: number): Promise<Following> {
-  return untilDone({ client, cluster, ticket, view: new ProgressView(), signal: interruption() });
+export async function follow(client: Client, cluster: string, ticket: number): Promise<FollowResult> {
+  return pollUntilDone({ client, cluster, ticket, view: new ProgressView(), signal: abortOnCtrlC() });
 }
 
 interface FollowInput {
@@ -35,26 +35,26 @@ interface FollowInput {
   signal: AbortSignal;
 }
 
-async function untilDone({ client, cluster, ticket, view, signal }: FollowInput): Promise<Following> {
+async function pollUntilDone({ client, cluster, ticket, view, signal }: FollowInput): Promise<FollowResult> {
   let history: StepsByOperation = {};
-  const silence = createSilence();
+  const silence = createNoResponseTimer();
   let poll: Poll = { sample: { seen: 'queued' } };
   while (!signal.aborted) {
     poll = await pollAgain(client, cluster, poll);
     const { sample, status } = poll;
-    history = noted(history, status);
+    history = recordFinishedOperation(history, status);
     if (status?.lastReport !== undefined && status.completedTicket >= ticket) {
       view.end();
       return {
         ended: 'done',
-        report: { ...withEarlier(history, status.lastReport), ...durationOf(status) },
+        report: { ...withWatchedSteps(history, status.lastReport), ...durationOf(status) },
         took: view.elapsed(),
       };
     }
     view.show(sample);
     if (sample.seen !== 'silence') silence.heard();
     else if (silence.unheard() === 'give up') {
-      view.say(lostText(cluster));
+      view.say(gaveUpWaitingText(cluster));
       return { ended: 'lost' };
     }
     await sleep(EVERY_MS, undefined, { signal }).catch(() => undefined);
@@ -75,7 +75,7 @@ type StepsByOperation = Record<string, 'old' | string[]>;
  * Records the steps of a newly finished operation. An event may trigger another operation just before the requested operation. That
  * earlier operation may do the work that the user asked for, so its steps are reported too. Pure.
  */
-export function noted(
+export function recordFinishedOperation(
   history: StepsByOperation,
   status: Pick<ClusterStatus, 'lastFinishedAt' | 'lastReport' | 'lastWork'> | undefined,
 ): StepsByOperation {
@@ -90,7 +90,7 @@ export function noted(
 }
 
 /** The last report, with the steps of all operations that ended while this command watched. Pure. */
-export function withEarlier(history: StepsByOperation, last: OperationReport): OperationReport {
+export function withWatchedSteps(history: StepsByOperation, last: OperationReport): OperationReport {
   const watched = Object.values(history).filter((done) => done !== 'old');
   return watched.length === 0 ? last : { ...last, done: watched.flat() };
 }
@@ -116,7 +116,7 @@ async function pollAgain(client: Client, cluster: string, last: Poll): Promise<P
     const sample: Sample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };
     return { sample, status, ...(run !== undefined && { run }) };
   } catch (error) {
-    if (!isPassing(error)) throw error;
+    if (!isTransientTemporalError(error)) throw error;
     return { sample: { seen: 'silence', because: complaintOf(error).message } };
   }
 }

@@ -20,7 +20,7 @@ export function givenFile(argument: string | undefined, { file }: FileOptions): 
  * Returns the file for a command that requires a file. If no file is given, the error suggests `example` as a file name.
  * @throws CkeError InvalidRequest unless exactly one file is given
  */
-export function demandFile(argument: string | undefined, options: FileOptions, example?: string): string {
+export function requireFile(argument: string | undefined, options: FileOptions, example?: string): string {
   return givenFile(argument, options) ?? missingFile(example);
 }
 

@@ -1,7 +1,7 @@
 import { type Command, Help } from 'commander';
 
 /** Minimum width of the description column, in characters. With less room, descriptions are printed below their terms. */
-const narrowest = 34;
+const minDescriptionWidth = 34;
 
 /** Formats help for terminals that are at least 60 columns wide. */
 export function withReadableHelp(command: Command): Command {
@@ -11,7 +11,7 @@ export function withReadableHelp(command: Command): Command {
     subcommandTerm: (sub) => sub.name(),
     formatItem(term, termWidth, description, helper) {
       const width = helper.helpWidth ?? 80;
-      if (description === '' || width - termWidth - 4 >= narrowest)
+      if (description === '' || width - termWidth - 4 >= minDescriptionWidth)
         return Help.prototype.formatItem.call(this, term, termWidth, description, helper);
       const lines = helper.boxWrap(description, width - 6).split('\n');
       return [`  ${term}`, ...lines.map((line) => `      ${line}`)].join('\n');

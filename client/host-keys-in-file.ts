@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync
 import { pid } from 'node:process';
 import { fingerprintCommand } from '../activities/node/host-key.ts';
 import { declareHostKeys } from '../cluster/declaration/declare-host-keys.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
 import type { GivenDeclaration } from './judged-file.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
@@ -14,10 +14,10 @@ export async function offerHostKeys(
   // Cloned machines share a host key, but a declaration may contain each key only once.
   const areUnique = new Set(keys.values()).size === keys.size;
   const changed =
-    keys.size > 0 && areUnique && canAsk() && isInFile(file, text) ? declareHostKeys(text, keys) : undefined;
+    keys.size > 0 && areUnique && canAsk() && isFileUnchanged(file, text) ? declareHostKeys(text, keys) : undefined;
   if (changed === undefined) return 'not written';
   const answer = await askPerson(hostKeysQuestion(keys, file));
-  if (answer?.toLowerCase() !== 'yes' || !isInFile(file, text)) return 'not written';
+  if (answer?.toLowerCase() !== 'yes' || !isFileUnchanged(file, text)) return 'not written';
   return replaceText(file, changed);
 }
 
@@ -25,7 +25,7 @@ export async function offerHostKeys(
  * Whether the file still holds exactly `text`. False for standard input, for a file that `readDeclaration` converted (from UTF-16, for
  * example), and for a file that was edited after it was read.
  */
-const isInFile = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
+const isFileUnchanged = (file: string, text: string): boolean => file !== '-' && readFileSync(file, 'utf8') === text;
 
 /** `keys` maps server names or addresses to host keys. */
 export function hostKeysQuestion(keys: ReadonlyMap<string, string>, file: string): string {
@@ -50,7 +50,7 @@ function replaceText(file: string, text: string): 'written' | 'not written' {
     return 'written';
   } catch (error) {
     rmSync(temporaryPath, { force: true });
-    stderr.write(`${file} was not changed: ${fileTrouble(error, 'written')}\n`);
+    stderr.write(`${file} was not changed: ${describeFileError(error, 'written')}\n`);
     return 'not written';
   }
 }

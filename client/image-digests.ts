@@ -46,14 +46,16 @@ async function withDigest(image: string): Promise<string> {
 async function manifestOf(image: string): Promise<Buffer> {
   const url = manifestUrl(image);
   const headers = { accept: manifestTypes };
-  const first = await ask(url, headers);
+  const first = await fetchWithTimeout(url, headers);
   const answer =
-    first.status === 401 ? await ask(url, { ...headers, ...(await anonymousAuthorization(first)) }) : first;
+    first.status === 401
+      ? await fetchWithTimeout(url, { ...headers, ...(await anonymousAuthorization(first)) })
+      : first;
   if (!answer.ok) throw new Error(`HTTP status ${answer.status}`);
   return Buffer.from(await answer.arrayBuffer());
 }
 
-const ask = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
+const fetchWithTimeout = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
   fetch(url, { headers, signal: AbortSignal.timeout(timeoutMilliseconds) });
 
 /** URL of a tag's manifest. As in Docker, short names refer to Docker Hub, and a registry on this machine is reached without TLS. */
@@ -71,7 +73,7 @@ async function anonymousAuthorization({ headers }: Response): Promise<{ authoriz
   const fields = [...challenge.matchAll(/(\w+)="([^"]*)"/gu)].map(([, name = '', value = '']) => [name, value]);
   const { realm, ...query } = Object.fromEntries(fields) as Record<string, string>;
   if (realm === undefined || !/^bearer /iu.test(challenge)) throw new Error('the registry requires a login');
-  const answer = await ask(`${realm}?${new URLSearchParams(query).toString()}`);
+  const answer = await fetchWithTimeout(`${realm}?${new URLSearchParams(query).toString()}`);
   if (!answer.ok) throw new Error(`the registry requires a login: HTTP status ${answer.status}`);
   const { token, access_token } = (await answer.json()) as { token?: string; access_token?: string };
   return { authorization: `Bearer ${token ?? access_token ?? ''}` };

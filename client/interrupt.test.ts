@@ -7,7 +7,7 @@ const module = new URL('interrupt.ts', import.meta.url).href;
 
 /** Runs `program` in a child process, sends the next signal each time it prints, and returns its exit code and signal. */
 async function endOf(program: string, signals: NodeJS.Signals[]) {
-  const script = `import { endOnSignals, interruption } from '${module}'; endOnSignals(); ${program}`;
+  const script = `import { exitOnSignals, interruption } from '${module}'; endOnSignals(); ${program}`;
   const argv = ['--input-type=module', '--eval', `${script}; console.log('ready'); setInterval(() => {}, 1000);`];
   const child = spawn(execPath, argv, {
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -10,7 +10,7 @@ const signalExitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
  * Exits on SIGINT and SIGTERM, unless another listener handles the signal. In a container this program is PID 1, and the kernel applies no
  * default signal action to PID 1.
  */
-export function endOnSignals(): void {
+export function exitOnSignals(): void {
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.on(signal, () => {
       if (process.listenerCount(signal) === 1) process.exit(signalExitCodes[signal]);
@@ -18,7 +18,7 @@ export function endOnSignals(): void {
 }
 
 /** Returns an AbortSignal that fires on the first Ctrl-C, so that the caller can stop watching. A second Ctrl-C ends the program. */
-export function interruption(): AbortSignal {
+export function abortOnCtrlC(): AbortSignal {
   const interrupted = new AbortController();
   process.once('SIGINT', () => {
     interrupted.abort();

@@ -1,4 +1,4 @@
-import { withoutTemplate, type StoredTemplate } from '../activities/store/inventory.ts';
+import { noInventoryError, type StoredTemplate } from '../activities/store/inventory.ts';
 import { chosenCluster } from './cluster-name.ts';
 import { type ClusterOptions, namedCluster } from './options.ts';
 import type { Session } from './session.ts';
@@ -19,5 +19,5 @@ export async function inventoryCluster(
   const cluster = await chosenCluster(session, options);
   const template = await inventory.template(cluster);
   if (template !== undefined) return { cluster, template };
-  throw withoutTemplate(cluster);
+  throw noInventoryError(cluster);
 }

@@ -3,7 +3,7 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
 /** Warns that applying a hand-written declaration suspends updates from the inventory until the inventory template is set again. */
-export async function warnOfStandstill(session: Session, cluster: string, text: string): Promise<void> {
+export async function warnIfInventorySyncStops(session: Session, cluster: string, text: string): Promise<void> {
   if (isGenerated(text) || (await session.store().inventory.template(cluster)) === undefined) return;
   stderr.write(
     `warning: ${cluster} follows an inventory, and this declaration stops its updates. To resume them: put the change into the template, and run cke-client inventory set template.yaml\n`,

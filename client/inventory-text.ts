@@ -1,12 +1,12 @@
-import { isCalm, type InventoryRun } from '../cluster/inventory/inventory-run.ts';
+import { needsNoAction, type InventoryRun } from '../cluster/inventory/inventory-run.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { count } from './output.ts';
 
 /** Maximum number of printed reasons; `--output json` lists all of them. */
-const mostReasons = 30;
+const maxReasonsShown = 30;
 
 export function inventoryExitCode(run: InventoryRun): ExitCode {
-  return isCalm(run) ? exitCodes.ok : exitCodes.attention;
+  return needsNoAction(run) ? exitCodes.ok : exitCodes.attention;
 }
 
 /** Formats the result of an inventory run as human-readable text. */
@@ -17,10 +17,10 @@ export function inventoryRunText(run: InventoryRun, cluster: string): string {
     return `Nothing is changed: ${message}\n  got    ${got}\n  want   ${want}\n  fix    ${fix}`;
   }
   const { machines, reasons, revision, withheld, repairs } = run;
-  const more = reasons.length - mostReasons;
+  const more = reasons.length - maxReasonsShown;
   return [
     `${count(machines, 'machine')} in the inventory: ${reasons.length === 0 ? 'nothing to change' : count(reasons.length, 'change')}`,
-    ...reasons.slice(0, mostReasons).map((reason) => `  ${reason}`),
+    ...reasons.slice(0, maxReasonsShown).map((reason) => `  ${reason}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
     ...(revision === undefined
       ? []

@@ -1,12 +1,15 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../cluster/declaration/testing/minimal.ts';
-import { judgeFile } from './judged-file.ts';
+import { validateDeclarationFile } from './judged-file.ts';
 
 /** A declaration that release 0.1.0 accepted. That release did not store the Kubernetes version with it. */
 const stored = { revision: 3, text: document(), by: 'alice', at: '2026-01-01T00:00:00Z' };
 
 const judge = (text: string, latest: object = stored) =>
-  judgeFile({ store: () => ({ declarations: { get: async () => latest } }) as never }, { file: 'cluster.yaml', text });
+  validateDeclarationFile(
+    { store: () => ({ declarations: { get: async () => latest } }) as never },
+    { file: 'cluster.yaml', text },
+  );
 
 beforeEach(() => {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -31,7 +34,7 @@ test('problems that were printed before the server was contacted are not printed
   const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
   const saying = async (told: string[]) => {
     const store = () => ({ declarations: { get: async () => stored } }) as never;
-    return judgeFile({ store }, { file: 'cluster.yaml', text, told }).catch(({ message }) => message);
+    return validateDeclarationFile({ store }, { file: 'cluster.yaml', text, told }).catch(({ message }) => message);
   };
   const first = await saying([]);
   expect(first).toContain('lifetime_hours');

@@ -1,10 +1,10 @@
-import { declaredBy, parseNext } from '../activities/declarations.ts';
+import { declarationWithoutTrust, parseNextRevision } from '../activities/declarations.ts';
 import type { StoredDeclaration } from '../activities/store/declarations.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { headOf, openDeclaration, parseDeclaration } from '../cluster/declaration/parse.ts';
+import { peekNameAndVersion, parseAcceptedDeclaration, parseDeclaration } from '../cluster/declaration/parse.ts';
 import { problemText } from '../cluster/declaration/problem-text.ts';
 import { CkeError } from '../cluster/errors.ts';
-import { parseAlone, readDeclaration } from './declaration-file.ts';
+import { parseDeclarationOffline, readDeclaration } from './declaration-file.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
@@ -18,23 +18,23 @@ export interface GivenDeclaration {
 
 /**
  * Reads a declaration file and reports its problems before any server is contacted. A problem is not always fatal: the file may be
- * identical to the accepted declaration, which stays valid even if it breaks a newer rule. `judgeFile` checks for this case later, because
+ * identical to the accepted declaration, which stays valid even if it breaks a newer rule. `validateDeclarationFile` checks for this case later, because
  * the accepted declaration is stored in the management etcd.
  * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, if the text is too malformed to be an accepted declaration
  */
-export async function readGiven(file: string): Promise<GivenDeclaration> {
+export async function readGivenDeclaration(file: string): Promise<GivenDeclaration> {
   const source = await readDeclaration(file);
   const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
-  const parsing = parseAlone(text);
+  const parsing = parseDeclarationOffline(text);
   if (parsing.outcome === 'accepted') return { file, text };
   const told = parsing.problems.map((problem) => problemText(problem, file));
-  if (headOf(text).cluster === undefined || openDeclaration({ text }).outcome === 'refused')
-    throw refusedFile(`${file}: the declaration is refused`, told);
+  if (peekNameAndVersion(text).cluster === undefined || parseAcceptedDeclaration({ text }).outcome === 'refused')
+    throw fileRefusedError(`${file}: the declaration is refused`, told);
   stderr.write(`${told.join('\n\n')}\n\n`);
   return { file, text, told };
 }
 
-export interface JudgedFile {
+export interface ValidatedFile {
   declaration: Declaration;
   /** The revision in force; undefined for a new cluster. */
   latest: StoredDeclaration | undefined;
@@ -45,29 +45,29 @@ export interface JudgedFile {
  * declaration is never refused.
  * @throws CkeError DeclarationRefused with every problem that was not printed yet
  */
-export async function judgeFile(
+export async function validateDeclarationFile(
   session: Pick<Session, 'store'>,
   { file, text, told = [] }: GivenDeclaration,
-): Promise<JudgedFile> {
-  const { cluster } = headOf(text);
+): Promise<ValidatedFile> {
+  const { cluster } = peekNameAndVersion(text);
   const latest = cluster === undefined ? undefined : await session.store().declarations.get(cluster, 'latest');
-  const parsing = cluster === undefined ? parseDeclaration(text) : parseNext({ cluster, latest, text });
+  const parsing = cluster === undefined ? parseDeclaration(text) : parseNextRevision({ cluster, latest, text });
   for (const warning of parsing.warnings) stderr.write(`warning: ${problemText(warning, file)}\n`);
   if (parsing.outcome === 'accepted') return { declaration: parsing.declaration, latest };
   if (cluster !== undefined && latest?.text === text) {
     stderr.write(
       `${file} is the accepted declaration, revision ${latest.revision}: it stays in force, but an edited version with these problems would be refused\n`,
     );
-    return { declaration: declaredBy(cluster, latest), latest };
+    return { declaration: declarationWithoutTrust(cluster, latest), latest };
   }
   const problems = parsing.problems.map((problem) => problemText(problem, file));
-  throw refusedFile(
+  throw fileRefusedError(
     `${file}: the declaration is refused`,
     problems.filter((problem) => !told.includes(problem)),
   );
 }
 
-export function refusedFile(
+export function fileRefusedError(
   message: string,
   problems: string[],
   fix = 'correct the file; nothing was changed. To check the file offline, run: cke-client validate',

@@ -1,14 +1,14 @@
 import { versionsInForce } from '../activities/declarations.ts';
 import type { StoredDeclaration } from '../activities/store/declarations.ts';
 import { type InventoryTemplate, parseTemplate } from '../cluster/declaration/inventory-template.ts';
-import { headOf } from '../cluster/declaration/parse.ts';
+import { peekNameAndVersion } from '../cluster/declaration/parse.ts';
 import { problemText } from '../cluster/declaration/problem-text.ts';
 import { readDeclaration } from './declaration-file.ts';
-import { refusedFile } from './judged-file.ts';
+import { fileRefusedError } from './judged-file.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-export interface JudgedTemplate {
+export interface ValidatedTemplate {
   text: string;
   template: InventoryTemplate;
   /** The declaration in force; undefined for a new cluster. */
@@ -19,15 +19,15 @@ export interface JudgedTemplate {
  * Reads and validates an inventory template, and prints warnings to standard error.
  * @throws CkeError DeclarationMissing; DeclarationRefused with every problem
  */
-export async function judgeTemplate(session: Session, file: string): Promise<JudgedTemplate> {
+export async function validateTemplateFile(session: Session, file: string): Promise<ValidatedTemplate> {
   const source = await readDeclaration(file);
   const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
-  const { cluster = '' } = headOf(text);
+  const { cluster = '' } = peekNameAndVersion(text);
   const latest = cluster === '' ? undefined : await session.store().declarations.get(cluster, 'latest');
   const parsing = parseTemplate(text, latest && versionsInForce(cluster, latest));
   for (const warning of parsing.warnings) stderr.write(`warning: ${problemText(warning, file)}\n`);
   if (parsing.outcome === 'accepted') return { text, template: parsing.template, latest };
-  throw refusedFile(
+  throw fileRefusedError(
     `${file}: the template is refused`,
     parsing.problems.map((problem) => problemText(problem, file)),
     'correct the file; nothing was changed. docs/inventory.md describes templates',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { AuthorityTrust, Rotation } from '../cluster/certificates/trust.ts';
-import { byVault, declare } from '../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../cluster/decide/testing/fleet.ts';
 import type { EncryptionRecord } from '../cluster/encryption/key-change.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { NodeView } from '../cluster/view.ts';
@@ -29,7 +29,13 @@ interface Case extends Partial<Omit<KmsFacts, 'vault'>> {
   trust?: AuthorityTrust;
 }
 
-async function examine({ encryption = byVault, key = { latest: 3, oldest: 2 }, drift, trust, ...rest }: Case) {
+async function examine({
+  encryption = vaultKmsEncryption,
+  key = { latest: 3, oldest: 2 },
+  drift,
+  trust,
+  ...rest
+}: Case) {
   const declaration = { ...declare({ encryption }), ...(trust && { trust: { 'vault-kms': trust } }) };
   const vault = {
     transitKey: async () => {

@@ -1,13 +1,13 @@
 import type { TransitKey } from '../activities/vault/transit.ts';
 import type { Vault } from '../activities/vault/vault.ts';
-import { pluginAuthority } from '../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
 import { openRotations, trustedIssuers } from '../cluster/certificates/trust.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { wrapsByVault } from '../cluster/declaration/encryption-provider.ts';
+import { usesKmsProvider } from '../cluster/declaration/encryption-provider.ts';
 import { type EncryptionRecord, versionsInUse } from '../cluster/encryption/key-change.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { NodeView } from '../cluster/view.ts';
-import { checked, type CheckResult } from './checks.ts';
+import { runCheck, type CheckResult } from './checks.ts';
 
 export interface KmsFacts {
   cluster: string;
@@ -21,11 +21,11 @@ export interface KmsFacts {
 /** Checks Vault for the provider `kms`. Returns no results if neither the declaration nor any Secret needs that provider. */
 export async function kmsChecks(facts: KmsFacts): Promise<CheckResult[]> {
   const { declaration, record } = facts;
-  const needs = wrapsByVault(declaration) || versionsNeeded(record).length > 0;
+  const needs = usesKmsProvider(declaration) || versionsNeeded(record).length > 0;
   if (!needs) return [];
   return [
-    await checked('transit key', () => checkTransitKey(facts)),
-    await checked('vault-kms login', () => checkLogin(facts)),
+    await runCheck('transit key', () => checkTransitKey(facts)),
+    await runCheck('vault-kms login', () => checkLogin(facts)),
   ];
 }
 
@@ -34,13 +34,13 @@ const versionsNeeded = (record: EncryptionRecord | undefined): number[] => (reco
 async function checkTransitKey({ cluster, record, vault }: KmsFacts): Promise<string> {
   const key = await vault.transitKey({ cluster });
   const needed = versionsNeeded(record);
-  demandVersions(cluster, { key, needed });
+  requireVersions(cluster, { key, needed });
   const uses =
     needed.length === 0 ? 'no Secret needs the key yet' : `Secrets need version ${needed.map(String).join(' and ')}`;
   return `versions ${key.oldest} to ${key.latest} can decrypt; ${uses}`;
 }
 
-function demandVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
+function requireVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
   const [least, most] = [Math.min(key.latest, ...needed), Math.max(0, ...needed)];
   if (key.latest < most)
     throw new CkeError({
@@ -63,16 +63,16 @@ function demandVersions(cluster: string, { key, needed }: { key: TransitKey; nee
 }
 
 async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts): Promise<string> {
-  const issuers = trustedIssuers(trust, pluginAuthority);
+  const issuers = trustedIssuers(trust, kmsPluginAuthority);
   const drift = await vault.kmsLoginDrift({ cluster, ...(issuers && { issuers }) });
   if (drift === undefined)
     return `accepts plugin certificates signed by ${issuers === undefined ? 'their CA' : issuers.join(' and ')}`;
-  const isRotated = openRotations(trust).some(({ of }) => of === pluginAuthority);
+  const isRotated = openRotations(trust).some(({ of }) => of === kmsPluginAuthority);
   throw new CkeError({
     code: 'VaultFailed',
     message: `${cluster}: ${drift}`,
     fix: isRotated
-      ? `the rotation of ${pluginAuthority} will correct this; for its progress: cke-client status`
+      ? `the rotation of ${kmsPluginAuthority} will correct this; for its progress: cke-client status`
       : `cke-client init ${cluster} --kms-from CIDR, for each network that the control planes are in`,
     remedy: 'never',
   });
@@ -85,7 +85,7 @@ export async function pluginChecks(nodes: readonly NodeView[]): Promise<CheckRes
   );
   return Promise.all(
     plugins.map(({ name, plugin: { state, health, lastLog } }) =>
-      checked(`vault-kms ${name}`, async () => {
+      runCheck(`vault-kms ${name}`, async () => {
         if (state === 'running' && health === 'healthy') return 'is logged in to Vault';
         const lastLogLine = lastLog?.at(-1);
         throw new CkeError({

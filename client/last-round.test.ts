@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { mayRunStill, type Moment } from './last-round.ts';
+import { mayEarlierStepsRun, type OperationSnapshot } from './last-round.ts';
 
-const at = (since: string, round: number): Moment => ({ since, round, running: [] });
+const at = (since: string, round: number): OperationSnapshot => ({ since, round, running: [] });
 
-test.each<[string, Moment, Moment, boolean]>([
+test.each<[string, OperationSnapshot, OperationSnapshot, boolean]>([
   ['no operation was running', undefined, at('10:00', 1), false],
   ['the same round', at('10:00', 3), at('10:00', 3), true],
   ['the next round, which may have been planned before the pause', at('10:00', 3), at('10:00', 4), true],
@@ -11,5 +11,5 @@ test.each<[string, Moment, Moment, boolean]>([
   ['the operation has ended', at('10:00', 3), undefined, false],
   ['another operation', at('10:00', 3), at('10:01', 1), false],
 ])('can steps planned before a pause still be running? %s', (_case, first, now, expected) => {
-  expect(mayRunStill(first, now)).toBe(expected);
+  expect(mayEarlierStepsRun(first, now)).toBe(expected);
 });

@@ -8,20 +8,27 @@ import { stderr } from './terminal.ts';
 const EVERY_MS = 500;
 
 /** A snapshot of the running operation; undefined when no operation is running. */
-export type Moment = { since: string; round: number; running: string[] } | undefined;
+export type OperationSnapshot = { since: string; round: number; running: string[] } | undefined;
 
 /** Whether all steps that were planned before the pause are known to be finished. */
-export type LastRound = 'over' | 'unseen';
+export type EarlierStepsState = 'over' | 'unseen';
 
 /**
  * Waits for all steps that were planned before the caller recorded a pause. Afterwards the caller can report that no step is running.
  * Ctrl-C only stops the waiting.
  */
-export async function untilLastRoundIsOver(connect: () => Promise<Client>, cluster: string): Promise<LastRound> {
+export async function waitForStepsBeforePause(
+  connect: () => Promise<Client>,
+  cluster: string,
+): Promise<EarlierStepsState> {
   try {
     const client = await connect();
-    const first = await momentOf(client, cluster);
-    for (let now = first, printed = ''; mayRunStill(first, now); now = await momentOf(client, cluster)) {
+    const first = await queryOperationSnapshot(client, cluster);
+    for (
+      let now = first, printed = '';
+      mayEarlierStepsRun(first, now);
+      now = await queryOperationSnapshot(client, cluster)
+    ) {
       const steps = now?.running.join(', ') ?? '';
       if (steps !== '' && steps !== printed)
         stderr.write(`${cluster}: waiting for running steps to finish: ${steps}\n`);
@@ -40,18 +47,21 @@ export async function untilLastRoundIsOver(connect: () => Promise<Client>, clust
  * counted only after planning, so both `first.round` and the next round may have been planned before the pause. All later rounds and
  * operations were planned after the pause. Pure.
  */
-export function mayRunStill(first: Moment, now: Moment): boolean {
+export function mayEarlierStepsRun(first: OperationSnapshot, now: OperationSnapshot): boolean {
   if (first === undefined || now === undefined || now.since !== first.since) return false;
   return now.round < first.round + 2;
 }
 
-async function momentOf(client: Client, cluster: string): Promise<Moment> {
+async function queryOperationSnapshot(client: Client, cluster: string): Promise<OperationSnapshot> {
   const status = await askStatus(client, cluster);
   if (status?.state !== 'reconciling') return undefined;
-  return moment(status, await askProgress(client, cluster));
+  return toOperationSnapshot(status, await askProgress(client, cluster));
 }
 
-function moment({ runningSince = '' }: ClusterStatus, progress: OperationProgress | undefined): Moment {
+function toOperationSnapshot(
+  { runningSince = '' }: ClusterStatus,
+  progress: OperationProgress | undefined,
+): OperationSnapshot {
   const { round = 0, running = [] } = progress ?? {};
   return { since: runningSince, round, running: running.map(({ step }) => step) };
 }

@@ -16,7 +16,7 @@ export interface LoginFile {
 }
 
 /** Placeholders for a person whose name and role are unknown. */
-export const anybody = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
+export const placeholderPerson = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
 
 /** No path segment may begin with a dot, so that nothing is written outside of the context's directory. */
 const path = z.string().regex(/^[\w][\w.-]*(\/[\w][\w.-]*){0,2}$/u);
@@ -31,7 +31,7 @@ export function readLoginFile(text: string, name: string): LoginFile {
   throw new CkeError({
     code: 'InvalidRequest',
     message: `${name}: this is not a login file`,
-    fix: newLoginText(anybody),
+    fix: newLoginText(placeholderPerson),
     remedy: 'never',
   });
 }

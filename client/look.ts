@@ -3,17 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ApplicationFailure, type Client, type WorkflowHandle } from '@temporalio/client';
 import type { ServerOutcome } from '../activities/contracts/access.ts';
 import type { InventoryOrder, TemplateOrder } from '../activities/contracts/inventory.ts';
-import type { FileCheck, SurvivorsOrder } from '../activities/contracts/operations.ts';
-import type { CertificatesView, Scope } from '../cluster/certificates/view.ts';
+import type { FileCheck, SurvivorsQuery } from '../activities/contracts/operations.ts';
+import type { CertificatesView, CertificateScope } from '../cluster/certificates/view.ts';
 import type { Survivor } from '../cluster/etcd/recovery.ts';
 import type { EtcdUser } from '../cluster/etcd/user.ts';
 import type { InventoryRun } from '../cluster/inventory/inventory-run.ts';
 import type { PlanPreview } from '../cluster/saved-plan.ts';
 import type { ClusterView } from '../cluster/view.ts';
-import { type PersonalWrite, searchAttributes, taskQueue } from '../workflows/contracts.ts';
-import { inClear } from './failures-in-clear.ts';
+import { type WriteForPersonInput, searchAttributes, taskQueue } from '../workflows/contracts.ts';
+import { decryptActivityFailures } from './failures-in-clear.ts';
 import { type Retry, retriesOf } from './retries.ts';
-import { demandWorker, noWorker } from './temporal.ts';
+import { requireWorker, noWorker } from './temporal.ts';
 
 /** Milliseconds after which the client checks why a workflow has not finished yet. */
 const CHECK_AFTER_MS = 10_000;
@@ -53,7 +53,10 @@ export async function askView(client: Client, cluster: string): Promise<ClusterV
 }
 
 /** Lists the certificates on the nodes. Changes nothing. */
-export async function askCertificates(client: Client, input: { cluster: string } & Scope): Promise<CertificatesView> {
+export async function askCertificates(
+  client: Client,
+  input: { cluster: string } & CertificateScope,
+): Promise<CertificatesView> {
   return runWorkflow<CertificatesView>(client, {
     type: 'certificatesWorkflow',
     id: `cluster/${input.cluster}/certificates/list`,
@@ -88,7 +91,7 @@ export async function askForEtcdUser(client: Client, input: { cluster: string } 
 }
 
 /** Reports which data each etcd member still has after a loss of quorum. Changes nothing. */
-export async function askSurvivors(client: Client, input: SurvivorsOrder): Promise<Survivor[]> {
+export async function askSurvivors(client: Client, input: SurvivorsQuery): Promise<Survivor[]> {
   return runWorkflow<Survivor[]>(client, {
     type: 'survivorsWorkflow',
     id: `cluster/${input.cluster}/survivors`,
@@ -97,7 +100,7 @@ export async function askSurvivors(client: Client, input: SurvivorsOrder): Promi
 }
 
 /** Asks the worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
-export async function askToWrite<Result = void>(client: Client, input: PersonalWrite): Promise<Result> {
+export async function askToWrite<Result = void>(client: Client, input: WriteForPersonInput): Promise<Result> {
   return runWorkflow<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
 }
 
@@ -105,7 +108,7 @@ async function runWorkflow<T>(
   client: Client,
   question: { type: string; id: string; input: { cluster: string } },
 ): Promise<T> {
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await client.workflow.start<(input: { cluster: string }) => Promise<T>>(question.type, {
     workflowId: `${question.id}/${randomUUID().slice(0, 8)}`,
     taskQueue,
@@ -115,7 +118,7 @@ async function runWorkflow<T>(
   });
   const result = client.connection.withDeadline(Date.now() + TIMEOUT_MS, () => handle.result());
   await Promise.race([result.catch(() => undefined), sleep(CHECK_AFTER_MS, undefined, { ref: false })]);
-  await demandProgress(client, handle);
+  await requireProgress(client, handle);
   return result;
 }
 
@@ -125,10 +128,10 @@ type RunningWorkflow = Pick<WorkflowHandle, 'describe' | 'terminate'>;
  * Terminates the workflow and throws if the workflow is stuck. It is stuck if no worker has started it (its history has only two events),
  * or if an activity is being retried. In the second case, the activity's failure is thrown.
  */
-async function demandProgress(client: Client, handle: RunningWorkflow): Promise<void> {
+async function requireProgress(client: Client, handle: RunningWorkflow): Promise<void> {
   const { historyLength, status, raw } = await handle.describe();
   if (status.name !== 'RUNNING') return;
-  const [retry] = retriesOf(await inClear(client, raw.pendingActivities ?? []));
+  const [retry] = retriesOf(await decryptActivityFailures(client, raw.pendingActivities ?? []));
   if (historyLength > 2 && retry === undefined) return;
   await handle.terminate('the client is no longer waiting for the result');
   throw retry === undefined ? noWorker() : failureOf(retry);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sayWhoCancelled, stateOfCampaign } from './campaign.ts';
+import { cancelledByText, stateOfCampaign } from './campaign.ts';
 import { chosenCluster } from './cluster-name.ts';
-import { tellEntity } from './commands/pause.ts';
+import { notifyEntity } from './commands/pause.ts';
 import { operatorName } from './operator.ts';
 import type { ClusterOptions, OutputOptions } from './options.ts';
 import { print } from './output.ts';
@@ -22,7 +22,7 @@ export const pauseQueue =
     const cluster = await chosenCluster(session, options);
     const by = operatorName(session);
     const pause = await recordsOf(session, queue).pause(cluster, { by, because: options.reason });
-    await tellEntity(session, cluster, `${by} paused ${queue}s`);
+    await notifyEntity(session, cluster, `${by} paused ${queue}s`);
     const asText = () =>
       `${cluster}: no new ${queue} will start until you run: cke-client ${queue} resume --cluster ${cluster}`;
     print({ data: { cluster, ...pause }, format: options.output, asText });
@@ -34,7 +34,7 @@ export const resumeQueue =
   async (session: Session, options: Options): Promise<void> => {
     const cluster = await chosenCluster(session, options);
     await recordsOf(session, queue).resume(cluster);
-    await tellEntity(session, cluster, `${operatorName(session)} resumed ${queue}s`);
+    await notifyEntity(session, cluster, `${operatorName(session)} resumed ${queue}s`);
     print({ data: { cluster }, format: options.output, asText: () => `${cluster}: ${queue}s resumed` });
   };
 
@@ -73,7 +73,7 @@ interface QueueWait {
  * @returns the machines that a person took out of the queue
  * @throws the error of a machine's workflow, if the machine is not in the queue and that workflow has failed
  */
-export async function untilNoneIsLeft({ session, names, look, workflowId, fate }: QueueWait): Promise<string[]> {
+export async function waitForQueuedMachines({ session, names, look, workflowId, fate }: QueueWait): Promise<string[]> {
   const lastPrinted = new Map<string, string>();
   const printStage = (name: string, stage: string, because?: string) => {
     if (lastPrinted.get(name) !== stage)
@@ -93,7 +93,7 @@ export async function untilNoneIsLeft({ session, names, look, workflowId, fate }
     }
     if (state === 'cancelled') {
       cancelled.push(name);
-      printStage(name, await sayWhoCancelled(client, workflowId(name)));
+      printStage(name, await cancelledByText(client, workflowId(name)));
     } else if (seen.has(name)) printStage(name, await fate(name));
     return true;
   };

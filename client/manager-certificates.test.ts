@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgedCertificates } from './manager-certificates.ts';
+import { certificateExpiryCheck } from './manager-certificates.ts';
 
 const now = Date.parse('2026-01-01T00:00:00Z');
 const inDays = (days: number) => new Date(now + days * 86_400_000);
@@ -10,12 +10,12 @@ test.each([
   [29, 'the certificate of etcd ends on 2026-01-30'],
   [-1, 'the certificate of etcd ended on 2025-12-31'],
 ])('a manager certificate gets a warning only when it is close to expiry or expired: %i days left', (days, because) => {
-  const found = judgedCertificates([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
+  const found = certificateExpiryCheck([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
   const fix = expect.stringContaining('docs/manager-care.md') as string;
   expect(found).toMatchObject({ state: 'ok', ...(because !== undefined && { warning: { because, fix } }) });
   expect('warning' in found).toBe(because !== undefined);
 });
 
 test('the certificate check is skipped when no server responds', () => {
-  expect(judgedCertificates([], now)).toMatchObject({ state: 'skipped' });
+  expect(certificateExpiryCheck([], now)).toMatchObject({ state: 'skipped' });
 });

@@ -8,7 +8,7 @@ const check = 'certificates';
 const day = 86_400_000;
 
 /** When deploy/prepare.sh runs, it renews the certificates that expire within 30 days. */
-const renewedBefore = 30 * day;
+const renewalWindowMs = 30 * day;
 
 /** The `cke-client doctor` check of the manager's own certificates, which are not renewed automatically. */
 export async function checkManagerCertificates({ settings, person }: Session): Promise<CheckResult> {
@@ -17,7 +17,7 @@ export async function checkManagerCertificates({ settings, person }: Session): P
     const found = await managerCertificates(settings, client);
     // A person's certificate is skipped: it expires within 30 days by design.
     const judged = person === undefined ? found : found.filter(({ owner }) => owner !== client);
-    return judgedCertificates(judged, Date.now());
+    return certificateExpiryCheck(judged, Date.now());
   } catch {
     return {
       check,
@@ -28,14 +28,14 @@ export async function checkManagerCertificates({ settings, person }: Session): P
 }
 
 /** Warns if the earliest certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
-export function judgedCertificates(certificates: readonly ManagerCertificate[], now: number): CheckResult {
+export function certificateExpiryCheck(certificates: readonly ManagerCertificate[], now: number): CheckResult {
   const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
   if (first === undefined)
     return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
   const left = first.notAfter.getTime() - now;
   const end = `${left < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
   const detail = `the manager's own certificates are valid; the earliest ${end}`;
-  if (left > renewedBefore) return { check, state: 'ok', detail };
+  if (left > renewalWindowMs) return { check, state: 'ok', detail };
   const because = `the certificate of ${withManagersAddresses(first.owner)} ${end}`;
   const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';
   return { check, state: 'ok', detail: because, warning: { because, fix } };

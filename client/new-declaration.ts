@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import { fingerprintCommand } from '../activities/node/host-key.ts';
 import { defaultKubernetesVersion } from '../cluster/declaration/minors.ts';
-import { type DeclarationParsing, parseDeclaration } from '../cluster/declaration/parse.ts';
+import { type DeclarationParseResult, parseDeclaration } from '../cluster/declaration/parse.ts';
 
 export interface NewCluster {
   name: string;
@@ -24,7 +24,7 @@ const subnets = [
 ];
 
 /** Generates a commented cluster.yaml for a new cluster. Returns the text and the result of validating it. Pure. */
-export function newDeclaration(cluster: NewCluster): { text: string; parsing: DeclarationParsing } {
+export function newDeclaration(cluster: NewCluster): { text: string; parsing: DeclarationParseResult } {
   const drafts = subnets.map((pair) => {
     const text = declarationText(cluster, pair);
     return { text, parsing: parseDeclaration(text) };

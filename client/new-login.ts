@@ -3,7 +3,7 @@ import type { Settings } from '../activities/settings.ts';
 import type { AppRoleCredentials } from '../activities/vault/credentials.ts';
 import type { ClientCertificate } from './client-certificate.ts';
 import type { LoginFile } from './login-file.ts';
-import { pem } from '../activities/pem-files.ts';
+import { readPemFile } from '../activities/pem-files.ts';
 
 export interface NewLogin {
   context: string;
@@ -28,9 +28,11 @@ export function newLogin({ context, certificate, credentials, ...how }: NewLogin
       'cke.yaml': stringify(settingsFor(how), { lineWidth: 0 }),
       'client.crt': certificate.certificate,
       'client.key': certificate.privateKey,
-      'etcd-ca.crt': pem('etcd.ca_file', settings.etcd.ca_file),
-      ...(settings.vault.ca_file !== undefined && { 'vault-ca.crt': pem('vault.ca_file', settings.vault.ca_file) }),
-      ...(tls?.ca_file !== undefined && { 'temporal-ca.crt': pem('temporal.tls.ca_file', tls.ca_file) }),
+      'etcd-ca.crt': readPemFile('etcd.ca_file', settings.etcd.ca_file),
+      ...(settings.vault.ca_file !== undefined && {
+        'vault-ca.crt': readPemFile('vault.ca_file', settings.vault.ca_file),
+      }),
+      ...(tls?.ca_file !== undefined && { 'temporal-ca.crt': readPemFile('temporal.tls.ca_file', tls.ca_file) }),
       ...Object.fromEntries(
         [...credentials].flatMap(([cluster, { roleId, secretId }]) => [
           [`credentials/${cluster}/role-id`, `${roleId}\n`],

@@ -42,7 +42,7 @@ export function namedCluster({ cluster }: ClusterOptions): string | undefined {
   return named === '' ? undefined : named;
 }
 
-export function positiveWhole(text: string): number {
+export function parsePositiveInteger(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError('want a whole number of at least 1.');
   return value;

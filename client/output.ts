@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 import { Document, visit } from 'yaml';
-import { visibleJson, visibleText } from '../cluster/foreign-text.ts';
+import { escapeJsonControls, escapeControlCharacters } from '../cluster/foreign-text.ts';
 import type { OutputFormat } from './options.ts';
 import { measurableText, widthOf } from './paint.ts';
 import { stdout } from './terminal.ts';
@@ -32,7 +32,7 @@ export function rendered<T>({
   format: OutputFormat;
   asText: (data: T) => string;
 }): string {
-  if (format === 'json') return visibleJson(`${JSON.stringify(data, null, 2)}\n`);
+  if (format === 'json') return escapeJsonControls(`${JSON.stringify(data, null, 2)}\n`);
   if (format === 'yaml') return yamlText(data);
   return `${asText(data).trimEnd()}\n`;
 }
@@ -43,10 +43,10 @@ export function yamlText(data: unknown): string {
   visit(document, {
     Scalar: (_key, scalar) => {
       const { value } = scalar;
-      if (typeof value === 'string' && visibleText(value) !== value) scalar.type = 'QUOTE_DOUBLE';
+      if (typeof value === 'string' && escapeControlCharacters(value) !== value) scalar.type = 'QUOTE_DOUBLE';
     },
   });
-  return visibleText(document.toString({ lineWidth: 0 }));
+  return escapeControlCharacters(document.toString({ lineWidth: 0 }));
 }
 
 const NO_BORDERS = Object.fromEntries(
@@ -65,10 +65,10 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
     rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), column.length),
   );
   const last = lastColumnWidth({ widest, rows }, width);
-  if (last === 'too narrow') return rows.map((row) => block(columns, row)).join('\n\n');
-  const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => aligned(row, widest));
+  if (last === 'too narrow') return rows.map((row) => rowAsBlock(columns, row)).join('\n\n');
+  const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => padCells(row, widest));
   const parts = Array.from({ length: Math.ceil(lines.length / rowsAtOnce) }, (_, part) =>
-    drawn(lines.slice(part * rowsAtOnce, (part + 1) * rowsAtOnce), last),
+    drawTablePart(lines.slice(part * rowsAtOnce, (part + 1) * rowsAtOnce), last),
   );
   return trimmedLines(parts.join('\n'));
 }
@@ -77,12 +77,12 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
 const rowsAtOnce = 50;
 
 /** Pads all cells except the last to the width of their columns, so that separately drawn parts of a table line up. */
-const aligned = (row: string[], widest: number[]): string[] =>
+const padCells = (row: string[], widest: number[]): string[] =>
   row.map((cell, index) =>
     index === widest.length - 1 ? cell : cell + ' '.repeat((widest[index] ?? 0) - widthOf(cell)),
   );
 
-function drawn(rows: string[][], last: number | undefined): string {
+function drawTablePart(rows: string[][], last: number | undefined): string {
   const part = new Table({
     chars: { ...NO_BORDERS, middle: '  ' },
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
@@ -93,7 +93,7 @@ function drawn(rows: string[][], last: number | undefined): string {
 }
 
 /** Formats a row as one line per non-empty cell. */
-function block(columns: string[], row: string[]): string {
+function rowAsBlock(columns: string[], row: string[]): string {
   const widest = Math.max(...columns.map((column) => column.length));
   const lines = columns.map((column, index) => `${column.toUpperCase().padEnd(widest)}  ${row[index] ?? ''}`);
   return lines.filter((_, index) => (row[index] ?? '') !== '').join('\n');
@@ -124,12 +124,12 @@ export function duration(milliseconds: number): string {
   const seconds = milliseconds / 1000;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
   const whole = Math.round(seconds);
-  if (whole < 3600) return pair(whole, { unit: 60, names: ['min', 's'] });
-  if (whole < 86_400) return pair(Math.round(whole / 60), { unit: 60, names: ['h', 'min'] });
-  return pair(Math.round(whole / 3600), { unit: 24, names: ['d', 'h'] });
+  if (whole < 3600) return twoUnitsText(whole, { unit: 60, names: ['min', 's'] });
+  if (whole < 86_400) return twoUnitsText(Math.round(whole / 60), { unit: 60, names: ['h', 'min'] });
+  return twoUnitsText(Math.round(whole / 3600), { unit: 24, names: ['d', 'h'] });
 }
 
-function pair(amount: number, { unit, names }: { unit: number; names: [string, string] }): string {
+function twoUnitsText(amount: number, { unit, names }: { unit: number; names: [string, string] }): string {
   const [large, small] = [Math.floor(amount / unit), amount % unit];
   return small === 0 ? `${large} ${names[0]}` : `${large} ${names[0]} ${small} ${names[1]}`;
 }

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { env, stdout } from 'node:process';
-import { visibleText } from '../cluster/foreign-text.ts';
+import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 
 /** The codes that begin and end each text style (ECMA-48, SGR). */
 const styles = { bold: [1, 22], dim: [2, 22], red: [31, 39], green: [32, 39], yellow: [33, 39] } as const;
@@ -16,9 +16,9 @@ const c1 = (index: number): string => String.fromCharCode(0x80 + index);
  * A colour is first written as a mark that begins with this random prefix. `colouredText` later replaces the marks with terminal codes.
  * Only this process knows the prefix, so untrusted text can't forge a mark. Terminal codes in untrusted text are always escaped.
  */
-const secret = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');
-const mark = (code: (typeof codes)[number]): string => `${secret}${c1(codes.indexOf(code))}`;
-const marks = new RegExp(`${secret}([\\x80-\\x9f])`, 'u');
+const markPrefix = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');
+const mark = (code: (typeof codes)[number]): string => `${markPrefix}${c1(codes.indexOf(code))}`;
+const marks = new RegExp(`${markPrefix}([\\x80-\\x9f])`, 'u');
 
 const paintWith = (paint: (text: string, style: keyof typeof styles) => string): Paint => ({
   bold: (text) => paint(text, 'bold'),
@@ -41,12 +41,12 @@ export function paintFor(stream: { isTTY?: boolean | undefined } = stdout): Pain
 
 /** Prepares text for a terminal: our colour marks become terminal codes, and all other control characters are escaped. */
 export function colouredText(text: string): string {
-  return pieces(text, (code) => `\u001b[${code}m`);
+  return escapeAndRenderMarks(text, (code) => `\u001b[${code}m`);
 }
 
 /** Escapes control characters in text that still has to be laid out in columns. Our colour marks are kept. */
 export function measurableText(text: string): string {
-  return pieces(text, mark);
+  return escapeAndRenderMarks(text, mark);
 }
 
 /** Returns the width of the longest line, in terminal columns. `text` must come from `measurableText`. */
@@ -56,12 +56,12 @@ export function widthOf(text: string): number {
 }
 
 /** Escapes the text and renders its marks with `show`. `marks` has a capture group, so `split` returns text and codes alternately. */
-function pieces(text: string, show: (code: (typeof codes)[number]) => string): string {
+function escapeAndRenderMarks(text: string, show: (code: (typeof codes)[number]) => string): string {
   return text
     .split(marks)
     .map((piece, index) => {
       const code = index % 2 === 0 ? undefined : codes[piece.charCodeAt(0) - 0x80];
-      return code === undefined ? visibleText(piece) : show(code);
+      return code === undefined ? escapeControlCharacters(piece) : show(code);
     })
     .join('');
 }

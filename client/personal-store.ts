@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { Store } from '../activities/store/store.ts';
 import type { Person } from '../activities/vault/login.ts';
-import type { PersonalWrite } from '../workflows/contracts.ts';
+import type { WriteForPersonInput } from '../workflows/contracts.ts';
 import { askToWrite } from './look.ts';
 import { operatorName } from './operator.ts';
 
@@ -24,7 +24,8 @@ export function personalStore(store: Store, { person, temporal }: User): Store {
       resources: { ...resources, change: (cluster, change) => resources.change(cluster, { ...change, by }) },
     };
 
-  const write = async <Result = void>(order: PersonalWrite): Promise<Result> => askToWrite(await temporal(), order);
+  const write = async <Result = void>(order: WriteForPersonInput): Promise<Result> =>
+    askToWrite(await temporal(), order);
 
   return {
     ...store,

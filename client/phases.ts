@@ -36,7 +36,7 @@ export type ProgressEvent =
   | { kind: 'silent'; because: string }
   | { kind: 'back'; after: number };
 
-export const atTheStart: PhaseTrack = {
+export const initialPhaseTrack: PhaseTrack = {
   since: 0,
   phase: 'queued',
   atWork: 'not yet',
@@ -50,11 +50,15 @@ export const atTheStart: PhaseTrack = {
 };
 
 /** Applies a sample to the tracked state. Returns the new state and the events to print. `at` is in milliseconds since the start. Pure. */
-export function advance(track: PhaseTrack, sample: Sample, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
-  if (sample.seen === 'silence') return fallSilent(track, sample.because, at);
-  const { track: heard, events } = hearAgain(track, at);
+export function applySample(
+  track: PhaseTrack,
+  sample: Sample,
+  at: number,
+): { track: PhaseTrack; events: ProgressEvent[] } {
+  if (sample.seen === 'silence') return noteConnectionLost(track, sample.because, at);
+  const { track: heard, events } = noteConnectionRestored(track, at);
   if (sample.seen === 'queued') return { track: heard, events };
-  const next = follow(heard, sample.progress, at);
+  const next = applyProgress(heard, sample.progress, at);
   const tried = noteRetries(next.track, sample.retries ?? []);
   return { track: tried.track, events: [...events, ...next.events, ...tried.events] };
 }
@@ -66,24 +70,24 @@ function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; 
   return { track: { ...track, retriesSaid }, events: fresh.map((retry) => ({ kind: 'retrying', retry })) };
 }
 
-function fallSilent(track: PhaseTrack, because: string, at: number) {
+function noteConnectionLost(track: PhaseTrack, because: string, at: number) {
   if (track.silentSince !== undefined) return { track, events: [] };
   return { track: { ...track, silentSince: at }, events: [{ kind: 'silent' as const, because }] };
 }
 
-function hearAgain(track: PhaseTrack, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
+function noteConnectionRestored(track: PhaseTrack, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
   const { silentSince, ...rest } = track;
   if (silentSince === undefined) return { track, events: [] };
   return { track: rest, events: [{ kind: 'back', after: at - silentSince }] };
 }
 
-function follow(
+function applyProgress(
   before: PhaseTrack,
   progress: OperationProgress,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
   const { track, events } = switchPhase(before, progress, at);
-  const fresh = progress.blockers.filter((blocker) => !track.blockersSaid.includes(identity(blocker)));
+  const fresh = progress.blockers.filter((blocker) => !track.blockersSaid.includes(blockerIdentity(blocker)));
   const stepSince = Object.fromEntries(progress.running.map(({ step }) => [step, track.stepSince[step] ?? at]));
   const begins = track.atWork === 'not yet' && progress.running.length > 0;
   const steps = progress.running.map(({ step }) => step);
@@ -100,7 +104,7 @@ function follow(
       stepSince,
       running: progress.running,
       waits: progress.waits,
-      blockersSaid: [...track.blockersSaid, ...fresh.map(identity)],
+      blockersSaid: [...track.blockersSaid, ...fresh.map(blockerIdentity)],
     },
   };
 }
@@ -115,19 +119,19 @@ function switchPhase(
   if (!isNewOperation && phase === track.phase) return { track, events: [] };
   const stepsDoneBefore = isNewOperation ? 0 : doneCount;
   return {
-    events: endOf(track, isNewOperation ? track.stepsDone : doneCount, at),
+    events: phaseEndedEvents(track, isNewOperation ? track.stepsDone : doneCount, at),
     track: { ...track, phase, since: at, atWork: 'not yet', stepsDoneBefore },
   };
 }
 
 /** Returns the `phase-ended` event for the current phase, or no event if the phase had no steps. */
-export function endOf(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
+export function phaseEndedEvents(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
   const steps = stepsDone - track.stepsDoneBefore;
   if (track.phase === 'queued' || (steps === 0 && track.atWork === 'not yet')) return [];
   return [{ kind: 'phase-ended', phase: track.phase, took: at - track.since, steps }];
 }
 
-function identity({ gate, node, component }: Blocker): string {
+function blockerIdentity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 

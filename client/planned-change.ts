@@ -21,7 +21,7 @@ interface PlannedChange {
  * Asks the next operation to carry out a saved plan. The operation plans again, and proceeds only if the steps are the same.
  * Returns the ticket, a number with which the caller can wait for the operation.
  */
-export function requestPlanned(session: Session, { saved, by, because }: PlannedChange): Promise<number> {
+export function requestSavedPlan(session: Session, { saved, by, because }: PlannedChange): Promise<number> {
   const { cluster } = saved;
   return requestTicket(session, { cluster, request: { requestedBy: by, because, planned: { ...saved, by } } });
 }
@@ -31,11 +31,11 @@ export function requestPlanned(session: Session, { saved, by, because }: Planned
  * steps are the same. Waits until the declaration is accepted, and returns the operation's ticket.
  * @throws CkeError StalePlan if the steps differ; in that case nothing was changed
  */
-export async function acceptUnderLock(session: Session, change: PlannedChange): Promise<number> {
+export async function acceptPlannedDeclaration(session: Session, change: PlannedChange): Promise<number> {
   const { cluster, declaration, revision } = change.saved;
   const client = await session.temporal();
   const { declarations } = session.store();
-  const ticket = await requestPlanned(session, change);
+  const ticket = await requestSavedPlan(session, change);
   const explainAt = Date.now() + EXPLAIN_AFTER_MS;
   for (let explained = false; ;) {
     const status = await askStatus(client, cluster);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { advice, commands, type Lack } from '../cluster/node-needs/lack.ts';
-import { looksText, prepareNodes, type NodeLook, type PreparePorts } from './prepare-nodes.ts';
+import { prerequisitesText, prepareNodes, type PrerequisiteCheck, type PreparePorts } from './prepare-nodes.ts';
 
 const noDocker: Lack = {
   what: 'Docker is not installed',
@@ -76,9 +76,9 @@ test('a problem that only a person can fix is listed, and no command is run', as
 });
 
 test('nodes with the same problems are listed together', () => {
-  const lacking: NodeLook = { state: 'lacking', lacks: [noDocker, small] };
+  const lacking: PrerequisiteCheck = { state: 'lacking', lacks: [noDocker, small] };
   expect(
-    looksText([
+    prerequisitesText([
       { node: 'a', ...lacking },
       { node: 'b', state: 'ready' },
       { node: 'c', ...lacking },

@@ -3,14 +3,14 @@ import { cureLines, type Cure, type Lack } from '../cluster/node-needs/lack.ts';
 import { count } from './output.ts';
 
 /** The result of checking a node's prerequisites. `unknown` means that the node could not be checked. */
-export type NodeLook =
+export type PrerequisiteCheck =
   { state: 'ready' } | { state: 'lacking'; lacks: Lack[] } | { state: 'unknown'; error: Complaint };
 
 /** The result for one node, and the commands that ran there. */
-export type PreparedNode = { node: string; ran: string[] } & NodeLook;
+export type PreparedNode = { node: string; ran: string[] } & PrerequisiteCheck;
 
 export interface PreparePorts {
-  look: (node: string) => Promise<NodeLook>;
+  look: (node: string) => Promise<PrerequisiteCheck>;
   /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
   run: (node: string, command: string) => Promise<string | undefined>;
   agree: (question: string) => Promise<boolean>;
@@ -29,16 +29,16 @@ export async function prepareNodes(
   const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
   for (;;) {
     const looks = await Promise.all(nodes.map(async (node) => ({ node, seen: await ports.look(node.name) })));
-    ports.tell(looksText(looks.map(({ node, seen }) => ({ node: node.name, ...seen }))));
+    ports.tell(prerequisitesText(looks.map(({ node, seen }) => ({ node: node.name, ...seen }))));
     const todo = looks
       .map(({ node, seen }) => ({
         ...node,
-        cures: curesIn(seen, kinds).filter((cure) => !node.tried.has(cure.join('\n'))),
+        cures: fixCommandsOf(seen, kinds).filter((cure) => !node.tried.has(cure.join('\n'))),
       }))
       .filter(({ cures }) => cures.length > 0);
     if (todo.length === 0 || !(await ports.agree(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
       return looks.map(({ node: { name, ran }, seen }) => ({ node: name, ran, ...seen }));
-    await Promise.all(todo.map((node) => cureNode(node, ports)));
+    await Promise.all(todo.map((node) => runNodeFixes(node, ports)));
   }
 }
 
@@ -50,7 +50,7 @@ interface NodeToFix {
 }
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function cureNode({ name, tried, ran, cures }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
+async function runNodeFixes({ name, tried, ran, cures }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
   for (const cure of cures) {
     tried.add(cure.join('\n'));
     for (const command of cure) {
@@ -64,28 +64,28 @@ async function cureNode({ name, tried, ran, cures }: NodeToFix, { run, tell }: P
   }
 }
 
-function curesIn(seen: NodeLook, kinds: readonly Cure['by'][]): (readonly string[])[] {
+function fixCommandsOf(seen: PrerequisiteCheck, kinds: readonly Cure['by'][]): (readonly string[])[] {
   if (seen.state !== 'lacking') return [];
   return seen.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure.commands] : []));
 }
 
 /** Whether a node has to be drained before it can be fixed. */
-export function needsDrain(seen: NodeLook): boolean {
-  return curesIn(seen, ['commands on a drained node']).length > 0;
+export function needsDrain(seen: PrerequisiteCheck): boolean {
+  return fixCommandsOf(seen, ['commands on a drained node']).length > 0;
 }
 
 /** Lists unmet requirements and the commands that fix them. Nodes with the same results are listed together. Pure. */
-export function looksText(looks: ({ node: string } & NodeLook)[]): string {
+export function prerequisitesText(looks: ({ node: string } & PrerequisiteCheck)[]): string {
   const alike = Map.groupBy(looks, ({ node: _node, ...seen }) => JSON.stringify(seen));
   return [...alike.values()]
     .map((group) => {
       const [first] = group;
-      return first === undefined ? '' : `${group.map(({ node }) => node).join(', ')}: ${lookText(first)}`;
+      return first === undefined ? '' : `${group.map(({ node }) => node).join(', ')}: ${prerequisiteCheckText(first)}`;
     })
     .join('\n');
 }
 
-function lookText(seen: NodeLook): string {
+function prerequisiteCheckText(seen: PrerequisiteCheck): string {
   switch (seen.state) {
     case 'ready':
       return 'has all it needs';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { parseDeclaration } from '../cluster/declaration/parse.ts';
-import { writtenDeclaration } from './printed-declaration.ts';
+import { unwrapValidateOutput } from './printed-declaration.ts';
 
 const folders = ['../examples/', '../test/fixtures/accepted-declarations/'].map(
   (path) => new URL(path, import.meta.url),
@@ -15,7 +15,7 @@ test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
   'the output of validate for %s parses to the same declaration',
   (_, file) => {
     const first = parseDeclaration(readFileSync(file));
-    const second = parseDeclaration(writtenDeclaration(stringify(first, { lineWidth: 0 })));
+    const second = parseDeclaration(unwrapValidateOutput(stringify(first, { lineWidth: 0 })));
     expect(second).toMatchObject({ outcome: 'accepted', declaration: { name: expect.any(String) } });
     expect('declaration' in second && second.declaration).toEqual('declaration' in first && first.declaration);
     expect(second.warnings.length).toBeLessThanOrEqual(first.warnings.length);
@@ -24,5 +24,5 @@ test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
 
 test('text that is not validate’s output for an accepted declaration is returned unchanged', () => {
   for (const text of ['name: a\n', 'outcome: refused\nproblems: []\n', '[', ''])
-    expect(writtenDeclaration(text)).toBe(text);
+    expect(unwrapValidateOutput(text)).toBe(text);
 });

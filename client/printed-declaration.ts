@@ -6,7 +6,7 @@ import { readYaml } from '../cluster/declaration/yaml-document.ts';
  * Turns the output of `validate --output yaml` (or json) back into a declaration. Node names are dropped, because they are derived from
  * other fields. Any other text is returned unchanged.
  */
-export function writtenDeclaration(source: string | Uint8Array): string | Uint8Array {
+export function unwrapValidateOutput(source: string | Uint8Array): string | Uint8Array {
   const reading = readYaml(source);
   if (reading.outcome === 'refused') return source;
   const { outcome, declaration } = reading.value;

@@ -36,9 +36,9 @@ import { webUiCommand } from './usage/web-ui.ts';
 import { whyCommand } from './usage/why.ts';
 import { stderr, stdout } from './terminal.ts';
 import { withUsageHints } from './usage-hints.ts';
-import { withFlagsInFront } from './flags-in-front.ts';
+import { withGlobalFlags } from './flags-in-front.ts';
 import { withReadableHelp } from './help.ts';
-import { withCommandsBelow, withHelpOfCommands } from './unknown-command.ts';
+import { withUnknownSubcommandError, withUnknownHelpTopicError } from './unknown-command.ts';
 
 /** The command tree of cke-client. A command's implementation is loaded only when the command is called. */
 export function program(): Command {
@@ -55,7 +55,7 @@ export function program(): Command {
     for (const command of group) cke.addCommand(command.helpGroup(heading));
   inheritSettings(cke);
   cke.commandsGroup('This program:').helpCommand('help [command]', 'show the help of a command');
-  return withHelpOfCommands(withFlagsInFront(cke));
+  return withUnknownHelpTopicError(withGlobalFlags(cke));
 }
 
 function inheritSettings(command: Command): void {
@@ -63,7 +63,7 @@ function inheritSettings(command: Command): void {
   for (const sub of command.commands) {
     inheritSettings(sub.copyInheritedSettings(command));
     // Report mistyped subcommands, except in groups such as `reboot`, where an unknown word may be a node's name.
-    if (sub.commands.length > 0 && sub.registeredArguments.length === 0) withCommandsBelow(sub);
+    if (sub.commands.length > 0 && sub.registeredArguments.length === 0) withUnknownSubcommandError(sub);
   }
 }
 

@@ -1,12 +1,20 @@
 import { count, duration } from './output.ts';
 import { type Paint, paintFor } from './paint.ts';
 import { retryText } from './retries.ts';
-import { advance, atTheStart, endOf, type ProgressEvent, type PhaseTrack, type Sample, timeLeft } from './phases.ts';
+import {
+  applySample,
+  initialPhaseTrack,
+  phaseEndedEvents,
+  type ProgressEvent,
+  type PhaseTrack,
+  type Sample,
+  timeLeft,
+} from './phases.ts';
 import { type Output, stderr } from './terminal.ts';
 
 const FRAMES = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
 /** Without a terminal, a long phase prints a line at this interval, in milliseconds. */
-const STILL_MS = 15_000;
+const PROGRESS_LINE_MS = 15_000;
 
 /** Shows an operation's progress on standard error. A terminal gets a status line that updates in place; other output gets plain lines. */
 export class ProgressView {
@@ -14,7 +22,7 @@ export class ProgressView {
   readonly #paint: Paint;
   readonly #clock: () => number;
   readonly #began: number;
-  #track: PhaseTrack = atTheStart;
+  #track: PhaseTrack = initialPhaseTrack;
   #frame = 0;
   #saidAt = 0;
 
@@ -31,17 +39,17 @@ export class ProgressView {
 
   show(sample: Sample): void {
     const at = this.elapsed();
-    const { track, events } = advance(this.#track, sample, at);
+    const { track, events } = applySample(this.#track, sample, at);
     this.#track = track;
     for (const event of events) this.#say(event);
     if (this.#screen.isTTY) this.#draw(at);
-    else if (at - this.#saidAt >= STILL_MS) this.#line(this.#stamp(at) + progressLine(track, at));
+    else if (at - this.#saidAt >= PROGRESS_LINE_MS) this.#line(this.#stamp(at) + progressLine(track, at));
   }
 
   /** Ends the current phase, and clears the status line. */
   end(): void {
     this.#clear();
-    for (const event of endOf(this.#track, this.#track.stepsDone, this.elapsed())) this.#say(event);
+    for (const event of phaseEndedEvents(this.#track, this.#track.stepsDone, this.elapsed())) this.#say(event);
   }
 
   /** Prints a permanent line above the status line. */
@@ -86,21 +94,25 @@ export function progressLine(track: PhaseTrack, at: number): string {
       ? `looking at the cluster  ${elapsed}`
       : `waiting for ${wait.on}  ${elapsed}  ${wait.because}`;
   const left = timeLeft(track, at);
-  const steps = fewOf(track.running.map(({ step, done, of }) => (of > 1 ? `${done} of ${of}: ${step}` : step)));
+  const steps = abbreviateSteps(
+    track.running.map(({ step, done, of }) => (of > 1 ? `${done} of ${of}: ${step}` : step)),
+  );
   return [track.phase, elapsed, left === undefined ? '' : `about ${duration(left)} left`, steps]
     .filter((part) => part !== '')
     .join('  ');
 }
 
-const MOST_STEPS = 2;
-const LONGEST = 100;
+const MAX_STEPS_SHOWN = 2;
+const MAX_STEP_LENGTH = 100;
 
 /** The first few steps, shortened, followed by the number of remaining steps. */
-function fewOf(steps: string[]): string {
+function abbreviateSteps(steps: string[]): string {
   // A title may contain values that are already shortened. A cut right after such a value must not add a second ellipsis.
   const shown = steps
-    .slice(0, MOST_STEPS)
-    .map((step) => (step.length <= LONGEST ? step : `${step.slice(0, LONGEST - 1).replace(/…\W*$/u, '')}…`));
+    .slice(0, MAX_STEPS_SHOWN)
+    .map((step) =>
+      step.length <= MAX_STEP_LENGTH ? step : `${step.slice(0, MAX_STEP_LENGTH - 1).replace(/…\W*$/u, '')}…`,
+    );
   const more = steps.length - shown.length;
   return more === 0 ? shown.join(' | ') : `${shown.join(' | ')} and ${count(more, 'more step')}`;
 }
@@ -108,7 +120,7 @@ function fewOf(steps: string[]): string {
 export function eventLine(event: ProgressEvent, paint: Paint): string {
   switch (event.kind) {
     case 'phase-began':
-      return `${event.phase}: ${fewOf(event.steps)}`;
+      return `${event.phase}: ${abbreviateSteps(event.steps)}`;
     case 'phase-ended':
       return `${paint.green('✓')} ${event.phase.padEnd(18)} ${duration(event.took).padStart(8)}  ${count(event.steps, 'step')}`;
     case 'blocked':

@@ -3,25 +3,25 @@ import type { ConnectionPorts } from '../activities/node/login.ts';
 import { createNodes } from '../activities/node/nodes.ts';
 import { createRefusedLogins } from '../activities/node/refused-logins.ts';
 import { openRootShell } from '../activities/node/root-shell.ts';
-import { serverFacts } from '../activities/node/server-facts.ts';
+import { collectServerFacts } from '../activities/node/server-facts.ts';
 import { nodeTarget } from '../activities/node/target.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { describeComplaint } from '../cluster/errors.ts';
-import { type Demands, demandsWithAddons } from '../cluster/node-needs/demands.ts';
-import { leftToPerson } from '../cluster/node-needs/lack.ts';
+import { type NodeRequirements, requirementsWithAddons } from '../cluster/node-needs/demands.ts';
+import { withManualCure } from '../cluster/node-needs/lack.ts';
 import { lacksOf } from '../cluster/node-needs/lacks.ts';
-import { isKnown } from '../cluster/node-needs/packages.ts';
+import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';
 import { declaredNode } from './declared-node.ts';
 import { complaintOf } from './failure.ts';
-import type { NodeLook, PreparePorts } from './prepare-nodes.ts';
+import type { PrerequisiteCheck, PreparePorts } from './prepare-nodes.ts';
 
 /**
  * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the server requirements that follow
  * from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
  */
-export function reachServers(
+export function sshPreparePorts(
   declaration: Declaration,
-  { demands, ...ports }: ConnectionPorts & { demands: Partial<Demands> },
+  { demands, ...ports }: ConnectionPorts & { demands: Partial<NodeRequirements> },
 ): Pick<PreparePorts, 'look' | 'run'> {
   const refused = createRefusedLogins();
   const openShell = (name: string) => {
@@ -29,16 +29,16 @@ export function reachServers(
     return openRootShell({ ...ports, deadlines, refused, target });
   };
 
-  const checkNode = async (name: string): Promise<NodeLook> => {
+  const checkNode = async (name: string): Promise<PrerequisiteCheck> => {
     const node = declaredNode(declaration, name);
     const target = nodeTarget(declaration, node);
     const shell = await openShell(name);
     const nodes = createNodes({ ...ports, deadlines });
     try {
-      const facts = await serverFacts({ target, shell, docker: nodes.docker(target) });
-      const lacks = lacksOf(facts, { ...demandsWithAddons(declaration, node), ...demands });
+      const facts = await collectServerFacts({ target, shell, docker: nodes.docker(target) });
+      const lacks = lacksOf(facts, { ...requirementsWithAddons(declaration, node), ...demands });
       if (lacks.length === 0) return { state: 'ready' };
-      return { state: 'lacking', lacks: isKnown(facts.system) ? lacks : lacks.map(leftToPerson) };
+      return { state: 'lacking', lacks: hasKnownPackageManager(facts.system) ? lacks : lacks.map(withManualCure) };
     } finally {
       nodes.close();
       shell.close();

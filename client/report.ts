@@ -5,13 +5,13 @@ import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { count } from './output.ts';
 import { plain, type Paint } from './paint.ts';
 
-const MOST_STEPS = 20;
+const MAX_STEPS_SHOWN = 20;
 
 /** Formats the result of an operation: the finished steps, the failures, and the blockers with their fixes. */
 export function reportText(report: OperationReport, paint: Paint = plain): string {
   return [
     headline(report, paint),
-    section('Done', limited(report.done)),
+    section('Done', truncateSteps(report.done)),
     section('Failed', report.failed.map(failedText)),
     section('Blockers', report.blockers.map(blockerText)),
     section(
@@ -87,7 +87,10 @@ export function section(title: string, lines: string[]): string {
   return lines.length === 0 ? '' : `${title}:\n${indented.join('\n')}`;
 }
 
-function limited(lines: string[]): string[] {
-  if (lines.length <= MOST_STEPS) return lines;
-  return [...lines.slice(0, MOST_STEPS), `… and ${lines.length - MOST_STEPS} more (cke-client history --output json)`];
+function truncateSteps(lines: string[]): string[] {
+  if (lines.length <= MAX_STEPS_SHOWN) return lines;
+  return [
+    ...lines.slice(0, MAX_STEPS_SHOWN),
+    `… and ${lines.length - MAX_STEPS_SHOWN} more (cke-client history --output json)`,
+  ];
 }

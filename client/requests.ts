@@ -10,12 +10,12 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import type { PendingApproval } from '../cluster/approval.ts';
-import { about } from '../workflows/about.ts';
+import { workflowDescriptions } from '../workflows/about.ts';
 import {
   approve,
   clusterWorkflowId,
   type ClusterStatus,
-  type Judgement,
+  type ApprovalAnswerInput,
   operationWorkflowId,
   type OperationProgress,
   progress,
@@ -30,7 +30,7 @@ import {
   taskQueue,
   wake,
 } from '../workflows/contracts.ts';
-import { demandWorker, noWorker } from './temporal.ts';
+import { requireWorker, noWorker } from './temporal.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
 /** Timeout of one attempt to send a request, in milliseconds. */
@@ -102,7 +102,7 @@ async function askOnce(client: Client, { cluster, request, updateId }: Reconcile
     taskQueue,
     args: [{ cluster }],
     staticSummary: inMarkdown`cluster ${cluster}`,
-    staticDetails: about.cluster,
+    staticDetails: workflowDescriptions.cluster,
     typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
   });
   const { ticket } = await client.connection.withDeadline(Date.now() + ACCEPT_MS, () =>
@@ -113,12 +113,12 @@ async function askOnce(client: Client, { cluster, request, updateId }: Reconcile
 
 /** Queries the cluster's workflow for its status. Returns undefined if the workflow was never started, or someone ended it in Temporal. */
 export async function askStatus(client: Client, cluster: string): Promise<ClusterStatus | undefined> {
-  return ask(client, () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status));
+  return queryIfRunning(client, () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status));
 }
 
 /** Queries the progress of the running operation. Returns undefined if no operation is running. */
 export async function askProgress(client: Client, cluster: string): Promise<OperationProgress | undefined> {
-  return ask(client, () => client.workflow.getHandle(operationWorkflowId(cluster)).query(progress));
+  return queryIfRunning(client, () => client.workflow.getHandle(operationWorkflowId(cluster)).query(progress));
 }
 
 /** Queries the progress of the rotation of the CA or key `of`. Returns undefined if no such rotation is running. */
@@ -126,10 +126,12 @@ export async function askRotationProgress(
   client: Client,
   { cluster, of }: { cluster: string; of: string },
 ): Promise<RotationProgress | undefined> {
-  return ask(client, () => client.workflow.getHandle(rotationWorkflowId(cluster, of)).query(rotationProgress));
+  return queryIfRunning(client, () =>
+    client.workflow.getHandle(rotationWorkflowId(cluster, of)).query(rotationProgress),
+  );
 }
 
-async function ask<T>(client: Client, query: () => Promise<T>): Promise<T | undefined> {
+async function queryIfRunning<T>(client: Client, query: () => Promise<T>): Promise<T | undefined> {
   try {
     return await client.connection.withDeadline(Date.now() + QUERY_MS, query);
   } catch (error) {
@@ -142,13 +144,13 @@ async function ask<T>(client: Client, query: () => Promise<T>): Promise<T | unde
  * Sends a user's approval or rejection to the cluster's workflow.
  * @throws WorkflowUpdateFailedError that wraps ApprovalRefused with the reason
  */
-export async function tellAnswer(
+export async function sendApprovalAnswer(
   client: Client,
   cluster: string,
-  { answer, ...judgement }: Judgement & { answer: 'approve' | 'reject' },
+  { answer, ...judgement }: ApprovalAnswerInput & { answer: 'approve' | 'reject' },
 ): Promise<PendingApproval> {
-  await demandWorker(client);
-  const options = { args: [judgement] as [Judgement], updateId: randomUUID() };
+  await requireWorker(client);
+  const options = { args: [judgement] as [ApprovalAnswerInput], updateId: randomUUID() };
   return client.connection.withDeadline(Date.now() + ANSWER_MS, () =>
     client.workflow
       .getHandle(clusterWorkflowId(cluster))

@@ -1,5 +1,5 @@
 import { controlPlaneNames } from '../cluster/declaration/nodes.ts';
-import { toldByName } from '../cluster/etcd/backup.ts';
+import { parseSnapshotName } from '../cluster/etcd/backup.ts';
 import { mayRecoverFrom, type Survivor } from '../cluster/etcd/recovery.ts';
 import { shellWord } from '../cluster/node-needs/lack.ts';
 import { acceptedDeclaration } from './commands/kubeconfig.ts';
@@ -41,7 +41,7 @@ export async function previewRestore(
   const from = 'member' in source ? { from: source.member } : { place: source.snapshot };
   const order = { cluster, by: operatorName(session), lost, ...from };
   const members = await askSurvivors(await session.temporal(), order);
-  const parsed = 'snapshot' in source ? toldByName(source.snapshot) : {};
+  const parsed = 'snapshot' in source ? parseSnapshotName(source.snapshot) : {};
   return { cluster, source: { ...source, ...parsed }, nodes: controlPlaneNames(declaration), members, lost };
 }
 

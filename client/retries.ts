@@ -1,6 +1,6 @@
 import { type Client, defaultPayloadConverter, WorkflowNotFoundError } from '@temporalio/client';
 import { firstLine } from './failure.ts';
-import { inClear, type PendingActivity } from './failures-in-clear.ts';
+import { decryptActivityFailures, type PendingActivity } from './failures-in-clear.ts';
 import { operationWorkflowId } from '../workflows/contracts.ts';
 
 /** A failed step that is being retried. The client prints retries, because an operator would otherwise see them only in the Web UI. */
@@ -37,7 +37,7 @@ export async function askOperation(client: Client, cluster: string): Promise<Ope
     const pending = [operation, ...parts].flatMap((part) => part?.raw.pendingActivities ?? []);
     return {
       run: operation?.status.name === 'RUNNING' ? operation.runId : undefined,
-      retries: retriesOf(await inClear(client, pending)),
+      retries: retriesOf(await decryptActivityFailures(client, pending)),
     };
   });
 }

@@ -1,17 +1,17 @@
 import process, { argv } from 'node:process';
-import { fileTrouble } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
 import { exitCodes } from './exit-codes.ts';
-import { endOnSignals } from './interrupt.ts';
+import { exitOnSignals } from './interrupt.ts';
 import { printError, runCommand } from './run-command.ts';
 
 /** Hides the deprecation warnings of libraries, which are not meant for operators. */
 process.noDeprecation = true;
 
-endOnSignals();
+exitOnSignals();
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(exitCodes.ok);
-  printError(`the output cannot be written: ${fileTrouble(error, 'written')}`);
+  printError(`the output cannot be written: ${describeFileError(error, 'written')}`);
   process.exit(exitCodes.failed);
 });
 

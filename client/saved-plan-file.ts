@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import { CkeError } from '../cluster/errors.ts';
-import { fileTrouble } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-trouble.ts';
 import type { SavedPlan } from '../cluster/saved-plan.ts';
 
 const schema: z.ZodType<SavedPlan> = z.object({
@@ -24,7 +24,7 @@ export function writePlan(file: string, plan: SavedPlan): void {
   } catch (error) {
     throw unusable(
       `${file} cannot be written`,
-      fileTrouble(error, 'written'),
+      describeFileError(error, 'written'),
       'give --out a path that you can write to',
     );
   }
@@ -49,5 +49,5 @@ function unusable(message: string, got: string, fix: string): CkeError {
 
 function reasonOf(error: unknown): string {
   if (error instanceof z.ZodError) return error.issues[0]?.message ?? 'unexpected format';
-  return error instanceof SyntaxError ? 'invalid JSON' : fileTrouble(error, 'read');
+  return error instanceof SyntaxError ? 'invalid JSON' : describeFileError(error, 'read');
 }

@@ -7,7 +7,7 @@ import {
 } from '@temporalio/client';
 import { deleteSchedule } from '../activities/schedules.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { about } from '../workflows/about.ts';
+import { workflowDescriptions } from '../workflows/about.ts';
 import {
   backupWorkflowId,
   drillWorkflowId,
@@ -47,7 +47,7 @@ export async function ensureVaultSchedule(client: Client, cluster: string): Prom
     workflowType: 'vaultUpkeep',
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
     summary: `daily upkeep of Vault for ${cluster}`,
-    details: about.vault,
+    details: workflowDescriptions.vault,
     note: 'removes expired certificates, and replaces the secret-id of the worker before it expires',
   });
 }
@@ -66,7 +66,7 @@ async function ensureBackupSchedule(
     workflowType: 'backUpEtcd',
     spec,
     summary: `backup of etcd of ${cluster}`,
-    details: about.backup,
+    details: workflowDescriptions.backup,
     note: `etcd_backup.schedule of the declaration: ${wanted.schedule} (UTC)`,
   });
   if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
@@ -82,7 +82,7 @@ async function ensureDrillSchedule(client: Client, { name: cluster, etcd_backup 
     workflowType: 'restoreDrill',
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
     summary: `restore drill of ${cluster}`,
-    details: about.drill,
+    details: workflowDescriptions.drill,
     note: 'the newest snapshot of etcd is restored into a temporary etcd',
   });
 }
@@ -100,7 +100,7 @@ export async function ensureInventorySchedule(
     workflowType: 'applyInventory',
     spec,
     summary: `follow the inventory of ${cluster}`,
-    details: about.inventory,
+    details: workflowDescriptions.inventory,
     note: `inventory.every_minutes of the template: ${everyMinutes}`,
   });
   if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { fenced } from '../activities/store/epoch.ts';
+import { fencedError } from '../activities/store/epoch.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import type { DrainRecord, NodeLease } from '../cluster/observation.ts';
-import { servingNodes, underNewestEpoch, whyNotStop } from './serving-nodes.ts';
+import { createDrainPorts, underNewestEpoch, whyNotStop } from './serving-nodes.ts';
 import type { Session } from './session.ts';
 
 const server = (name: string, health = 'healthy'): NodeView => ({
@@ -48,7 +48,7 @@ test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
 test('a drain continues under the new epoch when an operation begins in the meantime', async () => {
   const epochs = [7, 8];
   const write = async (epoch: number) => {
-    if (epoch === 7) throw fenced('test', epoch, 8);
+    if (epoch === 7) throw fencedError('test', epoch, 8);
     return `written under ${epoch}`;
   };
   expect(await underNewestEpoch(async () => epochs.shift() ?? 0, write)).toBe('written under 8');
@@ -93,7 +93,7 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
 }
 
 test('a drain is recorded before the node is cordoned, so that after a crash reconcile knows who cordoned it', async () => {
-  const ports = servingNodes(sessionWith(), declare());
+  const ports = createDrainPorts(sessionWith(), declare());
   did.length = 0;
   await ports.hold('worker-1');
   await ports.evict('worker-1');
@@ -112,13 +112,13 @@ test('a drain is recorded before the node is cordoned, so that after a crash rec
 });
 
 test('a node that the same person has paused for other work is left alone', async () => {
-  await expect(servingNodes(sessionWith('a new disk'), declare()).hold('worker-1')).rejects.toMatchObject({
+  await expect(createDrainPorts(sessionWith('a new disk'), declare()).hold('worker-1')).rejects.toMatchObject({
     complaint: { code: 'StoreConflict', got: 'a new disk' },
   });
 });
 
 test('a control plane is not stopped while another is paused, even if the paused node is healthy', async () => {
   const lease = { holder: 'bob@bastion', because: 'new memory', at: '2026-12-01T00:00:00Z' };
-  const ports = servingNodes(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
+  const ports = createDrainPorts(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
   expect(await ports.whyNeeded('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');
 });

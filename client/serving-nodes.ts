@@ -1,6 +1,6 @@
 import { ownCredentials } from '../activities/credentials.ts';
 import { createKubernetes } from '../activities/kubernetes/kubernetes.ts';
-import { evictOnRecord, uncordonOnRecord } from '../activities/kubernetes/recorded-drain.ts';
+import { runRecordedDrainPass, endRecordedDrain } from '../activities/kubernetes/recorded-drain.ts';
 import { serversOf } from '../activities/kubernetes/servers-of.ts';
 import { drainSeconds } from '../cluster/decide/departing.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
@@ -8,21 +8,21 @@ import { isControlPlane } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { ClusterRecords } from '../cluster/observation.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
-import { tellEntity } from './commands/pause.ts';
+import { notifyEntity } from './commands/pause.ts';
 import { declaredNode } from './declared-node.ts';
 import type { DrainPorts } from './drained-node.ts';
-import { untilLastRoundIsOver } from './last-round.ts';
+import { waitForStepsBeforePause } from './last-round.ts';
 import { askView } from './look.ts';
 import { operatorName } from './operator.ts';
 import type { Session } from './session.ts';
 
-const because = 'a new container runtime';
+const leaseReason = 'a new container runtime';
 
 /**
  * Returns the functions that take a node of a running cluster out of service and put it back. They pause the node with the same lease as
  * `pause --node`, and record drains in the store as reconcile does.
  */
-export function servingNodes(session: Session, declaration: Declaration): Omit<DrainPorts, 'tell'> {
+export function createDrainPorts(session: Session, declaration: Declaration): Omit<DrainPorts, 'tell'> {
   const { name: cluster } = declaration;
   const { leases, records, epochs } = session.store();
   const kubernetes = createKubernetes();
@@ -35,13 +35,13 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
   const current = () => epochs.current(cluster);
   return {
     async hold(node) {
-      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because });
-      if (lease.because !== because) throw heldForOtherWork(node, lease.because);
-      await untilLastRoundIsOver(() => session.temporal(), cluster);
+      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: leaseReason });
+      if (lease.because !== leaseReason) throw heldForOtherWork(node, lease.because);
+      await waitForStepsBeforePause(() => session.temporal(), cluster);
     },
     async giveBack(node) {
       await leases.release(cluster, node);
-      await tellEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
+      await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
     },
     async whyNeeded(node) {
       if (!declaredNode(declaration, node).control_plane) return undefined;
@@ -51,7 +51,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
     },
     async evict(node) {
       const drain = await drainContext(node);
-      return underNewestEpoch(current, (epoch) => evictOnRecord({ ...drain, purpose: 'upgrade', epoch }));
+      return underNewestEpoch(current, (epoch) => runRecordedDrainPass({ ...drain, purpose: 'upgrade', epoch }));
     },
     async observe(node) {
       const servers = await serversOf(credentials, declaration);
@@ -63,7 +63,7 @@ export function servingNodes(session: Session, declaration: Declaration): Omit<D
     },
     async uncordon(node) {
       const drain = await drainContext(node);
-      await underNewestEpoch(current, (epoch) => uncordonOnRecord({ ...drain, epoch }));
+      await underNewestEpoch(current, (epoch) => endRecordedDrain({ ...drain, epoch }));
     },
     drainSeconds: drainSeconds(declaration.reboot),
     pauseMilliseconds: 5_000,

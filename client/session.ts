@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 import { etcdCredentials } from '../activities/pem-files.ts';
 import type { Settings } from '../activities/settings.ts';
 import { createStore, type Store } from '../activities/store/store.ts';
-import { vaultServers } from '../activities/vault/client.ts';
+import { vaultClientOptionsOf } from '../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import type { Person } from '../activities/vault/login.ts';
 import { createVault, type Vault, type VaultOptions } from '../activities/vault/vault.ts';
@@ -79,7 +79,7 @@ export function openVault(
   options: Pick<VaultOptions, 'person'> = {},
 ): Vault {
   return createVault({
-    ...vaultServers(vault),
+    ...vaultClientOptionsOf(vault),
     credentials: (cluster) => readAppRoleCredentials({ directory, cluster }),
     saveCredentials: (cluster, fresh) => writeAppRoleCredentials({ directory, cluster }, fresh),
     ...options,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { createSilence } from './silence.ts';
+import { createNoResponseTimer } from './silence.ts';
 
 test('an unresponsive server is retried until it has been silent for 120 s', () => {
   let now = 0;
-  const silence = createSilence(() => now);
+  const silence = createNoResponseTimer(() => now);
   expect(silence.unheard()).toBe('try again');
   now = 119_000;
   expect(silence.unheard()).toBe('try again');

@@ -4,13 +4,13 @@ import { duration } from './output.ts';
 const longestMilliseconds = 120_000;
 
 /** Measures how long requests have gone unanswered. Pure except for its clock. */
-export interface Silence {
+export interface NoResponseTimer {
   heard(): void;
   /** Called when a request got no answer. Returns whether to try again. */
   unheard(): 'try again' | 'give up';
 }
 
-export function createSilence(clock: () => number = () => performance.now()): Silence {
+export function createNoResponseTimer(clock: () => number = () => performance.now()): NoResponseTimer {
   let since: number | undefined;
   return {
     heard() {
@@ -24,6 +24,6 @@ export function createSilence(clock: () => number = () => performance.now()): Si
 }
 
 /** The message that a command prints when it stops waiting and exits with code 4. */
-export function lostText(cluster: string): string {
+export function gaveUpWaitingText(cluster: string): string {
   return `Temporal (or every worker) has not responded for ${duration(longestMilliseconds)}, so this command stops waiting. The work continues; check it with: cke-client status --cluster ${cluster}`;
 }

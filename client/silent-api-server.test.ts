@@ -5,7 +5,7 @@ import { ports } from '../cluster/components/endpoint.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import { startSilentServer } from '../test/fixtures/silent-server.ts';
 import { explainFailure } from './failure.ts';
-import { servingNodes } from './serving-nodes.ts';
+import { createDrainPorts } from './serving-nodes.ts';
 
 /** Time limit of one request. docs/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;
@@ -43,7 +43,7 @@ afterAll(() => server.stop());
  */
 describe.concurrent('an API server that never responds', () => {
   const kubernetes = createKubernetes();
-  const draining = servingNodes(session as never, declaration);
+  const draining = createDrainPorts(session as never, declaration);
 
   test.each<[string, () => Promise<unknown>]>([
     ['status, nodes, why and doctor, when probing one control plane', () => kubernetes.probe({ ...servers, address })],

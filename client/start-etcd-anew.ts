@@ -26,7 +26,7 @@ interface RestoreVariant {
 }
 
 /** Previews an etcd restore, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
-export async function startEtcdAnew(
+export async function runEtcdRestore(
   session: Session,
   { cluster, source, confirm, workflow, summary, later, deed }: RestoreVariant,
   { dryRun, lost, output, wait }: DryRunOptions & LostOptions & OutputOptions & WaitOptions,

@@ -2,8 +2,8 @@ import type { DnsHealth } from '../cluster/resources/built-in/dns-health.ts';
 import type { Pause } from '../activities/store/pause.ts';
 import type { RepairView } from '../cluster/repair.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from '../cluster/view.ts';
-import { losingSupportTitle, oldRuntimeTexts } from '../cluster/node-needs/old-runtimes.ts';
-import { isDnsWell, isWell, waitsForPerson } from '../cluster/well.ts';
+import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../cluster/node-needs/old-runtimes.ts';
+import { isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../cluster/well.ts';
 import { describeBackup } from '../cluster/etcd/backup.ts';
 import type { ClusterSituation } from './commands/status.ts';
 import type { Destruction } from '../cluster/destruction.ts';
@@ -56,7 +56,7 @@ export function statusText(situation: ClusterSituation, context: RenderContext):
     section('\nBlockers', latest?.blockers.map(blockerText) ?? []),
     section('\nNeeds approval', latest?.pending?.map((one) => pendingText(one, situation.cluster)) ?? []),
     section('\nWaiting for', latest?.waits.map(waitText) ?? []),
-    section(`\n${losingSupportTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
+    section(`\n${deprecatedRuntimesTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
     section('\nFailed', status?.lastReport?.failed.map(failedText) ?? []),
     section(`\n${context.paint.yellow('Not known')}`, unknown),
     `\n${nextCommand(situation)}`,
@@ -164,7 +164,7 @@ export function nodeRow(node: NodeView, paint: Paint): string[] {
 /** `all 7 as declared`, or the names and states of the components that need attention. */
 function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
   if (reachable !== 'yes') return paint.red(reachable.because);
-  const unwell = components.filter((component) => !isWell(component));
+  const unwell = components.filter((component) => !isHealthyAndUpToDate(component));
   if (unwell.length === 0) return `all ${components.length} as declared`;
   return unwell.map((component) => paint.yellow(componentProblem(component))).join(', ');
 }
@@ -200,33 +200,35 @@ function pausedQueueLine(
 function dnsLine(dns: DnsHealth, paint: Paint): string {
   const { cluster, nodes } = dns;
   const text = `${cluster.ready} of ${cluster.wanted} CoreDNS, cache on ${nodes.ready} of ${count(nodes.wanted, 'node')}`;
-  return `dns        ${isDnsWell(dns) ? text : paint.yellow(text)}`;
+  return `dns        ${isDnsHealthy(dns) ? text : paint.yellow(text)}`;
 }
 
 function nextCommand({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
-  if (destruction) return nextOfDestruction(cluster, destruction);
-  const unwell = view?.nodes.find((node) => node.reachable !== 'yes' || node.components.some((one) => !isWell(one)));
+  if (destruction) return nextForDestruction(cluster, destruction);
+  const unwell = view?.nodes.find(
+    (node) => node.reachable !== 'yes' || node.components.some((one) => !isHealthyAndUpToDate(one)),
+  );
   if (paused) return 'Next: cke-client resume';
   if (unknown.length > 0) return 'Next: cke-client doctor';
   if (status === undefined) return 'Next: cke-client reconcile --wait';
   if (status.state === 'reconciling') return `Next: cke-client status --watch --cluster ${cluster}`;
   if (unwell !== undefined) return `Next: cke-client why ${unwell.name}`;
-  return (view && nextOfMachines(view)) ?? 'Next: cke-client history';
+  return (view && nextForFailedMachines(view)) ?? 'Next: cke-client history';
 }
 
 /** The command that continues after a failed reboot or repair, once a person has fixed the cause. */
-function nextOfMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
+function nextForFailedMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
   const [repair, reboot] = [repairs.find(waitsForPerson), reboots.find(waitsForPerson)];
-  if (repair) return `Next: ${nextOfRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;
+  if (repair) return `Next: ${nextForRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;
   return reboot && `Next: cke-client reboot ${reboot.node} --cluster ${cluster} (once the cause is fixed)`;
 }
 
-function nextOfRepair({ machine, operation, machineType, stage }: RepairView): string {
+function nextForRepair({ machine, operation, machineType, stage }: RepairView): string {
   if (stage === 'failed') return `cke-client repair delete ${machine}`;
   return `cke-client repair add ${machine} --operation ${operation} --machine-type ${machineType}`;
 }
 
-function nextOfDestruction(cluster: string, { finishedAt, left = [] }: Destruction): string {
+function nextForDestruction(cluster: string, { finishedAt, left = [] }: Destruction): string {
   if (finishedAt !== undefined && left.length === 0)
     return 'Next: cke-client apply cluster.yaml (builds a new cluster)';
   return `Next: cke-client destroy --cluster ${cluster}`;

@@ -111,7 +111,7 @@ export async function workersOf(client: Client): Promise<string[]> {
 }
 
 /** @throws CkeError TemporalUnavailable if no worker has polled recently. Without a worker, a new workflow would never begin. */
-export async function demandWorker(client: Client): Promise<void> {
+export async function requireWorker(client: Client): Promise<void> {
   if ((await workersOf(client)).length > 0) return;
   throw noWorker();
 }

@@ -19,7 +19,7 @@ interface ConfirmationPrompt {
 }
 
 /** Asks for the cluster's name before an irreversible action. @throws CkeError InvalidRequest unless the right name was typed or given */
-export async function demandTypedName(
+export async function requireTypedName(
   cluster: string,
   given: string | undefined,
   prompt: ConfirmationPrompt,

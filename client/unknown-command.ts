@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { nearest } from '../cluster/declaration/suggestion.ts';
+import { closestName } from '../cluster/declaration/suggestion.ts';
 
 /**
  * Makes a command group report a mistyped subcommand by name. This is needed for groups that have an action of their own, such as `nodes`,
  * because commander would only report "too many arguments".
  */
-export function withCommandsBelow(group: Command): Command {
+export function withUnknownSubcommandError(group: Command): Command {
   return group.allowExcessArguments().hook('preAction', (_, called) => {
     const [name] = called.args;
     if (called === group && name !== undefined) refuseCommand(group, name);
@@ -13,7 +13,7 @@ export function withCommandsBelow(group: Command): Command {
 }
 
 /** Makes `help` refuse unknown commands instead of printing the whole help. */
-export function withHelpOfCommands(program: Command): Command {
+export function withUnknownHelpTopicError(program: Command): Command {
   return program.addHelpText('before', ({ error }) => {
     const [first, name] = program.args;
     if (error && first === 'help' && name !== undefined) refuseCommand(program, name);
@@ -24,7 +24,7 @@ export function withHelpOfCommands(program: Command): Command {
 /** @throws CommanderError always */
 function refuseCommand(group: Command, name: string): never {
   const known = group.createHelp().visibleCommands(group);
-  const near = nearest(
+  const near = closestName(
     name,
     known.map((command) => command.name()),
   );

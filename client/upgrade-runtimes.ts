@@ -1,10 +1,10 @@
 import type { Cure } from '../cluster/node-needs/lack.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
-import { type DrainPorts, upgradeDrained } from './drained-node.ts';
+import { type DrainPorts, drainAndUpgrade } from './drained-node.ts';
 import { complaintOf } from './failure.ts';
 import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from './prepare-nodes.ts';
 
-const whenDrained: Cure['by'][] = ['commands', 'commands on a drained node'];
+const fixKindsOnDrainedNode: Cure['by'][] = ['commands', 'commands on a drained node'];
 
 /**
  * Applies fixes that need a drained node, one node at a time. Stops at the first failure, so that the same problem cannot break a
@@ -21,7 +21,7 @@ export async function upgradeRuntimes(
   const agree = () => Promise.resolve(true);
   for (const name of names) {
     const upgrade = async () => {
-      const [result] = await prepareNodes([name], { ...ports, agree }, whenDrained);
+      const [result] = await prepareNodes([name], { ...ports, agree }, fixKindsOnDrainedNode);
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);
@@ -30,7 +30,7 @@ export async function upgradeRuntimes(
       await ports.run(name, 'docker start kubelet');
     };
     try {
-      await upgradeDrained(name, upgrade, ports);
+      await drainAndUpgrade(name, upgrade, ports);
     } catch (error) {
       const complaint = complaintOf(error);
       ports.tell(describeComplaint(complaint));

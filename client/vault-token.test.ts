@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { env, execPath } from 'node:process';
 import { afterEach, expect, test, vi } from 'vitest';
-import { attempt } from '../lab/command.ts';
+import { tryRun } from '../lab/command.ts';
 import { operatorToken } from './vault-token.ts';
 
 afterEach(() => {
@@ -51,14 +51,14 @@ test.each([
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
   ['no source: without a terminal to prompt on, this is an error', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
 ])('the token comes from %s', async (_, options, input, token, said) => {
-  const { stdout } = await attempt(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
+  const { stdout } = await tryRun(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${said}\n`);
 });
 
 test('using VAULT_TOKEN prints a warning that Docker stores environment variables on disk', async () => {
   const said = async (options: string) => {
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
-    return (await attempt(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
+    return (await tryRun(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
   };
   expect(await said('{}')).toContain('Docker keeps a container’s variables on disk');
   expect(await said('{ vaultTokenStdin: true }')).toBe('');

@@ -24,13 +24,14 @@ export function withVaultToken(command: Command): Command {
  * @throws CkeError InvalidRequest when the token is missing, or contains a character that an HTTP header can't carry
  */
 export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promise<string> {
-  if (vaultTokenStdin && !canAsk()) return usable((await text(stdin)).replace(/\r?\n$/, ''), 'standard input');
+  if (vaultTokenStdin && !canAsk())
+    return requireValidToken((await text(stdin)).replace(/\r?\n$/, ''), 'standard input');
   if (!vaultTokenStdin && (env['VAULT_TOKEN'] || !canAsk())) {
     const token = operatorToken();
     stderr.write(`${variableWarning}\n`);
     return token;
   }
-  return usable(await askHidden("Operator's token for Vault (not shown): "), 'what was typed');
+  return requireValidToken(await askHidden("Operator's token for Vault (not shown): "), 'what was typed');
 }
 
 const variableWarning =
@@ -38,10 +39,10 @@ const variableWarning =
 
 /** Returns the operator's token from VAULT_TOKEN. @throws CkeError InvalidRequest when the token is missing or malformed */
 export function operatorToken(): string {
-  return usable(env['VAULT_TOKEN'] ?? '', 'VAULT_TOKEN');
+  return requireValidToken(env['VAULT_TOKEN'] ?? '', 'VAULT_TOKEN');
 }
 
-function usable(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what was typed'): string {
+function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what was typed'): string {
   if (/^[\x20-\x7e]+$/.test(token)) return token;
   const nothing = source === 'VAULT_TOKEN' ? 'VAULT_TOKEN is not set' : `${source} is empty`;
   throw new CkeError({

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, WorkflowHandle } from '@temporalio/client';
-import { inClear } from './failures-in-clear.ts';
-import { interruption } from './interrupt.ts';
+import { decryptActivityFailures } from './failures-in-clear.ts';
+import { abortOnCtrlC } from './interrupt.ts';
 import { retriesOf, retryText } from './retries.ts';
 import { stderr } from './terminal.ts';
 
@@ -9,12 +9,12 @@ const pollMilliseconds = 1000;
 
 /** Prints retries until the workflow has ended. Ctrl-C stops watching and prints the hint `later`; the workflow keeps running. */
 export async function watchRun(client: Client, handle: WorkflowHandle, later: string): Promise<'ended' | 'detached'> {
-  const detached = interruption();
+  const detached = abortOnCtrlC();
   let printedReasons = '';
   for (;;) {
     const { status, raw } = await handle.describe();
     if (status.name !== 'RUNNING') return 'ended';
-    const retries = retriesOf(await inClear(client, raw.pendingActivities ?? []));
+    const retries = retriesOf(await decryptActivityFailures(client, raw.pendingActivities ?? []));
     // Another attempt that fails for the same reason is not printed again.
     const reasons = JSON.stringify(retries.map(({ attempts: _attempts, ...reason }) => reason));
     if (retries.length > 0 && reasons !== printedReasons)

@@ -54,7 +54,7 @@ export interface ApprovalFacts {
  * Approval facts for planning when no answers are recorded. Every step that needs approval waits. Here the subject's text serves as the
  * fingerprint, without hashing.
  */
-export const unasked: ApprovalFacts = {
+export const noApprovalAnswers: ApprovalFacts = {
   revision: 0,
   fingerprintOf: subjectText,
   stateOf: () => ({ state: 'open' }),
@@ -80,11 +80,13 @@ export function describeSubject({ kind, target, from, to }: Omit<ApprovalSubject
  * Returns the approvals that `steps` have consumed. `undone` lists the kinds of steps that failed on some nodes. The approvals of those
  * kinds stay valid.
  */
-export function servedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): string[] {
-  return steps.filter((step) => concludes(step) && !undone.has(step.kind)).flatMap(({ approvals = [] }) => approvals);
+export function approvalsConsumedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): string[] {
+  return steps
+    .filter((step) => consumesApproval(step) && !undone.has(step.kind))
+    .flatMap(({ approvals = [] }) => approvals);
 }
 
 /** Whether running the step consumes its approval. If not, the approval lasts until it expires or the cluster converges. */
-export function concludes({ kind, risk }: Step): boolean {
+export function consumesApproval({ kind, risk }: Step): boolean {
   return kind === 'remove-node' || kind === 'delete-node-object' || kind === 'delete-resources' || risk === 'outage';
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { condemned } from './destruction.ts';
-import { mayGiveUp } from './etcd/directory.ts';
+import { nodesToClean } from './destruction.ts';
+import { mayWipeForDestruction } from './etcd/directory.ts';
 import { declare } from './decide/testing/fleet.ts';
 
 const declaration = declare({ controlPlanes: 3, workers: 2 });
@@ -8,7 +8,9 @@ const ssh = { port: 22 };
 const gone = { address: '10.0.9.9', user: 'cke', control_plane: false, ssh };
 const member = { directory: 'm-1', state: 'settled' as const };
 
-test.each<[string, Parameters<typeof condemned>[1], Parameters<typeof condemned>[2], ReturnType<typeof condemned>]>([
+test.each<
+  [string, Parameters<typeof nodesToClean>[1], Parameters<typeof nodesToClean>[2], ReturnType<typeof nodesToClean>]
+>([
   [
     'all declared nodes',
     { etcd: { state: 'never' } },
@@ -28,7 +30,7 @@ test.each<[string, Parameters<typeof condemned>[1], Parameters<typeof condemned>
     { workers: ['worker-2'], controlPlanes: [] },
   ],
 ])('which nodes are cleaned when a cluster is destroyed? %s', (_, records, left, wanted) => {
-  expect(condemned(declaration, records, left)).toEqual(wanted);
+  expect(nodesToClean(declaration, records, left)).toEqual(wanted);
 });
 
 test.each([
@@ -37,5 +39,5 @@ test.each([
   ['unknown if the state of the etcd container is unknown', { cluster: 'given up', container: 'unknown' }, 'unknown'],
   ['yes, if a person ordered it and etcd is stopped', { cluster: 'given up', container: 'stopped' }, 'allowed'],
 ] as const)('W-01: may the data of a current etcd member be discarded? %s', (_, facts, kind) => {
-  expect(mayGiveUp(facts).kind).toBe(kind);
+  expect(mayWipeForDestruction(facts).kind).toBe(kind);
 });

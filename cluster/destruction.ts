@@ -2,14 +2,14 @@ import type { Declaration } from './declaration/declaration.ts';
 import type { ClusterRecords } from './observation.ts';
 
 /** What happens to etcd's data. `trash` moves the data to a trash directory on its node; `purge` deletes it immediately. */
-export type DataFate = 'trash' | 'purge';
+export type EtcdDataPolicy = 'trash' | 'purge';
 
 /** An operator's order to destroy a whole cluster. The order is stored in the management etcd. No operation starts while it exists. */
 export interface Destruction {
   by: string;
   /** When the order was given (RFC 3339). */
   at: string;
-  data: DataFate;
+  data: EtcdDataPolicy;
   /** Revision of the declaration that is used to connect to the nodes. */
   revision: number;
   /**
@@ -19,20 +19,20 @@ export interface Destruction {
   /** When the destruction ended (RFC 3339); absent while it is running. */
   finishedAt?: string;
   /** Nodes that could not be cleaned. This field is set when the destruction ends. A repeated order cleans only these nodes. */
-  left?: LeftNode[];
+  left?: UncleanedNode[];
 }
 
-export interface LeftNode {
+export interface UncleanedNode {
   node: string;
   because: string;
 }
 
 /** Returns `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
-export const fateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
+export const destructionStateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 
 /** The nodes to clean: workers first, then control planes. */
-export interface Condemned {
+export interface NodesToClean {
   workers: string[];
   controlPlanes: string[];
 }
@@ -41,11 +41,11 @@ export interface Condemned {
  * The nodes to clean: all declared nodes, and all former nodes that are on record. If `left` is given, only the nodes that an earlier
  * destruction could not clean are returned. Pure.
  */
-export function condemned(
+export function nodesToClean(
   { nodes }: Pick<Declaration, 'nodes'>,
   records: Pick<ClusterRecords, 'etcd' | 'nodes'>,
-  left?: LeftNode[],
-): Condemned {
+  left?: UncleanedNode[],
+): NodesToClean {
   const memberships = records.etcd.state === 'never' ? {} : records.etcd.memberships;
   const isControlPlane = new Map(nodes.map(({ name, control_plane }) => [name, control_plane]));
   for (const [name, node] of Object.entries(records.nodes ?? {}))

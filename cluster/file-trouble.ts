@@ -2,12 +2,12 @@
 export type FileUse = 'read' | 'written';
 
 /** Why a file can't be read or written, in plain words, for the `got` line of an error. */
-export function fileTrouble(error: unknown, use: FileUse): string {
+export function describeFileError(error: unknown, use: FileUse): string {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'an unknown error';
-  return { ...troubles, ...troublesOf[use] }[code] ?? code;
+  return { ...commonFileErrorTexts, ...fileErrorTextsByUse[use] }[code] ?? code;
 }
 
-const troubles: Record<string, string> = {
+const commonFileErrorTexts: Record<string, string> = {
   EISDIR: 'this is a folder',
   ENOTDIR: 'a part of the path is a file, not a folder',
   ENOSPC: 'the disk is full',
@@ -15,7 +15,7 @@ const troubles: Record<string, string> = {
   EROFS: 'the disk is read-only',
 };
 
-const troublesOf: Record<FileUse, Record<string, string>> = {
+const fileErrorTextsByUse: Record<FileUse, Record<string, string>> = {
   read: {
     ENOENT: 'there is no such file',
     EACCES: 'you may not read this file',

@@ -11,23 +11,23 @@
 const unsafeCharacters = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/gu;
 
 /** For terminals, logs and notifications: writes control characters as `\x1b` or `\u202e`. Newlines and tabs stay. */
-export function visibleText(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text.replace(unsafeCharacters, (character) => {
     const code = character.charCodeAt(0).toString(16);
     return code.length <= 2 ? `\\x${code.padStart(2, '0')}` : `\\u${code.padStart(4, '0')}`;
   });
 }
 
-/** For JSON: escapes the same characters as `visibleText`. The result still parses to the same data. */
-export function visibleJson(json: string): string {
+/** For JSON: escapes the same characters as `escapeControlCharacters`. The result still parses to the same data. */
+export function escapeJsonControls(json: string): string {
   return json.replace(unsafeCharacters, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 const longestLine = 200;
 
 /** For the Web UI's timeline, which does not render Markdown: returns one escaped line of at most 200 characters. */
-export function visibleLine(text: string): string {
-  return visibleText(text.replaceAll(/\s+/gu, ' ')).slice(0, longestLine);
+export function escapedLine(text: string): string {
+  return escapeControlCharacters(text.replaceAll(/\s+/gu, ' ')).slice(0, longestLine);
 }
 
 /** Markdown that we built, with all foreign text in it escaped. */
@@ -50,9 +50,9 @@ export function joinMarkdown(pieces: Markdown[], between: ' ' | '\n' | '\n\n'): 
 const markup = /[\\`*<>[\]&]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])|(?<=-)-|-(?=-)/gu;
 
 /** Characters that would begin a heading, a list or a horizontal rule. */
-const beginning = /^(?:[#+=-]|\d+(?=[.)](?:\s|$)))/u;
+const blockMarkupStart = /^(?:[#+=-]|\d+(?=[.)](?:\s|$)))/u;
 
 function escapedMarkdown(text: string): string {
-  const escaped = visibleText(text.replaceAll(/\s+/gu, ' ')).replace(markup, String.raw`\$&`);
-  return escaped.replace(beginning, (start) => (/\d/u.test(start) ? `${start}\\` : `\\${start}`));
+  const escaped = escapeControlCharacters(text.replaceAll(/\s+/gu, ' ')).replace(markup, String.raw`\$&`);
+  return escaped.replace(blockMarkupStart, (start) => (/\d/u.test(start) ? `${start}\\` : `\\${start}`));
 }

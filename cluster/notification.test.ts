@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { newsOf, storiesOf, type Told } from './notification.ts';
+import { unsentNotifications, notificationsOf, type SentNotificationKeys } from './notification.ts';
 import type { OperationReport } from './plan.ts';
 
 const calm: OperationReport = {
@@ -38,9 +38,9 @@ const failed: OperationReport = {
 
 /** For each report in order, the events that it causes to be sent. */
 function heard(reports: OperationReport[]): string[][] {
-  let told: Told = {};
+  let told: SentNotificationKeys = {};
   return reports.map((report) => {
-    const next = newsOf(storiesOf('prod', report), told);
+    const next = unsentNotifications(notificationsOf('prod', report), told);
     told = next.told;
     return next.news.map(({ event }) => event);
   });
@@ -79,7 +79,7 @@ describe('which notifications are sent, and how often', () => {
       because: 'etcd goes from v3.6.15 to v3.6.16',
       nodes: ['cp-1'],
     };
-    const [story] = storiesOf('prod', { ...calm, outcome: 'waiting', pending: [pending] });
+    const [story] = notificationsOf('prod', { ...calm, outcome: 'waiting', pending: [pending] });
     expect(story).toMatchObject({ event: 'approval-needed', keys: ['3f9c2a71d04be85c6a10'] });
     expect(story?.lines[0]).toContain('cke-client approve 3f9c2a71d04be85c6a10 --cluster prod');
   });
@@ -91,7 +91,7 @@ describe('which notifications are sent, and how often', () => {
       outcome: 'failed' as const,
       expiring: [{ node: 'cp-1', component: 'etcd' as const, because }],
     };
-    const story = storiesOf('prod', report).find(({ event }) => event === 'certificate-expiry');
+    const story = notificationsOf('prod', report).find(({ event }) => event === 'certificate-expiry');
     expect(story).toMatchObject({ keys: ['cp-1 etcd'], lines: [`etcd on cp-1: ${because}`] });
   });
 });

@@ -4,7 +4,7 @@ import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
 import type { OperationReport } from './plan.ts';
 
 /** A webhook notification, sent only once. Fields and variables call it a story. */
-export interface Story {
+export interface Notification {
   event: NotificationEvent;
   /**
    * The keys identify what the story is about. They contain no numbers that change over time. A story whose keys were all sent before is
@@ -26,20 +26,24 @@ export function subscriptionsOf({ notifications }: Pick<Declaration, 'notificati
 }
 
 /** Keys of the stories that were already sent, by event. The cluster's long-running entity workflow stores these keys. */
-export type Told = Partial<Record<NotificationEvent, string[]>>;
+export type SentNotificationKeys = Partial<Record<NotificationEvent, string[]>>;
 
-const mostLines = 20;
+const maxBodyLines = 20;
 
 /** All stories of a report, including those that were already sent. Pure. */
-export function storiesOf(cluster: string, report: OperationReport): Story[] {
+export function notificationsOf(cluster: string, report: OperationReport): Notification[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
   const loops = blockers.filter(({ code }) => code === 'CrashLoop');
   const others = blockers.filter(({ code, gate }) => code !== 'CrashLoop' && gate !== 'step-failed');
   const isBlocked = outcome === 'blocked' || outcome === 'failed' || outcome === 'waiting';
   return [
-    story('blocked', `${cluster}: nothing more can be done safely`, isBlocked ? others.map(blocked) : []),
-    story('crash-loop', `${cluster}: a component is in a crash loop`, loops.map(blocked)),
-    story(
+    buildNotification(
+      'blocked',
+      `${cluster}: nothing more can be done safely`,
+      isBlocked ? others.map(blockerEntry) : [],
+    ),
+    buildNotification('crash-loop', `${cluster}: a component is in a crash loop`, loops.map(blockerEntry)),
+    buildNotification(
       'approval-needed',
       `${cluster}: ${pending.length} steps need approval`,
       pending.map((one) => ({
@@ -47,12 +51,12 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
         line: `${describeSubject(one)} (${one.risk}): ${one.because} — cke-client approve ${one.fingerprint} --cluster ${cluster}`,
       })),
     ),
-    story(
+    buildNotification(
       'failed',
       `${cluster}: ${failed.length} steps failed`,
       failed.map(({ step, code, message }) => ({ key: `${step.split(':')[0]} ${code}`, line: `${step}: ${message}` })),
     ),
-    story(
+    buildNotification(
       'certificate-expiry',
       `${cluster}: certificates are not renewed in time`,
       expiring.map(({ node, component, because }) => ({
@@ -60,7 +64,7 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
         line: `${component} on ${node}: ${because}`,
       })),
     ),
-    story(
+    buildNotification(
       'converged',
       `${cluster}: the cluster matches its declaration again`,
       outcome === 'converged' ? [{ key: 'converged', line: `declaration revision ${revision}` }] : [],
@@ -72,7 +76,10 @@ export function storiesOf(cluster: string, report: OperationReport): Story[] {
  * Returns the stories that have to be sent, and the keys to remember. A `converged` story is sent only after a problem, that is, if
  * `told` has keys for another event. Pure.
  */
-export function newsOf(stories: Story[], told: Told): { news: Story[]; told: Told } {
+export function unsentNotifications(
+  stories: Notification[],
+  told: SentNotificationKeys,
+): { news: Notification[]; told: SentNotificationKeys } {
   const inTrouble = Object.entries(told).some(([event, keys]) => event !== 'converged' && keys.length > 0);
   const news = stories.filter(({ event, keys }) =>
     event === 'converged' ? inTrouble : keys.some((key) => !(told[event] ?? []).includes(key)),
@@ -80,16 +87,20 @@ export function newsOf(stories: Story[], told: Told): { news: Story[]; told: Tol
   return { news, told: Object.fromEntries(stories.map(({ event, keys }) => [event, keys])) };
 }
 
-function blocked({ gate, node, component, because, fix }: OperationReport['blockers'][number]) {
+function blockerEntry({ gate, node, component, because, fix }: OperationReport['blockers'][number]) {
   const key = [gate, node, component].filter((part) => part !== undefined).join(' ');
   return { key, line: fix === undefined ? because : `${because} — ${fix}` };
 }
 
-function story(event: NotificationEvent, title: string, entries: { key: string; line: string }[]): Story {
+function buildNotification(
+  event: NotificationEvent,
+  title: string,
+  entries: { key: string; line: string }[],
+): Notification {
   return {
     event,
     keys: [...new Set(entries.map(({ key }) => key))].sort(),
     title,
-    lines: entries.slice(0, mostLines).map(({ line }) => line),
+    lines: entries.slice(0, maxBodyLines).map(({ line }) => line),
   };
 }

@@ -44,7 +44,7 @@ export interface UnreachableNode {
 }
 
 /** Why a node could not be observed, with the fix, as one sentence. */
-export function whyUnseen(seen: UnreachableNode | undefined): string {
+export function whyNotObserved(seen: UnreachableNode | undefined): string {
   if (seen === undefined) return 'it was not part of the observation';
   return seen.fix === undefined ? seen.because : `${seen.because} (${seen.fix})`;
 }
@@ -191,11 +191,11 @@ export interface ClusterRecords {
   /** People's requests to renew certificates; absent when there are none. */
   rotations?: ReissueOrder[];
   /** Certificates that a running container has reloaded, by component and node. */
-  takenUp?: Partial<Record<Component, Record<string, TakenUp>>>;
+  takenUp?: Partial<Record<Component, Record<string, ReloadedCertificates>>>;
 }
 
 /** Certificates that a container has reloaded since it started. They are newer than the certificates listed in the container's label. */
-export interface TakenUp {
+export interface ReloadedCertificates {
   containerId: string;
   certificates: IssuedCertificate[];
 }
@@ -240,7 +240,7 @@ export interface RebootRecord {
 }
 
 /** A request to repair a machine. */
-export interface RepairWish {
+export interface RepairRequest {
   /** Address of the machine, whether it is a node of the cluster or not. */
   address: string;
   /** `machineType` and `operation` select the steps in `repair.repair_procedures`. */
@@ -253,7 +253,7 @@ export interface RepairWish {
   source: 'person' | 'inventory';
 }
 
-export interface RepairRecord extends RepairWish {
+export interface RepairRecord extends RepairRequest {
   /** When the repair was requested, RFC 3339. The oldest request is handled first. */
   at: string;
   /** Index of the current repair step: the step whose command has begun, or else the next step to run. */

@@ -42,11 +42,11 @@ export interface Plan {
   /** Steps that wait for approval; they are not among `steps`. */
   pending?: PendingApproval[];
   /** Certificates that should have been renewed by now; absent when there are none. */
-  expiring?: Expiring[];
+  expiring?: ExpiringCertificate[];
 }
 
 /** A component whose certificate was not renewed in time. A plan lists at most 20. */
-export interface Expiring {
+export interface ExpiringCertificate {
   node: string;
   component: Component;
   because: string;
@@ -88,7 +88,7 @@ export interface OperationReport {
   notes?: string[];
   /** Steps that wait for approval; absent when there are none. */
   pending?: PendingApproval[];
-  expiring?: Expiring[];
+  expiring?: ExpiringCertificate[];
   /** What a paused operation would have done next. */
   nextStep?: string;
   revision: number;

@@ -11,7 +11,7 @@ export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'a
 /** Seconds after the reboot command within which the node must become Ready, unless the declaration sets a limit. */
 const bootSeconds = 900;
 
-export function bootLimit({ constraints }: Pick<Declaration, 'constraints'>): number {
+export function bootTimeoutSeconds({ constraints }: Pick<Declaration, 'constraints'>): number {
   return constraints.wait_seconds_to_repair_rebooting || bootSeconds;
 }
 
@@ -32,20 +32,21 @@ export function rebootStage({ declaration, observation }: RebootInput, node: str
   const record = records.reboots?.[node];
   if (record === undefined) return undefined;
   const { begun, postponed } = record;
-  if (begun) return Date.parse(at) - Date.parse(begun.at) > bootLimit(declaration) * 1000 ? 'absent' : 'rebooting';
+  if (begun)
+    return Date.parse(at) - Date.parse(begun.at) > bootTimeoutSeconds(declaration) * 1000 ? 'absent' : 'rebooting';
   if (postponed && postponed.until > at) return 'postponed';
   return drainOf(records, node) === undefined || records.rebootPause ? 'queued' : 'draining';
 }
 
 /** Whether the machine got the reboot command, and is not known to be back. */
-export function isAwayForReboot(input: RebootInput, node: string): boolean {
+export function mayBeOffForReboot(input: RebootInput, node: string): boolean {
   const stage = rebootStage(input, node);
   return stage === 'rebooting' || stage === 'absent';
 }
 
 /** Whether a reboot keeps the node out of service: it gets no pods and no client traffic. */
 export const isOutForReboot = (input: RebootInput, node: string): boolean =>
-  rebootStage(input, node) === 'draining' || isAwayForReboot(input, node);
+  rebootStage(input, node) === 'draining' || mayBeOffForReboot(input, node);
 
 /** Returns the names of the nodes to reboot, oldest request first. */
 export function rebootQueue({ reboots = {} }: Pick<ClusterRecords, 'reboots'>): string[] {

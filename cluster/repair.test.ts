@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RepairRecord } from './observation.ts';
-import { afterUnhealthy, repairStage } from './repair.ts';
+import { repairAfterFailedCheck, repairStage } from './repair.ts';
 
 const at = '2026-01-01T00:00:00.000Z';
 const after = (seconds: number) => new Date(Date.parse(at) + seconds * 1000).toISOString();
@@ -77,7 +77,7 @@ describe('the machine is still not healthy', () => {
       },
     ],
   ])('%s', (_question, record, seconds, expected) => {
-    const next = afterUnhealthy({ ...wish, ...record }, operation, after(seconds));
+    const next = repairAfterFailedCheck({ ...wish, ...record }, operation, after(seconds));
     expect(next).toEqual({ ...wish, unhealthyAt: after(seconds), ...expected });
   });
 });

@@ -28,7 +28,7 @@ export function machineAddress(declaration: Declaration, machine: string): strin
 }
 
 /** Returns the declared repair operation for this type of machine, or undefined if there is none. */
-export function operationOf(
+export function repairOperationOf(
   { repair }: Pick<Declaration, 'repair'>,
   { machineType, operation }: Pick<RepairRecord, 'machineType' | 'operation'>,
 ): RepairOperation | undefined {
@@ -39,8 +39,10 @@ export function operationOf(
 }
 
 /** Returns the current repair step: the step whose command has started, or else the step that runs next. */
-export const stepOf = (declaration: Pick<Declaration, 'repair'>, record: RepairRecord): RepairStep | undefined =>
-  operationOf(declaration, record)?.repair_steps[record.step];
+export const currentRepairStep = (
+  declaration: Pick<Declaration, 'repair'>,
+  record: RepairRecord,
+): RepairStep | undefined => repairOperationOf(declaration, record)?.repair_steps[record.step];
 
 /**
  * Whether it is this repair's turn. The turn starts when a health check finds the machine unhealthy. It ends when the repair finishes, or
@@ -55,7 +57,8 @@ export function repairStage({ declaration, observation }: RepairInput, record: R
   if (record.command) return 'repairing';
   if (record.postponed && record.postponed.until > at) return 'postponed';
   const isDrained = records.drains?.[machineName(declaration, record.address)] !== undefined;
-  const drains = stepOf(declaration, record)?.need_drain === true && isDrained && records.repairPause === undefined;
+  const drains =
+    currentRepairStep(declaration, record)?.need_drain === true && isDrained && records.repairPause === undefined;
   if (hasTurn(record) && drains) return 'draining';
   return record.step > 0 ? 'repairing' : 'queued';
 }
@@ -66,7 +69,7 @@ const repairOf = ({ declaration, observation }: RepairInput, node: string): Repa
 };
 
 /** Whether an unfinished repair has started the command of its current step on this node's machine. The machine may be powered off now. */
-export function isAwayForRepair(input: RepairInput, node: string): boolean {
+export function mayBeOffForRepair(input: RepairInput, node: string): boolean {
   const record = repairOf(input, node);
   return record?.command !== undefined && record.over === undefined;
 }
@@ -74,21 +77,23 @@ export function isAwayForRepair(input: RepairInput, node: string): boolean {
 /** Whether a repair keeps the node out of service: it gets no pods and no client traffic. */
 export function isOutForRepair(input: RepairInput, node: string): boolean {
   const record = repairOf(input, node);
-  return record !== undefined && isUnderWay(input.observation.records, record);
+  return record !== undefined && isRepairInProgress(input.observation.records, record);
 }
 
 /**
  * Whether a repair is in progress: it has its turn (see `hasTurn`), and either repairs are not paused or its current step's command has
  * already started.
  */
-export const isUnderWay = ({ repairPause }: Pick<ClusterRecords, 'repairPause'>, record: RepairRecord): boolean =>
-  hasTurn(record) && (record.command !== undefined || repairPause === undefined);
+export const isRepairInProgress = (
+  { repairPause }: Pick<ClusterRecords, 'repairPause'>,
+  record: RepairRecord,
+): boolean => hasTurn(record) && (record.command !== undefined || repairPause === undefined);
 
 /**
  * Returns the deadline (RFC 3339) for the machine to become healthy after a step's command. If the Temporal worker crashed during the
  * command, the command may keep running until its timeout, so the timeout is added.
  */
-function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, step: RepairStep): string {
+function healthDeadline({ at, endedAt }: NonNullable<RepairRecord['command']>, step: RepairStep): string {
   const seconds = step.watch_seconds + (endedAt === undefined ? step.command_timeout_seconds : 0);
   return new Date(Date.parse(endedAt ?? at) + seconds * 1000).toISOString();
 }
@@ -97,11 +102,11 @@ function watchedUntil({ at, endedAt }: NonNullable<RepairRecord['command']>, ste
  * Updates a repair record after a health check at `at` (RFC 3339) found the machine unhealthy. The repair keeps watching the machine,
  * moves to the next step, or fails. A step whose command was interrupted by a crash of the Temporal worker is repeated once.
  */
-export function afterUnhealthy(record: RepairRecord, operation: RepairOperation, at: string): RepairRecord {
+export function repairAfterFailedCheck(record: RepairRecord, operation: RepairOperation, at: string): RepairRecord {
   const { command, repeated, ...rest } = { ...record, unhealthyAt: at };
   const step = operation.repair_steps[record.step];
   if (step !== undefined) {
-    if (command === undefined || at < watchedUntil(command, step)) return { ...record, unhealthyAt: at };
+    if (command === undefined || at < healthDeadline(command, step)) return { ...record, unhealthyAt: at };
     if (command.endedAt === undefined && repeated === undefined) return { ...rest, repeated: 'step' };
     if (record.step + 1 < operation.repair_steps.length) return { ...rest, step: record.step + 1 };
   }
@@ -158,9 +163,9 @@ function postponementNeedingPerson({ over, postponed }: RepairRecord, at: string
 
 function describeStage({ declaration, observation }: RepairInput, record: RepairRecord, stage: RepairStage): string {
   const { records, at } = observation;
-  const operation = operationOf(declaration, record);
+  const operation = repairOperationOf(declaration, record);
   if (record.over) return record.over.because;
-  if (operation === undefined) return undeclared(record);
+  if (operation === undefined) return undeclaredRepairText(record);
   const postponement = stage === 'postponed' ? record.postponed : postponementNeedingPerson(record, at);
   if (postponement) return `until ${postponement.until}: ${postponement.because}`;
   const step = `step ${record.step + 1} of ${operation.repair_steps.length}`;
@@ -181,7 +186,7 @@ export const isSameRepair = (one: RepairKind, other: RepairKind): boolean =>
   one.operation === other.operation && one.machineType === other.machineType;
 
 /** Throws if the requested repair differs from `current`, the machine's unfinished repair. A machine has only one repair at a time. */
-export function demandSameRepair(
+export function requireSameRepair(
   target: { cluster: string; machine: string },
   current: RepairKind,
   requested: RepairKind,
@@ -198,7 +203,10 @@ export function demandSameRepair(
 }
 
 /** Returns the error message for a repair operation that is missing from the declaration. */
-export function undeclared({ operation, machineType }: Pick<RepairKind, 'operation'> & Partial<RepairKind>): string {
+export function undeclaredRepairText({
+  operation,
+  machineType,
+}: Pick<RepairKind, 'operation'> & Partial<RepairKind>): string {
   const machines = machineType === undefined ? '' : ` for machines of type ${machineType}`;
   return `repair.repair_procedures has no operation ${operation}${machines}`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedSince, demandUnchanged, type PlanIdentity, type SavedPlan } from './saved-plan.ts';
+import { changedSince, requireUnchanged, type PlanIdentity, type SavedPlan } from './saved-plan.ts';
 
 const identity: PlanIdentity = {
   text: 'aa',
@@ -50,7 +50,7 @@ test.each<[string, number, Partial<PlanIdentity>, string[]]>([
 });
 
 test('an unchanged plan may run; a changed plan is refused with the differences', () => {
-  expect(() => demandUnchanged(saved, { revision: 4, identity })).not.toThrow();
+  expect(() => requireUnchanged(saved, { revision: 4, identity })).not.toThrow();
   const other = { ...identity, observed: { 'w-1': 'z', etcd: 'y' } };
-  expect(() => demandUnchanged(saved, { revision: 4, identity: other })).toThrow('w-1 is not as it was');
+  expect(() => requireUnchanged(saved, { revision: 4, identity: other })).toThrow('w-1 is not as it was');
 });

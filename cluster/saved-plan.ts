@@ -66,13 +66,13 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
 }
 
 /** Maximum number of differences that the StalePlan error lists. */
-const mostShown = 20;
+const maxShownChanges = 20;
 
 /** Pure. @throws CkeError StalePlan, with the differences, if the saved plan differs from the current plan */
-export function demandUnchanged(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): void {
+export function requireUnchanged(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): void {
   const changes = changedSince(saved, now);
   if (changes.length === 0) return;
-  const shown = changes.slice(0, mostShown).map((line) => `    ${line}`);
+  const shown = changes.slice(0, maxShownChanges).map((line) => `    ${line}`);
   const more = changes.length > shown.length ? [`    … and ${changes.length - shown.length} more`] : [];
   throw new CkeError({
     code: 'StalePlan',

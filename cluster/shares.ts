@@ -6,7 +6,7 @@ type WithNodes = Pick<Declaration, 'nodes'>;
  * In a cluster of up to this many nodes, every observation queries all nodes. The queries run in parallel, so skipping some nodes would
  * save little time.
  */
-const smallCluster = 50;
+const maxSmallClusterNodes = 50;
 
 const nodesPerShare = 200;
 
@@ -14,7 +14,7 @@ const nodesPerShare = 200;
  * Whether the cluster counts as large. Observations of a large cluster are split among Temporal workers, and skip worker nodes that have
  * had no Docker event since they were last observed.
  */
-export const isLarge = ({ nodes }: WithNodes): boolean => nodes.length > smallCluster;
+export const isLargeCluster = ({ nodes }: WithNodes): boolean => nodes.length > maxSmallClusterNodes;
 
 /** Number of shares for a full observation of a large cluster. A share is a group of nodes that one Temporal worker observes. */
 export const countShares = ({ nodes }: WithNodes): number => Math.max(2, Math.ceil(nodes.length / nodesPerShare));
@@ -34,5 +34,5 @@ export function nodesOfShare(
  * Whether this round must query all nodes. True for an operation's first round, unless an event triggered the operation: the event already
  * reports which nodes changed. The first round is the only round without an `epoch`.
  */
-export const wantsFullLook = ({ epoch, requestedBy }: { epoch?: number; requestedBy?: string }): boolean =>
+export const needsFullObservation = ({ epoch, requestedBy }: { epoch?: number; requestedBy?: string }): boolean =>
   epoch === undefined && requestedBy !== 'event';

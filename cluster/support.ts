@@ -41,7 +41,7 @@ export function supportOf(version: Version, now: number): Support {
   const daysLeft = daysUntil(supportedUntil, now);
   const dated = { ...support, supportedUntil, daysLeft };
   if (daysLeft > WARNING_DAYS) return dated;
-  const because = `support of Kubernetes ${minorOf(version)} ${endText(daysLeft)}, on ${supportedUntil}`;
+  const because = `support of Kubernetes ${minorOf(version)} ${endOfSupportText(daysLeft)}, on ${supportedUntil}`;
   const next = later.find(({ minor }) => minor > version.minor);
   return { ...dated, warning: { because, fix: next ? upgradeText(next) : newerReleaseText() } };
 }
@@ -61,7 +61,7 @@ function newerReleaseText(): string {
 const newestTested = () => testedVersions.map(textOf).at(-1) ?? '';
 
 /** Formats the end of support, e.g. `ended 52 days ago`, `ends today` or `ends in 72 days`. */
-export function endText(daysLeft: number): string {
+export function endOfSupportText(daysLeft: number): string {
   const amount = Math.abs(daysLeft);
   const days = `${amount} day${amount === 1 ? '' : 's'}`;
   if (daysLeft < 0) return `ended ${days} ago`;

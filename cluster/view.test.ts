@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { decide } from './decide/decide.ts';
 import { converged } from './decide/testing/fleet.ts';
 import { viewCluster } from './view.ts';
-import { isClusterWell } from './well.ts';
+import { isClusterHealthy } from './well.ts';
 
 test('a former control plane shows the components that it still runs, without reporting drift for them', () => {
   const { declaration, observation } = converged();
@@ -22,6 +22,6 @@ test('an old container runtime is shown, but the cluster still counts as healthy
   if (kubernetes.state === 'observed') for (const node of kubernetes.nodes) node.runtime = 'containerd://1.7.24';
   const view = viewCluster({ ...facts, revision: 2 });
   expect(view.oldRuntimes?.flatMap(({ nodes }) => nodes)).toEqual(facts.declaration.nodes.map(({ name }) => name));
-  expect(isClusterWell(view)).toBe(true);
+  expect(isClusterHealthy(view)).toBe(true);
   expect(decide(facts).phase).toBe('converged');
 });

@@ -1,12 +1,12 @@
 import { componentsOf } from './components/component-spec.ts';
 import { components, type Component } from './components/component.ts';
-import { madeImage } from './components/made-image.ts';
+import { imageFromSpecLabel } from './components/made-image.ts';
 import type { Declaration, NodeDeclaration } from './declaration/declaration.ts';
 import { parseImageReference } from './declaration/image-reference.ts';
 import type { EncryptionRecord } from './encryption/key-change.ts';
 import type { Complaint } from './errors.ts';
 import { memoByIdentity } from './memo.ts';
-import { whyUnseen } from './observation.ts';
+import { whyNotObserved } from './observation.ts';
 import type {
   ClusterRecords,
   ContainerObservation,
@@ -16,7 +16,7 @@ import type {
 } from './observation.ts';
 import { viewReboots, type RebootView } from './reboot.ts';
 import { isOpenOrFailed, viewRepairs, type RepairView } from './repair.ts';
-import { losingSupport, type OldRuntime } from './node-needs/old-runtimes.ts';
+import { deprecatedRuntimes, type OldRuntime } from './node-needs/old-runtimes.ts';
 import type { DnsHealth } from './resources/built-in/dns-health.ts';
 import { driftOnNode } from './decide/node-drift.ts';
 import { wantedSpec } from './decide/wanted-spec.ts';
@@ -99,10 +99,10 @@ export function viewCluster(input: {
   const { declaration, revision, observation } = input;
   const { kubernetes, departing = {} } = observation;
   const { rebootPause, repairPause } = observation.records;
-  const old = losingSupport({ declaration, observation });
+  const old = deprecatedRuntimes({ declaration, observation });
   const reboots = viewReboots({ declaration, observation });
   const repairs = viewRepairs({ declaration, observation }).filter(isOpenOrFailed);
-  const leaving = Object.values(departing).map(({ node, seen }) => viewLeaving({ node, seen, observation }));
+  const leaving = Object.values(departing).map(({ node, seen }) => viewDepartingNode({ node, seen, observation }));
   return {
     at: observation.at,
     cluster: declaration.name,
@@ -146,7 +146,7 @@ function viewNode({ declaration, node, observation }: NodeInput): NodeView {
 }
 
 function whyNotReachable(seen: UnreachableNode | undefined): Exclude<NodeView['reachable'], 'yes'> {
-  const because = whyUnseen(seen);
+  const because = whyNotObserved(seen);
   if (seen === undefined) return { because };
   const { code, because: message, fix } = seen;
   return { because, error: { code, message, ...(fix !== undefined && { fix }) } };
@@ -165,7 +165,7 @@ interface ViewedNode {
 }
 
 /** Summarises a node that is no longer declared and awaits cleanup. Its components have no wanted spec, so no drift is shown. */
-function viewLeaving({ node, seen, observation }: ViewedNode): NodeView {
+function viewDepartingNode({ node, seen, observation }: ViewedNode): NodeView {
   const containers = seen?.state === 'observed' ? components.map((one) => [one, seen.containers[one]] as const) : [];
   return {
     ...viewMachine({ node, seen, observation }),
@@ -195,7 +195,7 @@ function viewContainer(
   container: ContainerObservation,
   drift: string | undefined,
 ): ComponentView {
-  const tag = parseImageReference(madeImage(container.spec) ?? '')?.tag;
+  const tag = parseImageReference(imageFromSpecLabel(container.spec) ?? '')?.tag;
   return {
     component,
     state: container.state,

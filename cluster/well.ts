@@ -6,20 +6,20 @@ import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
  * from the declaration is ignored: fixing drift is the job of reconciliation, which deliberately keeps an outdated kubelet while
  * `in_place_update` is off.
  */
-export function isClusterWell({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
-  return nodes.every(isNodeWell) && isEtcdWell(etcd) && kubernetes === 'observed' && (!dns || isDnsWell(dns));
+export function isClusterHealthy({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {
+  return nodes.every(isNodeHealthy) && isEtcdHealthy(etcd) && kubernetes === 'observed' && (!dns || isDnsHealthy(dns));
 }
 
 /** Whether the reboot or the repair of a machine is stuck until a person has acted. */
 export const waitsForPerson = ({ stage, needs }: { stage: string; needs?: 'person' }): boolean =>
   stage === 'failed' || needs === 'person';
 
-function isNodeWell({ reachable, ready, components }: NodeView): boolean {
+function isNodeHealthy({ reachable, ready, components }: NodeView): boolean {
   return reachable === 'yes' && ready === 'true' && components.every(isRunningAndHealthy);
 }
 
 /** Whether a component is running and healthy, and matches the declaration. */
-export function isWell(component: ComponentView): boolean {
+export function isHealthyAndUpToDate(component: ComponentView): boolean {
   return isRunningAndHealthy(component) && component.drift === undefined;
 }
 
@@ -27,11 +27,11 @@ function isRunningAndHealthy({ state, health }: ComponentView): boolean {
   return state === 'running' && health === 'healthy';
 }
 
-function isEtcdWell(etcd: EtcdView): boolean {
+function isEtcdHealthy(etcd: EtcdView): boolean {
   return etcd.state === 'observed' && etcd.members.every(({ role, sync }) => role !== 'voter' || sync === 'synced');
 }
 
 /** Whether all pods of cluster DNS and node DNS are ready. Both must have at least one ready pod. */
-export function isDnsWell({ cluster, nodes }: DnsHealth): boolean {
+export function isDnsHealthy({ cluster, nodes }: DnsHealth): boolean {
   return [cluster, nodes].every(({ ready, wanted }) => ready > 0 && ready >= wanted);
 }

@@ -18,7 +18,7 @@ export interface RunResult {
 }
 
 /** Runs a program and returns its exit code and output, whatever the code is. Throws only if it cannot be started. */
-export function attempt(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+export function tryRun(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd: options.cwd, env: options.env, stdio: ['pipe', 'pipe', 'pipe'] });
     let stdout = '';
@@ -40,7 +40,7 @@ export function attempt(command: string, args: readonly string[], options: RunOp
 
 /** Runs a program that has to succeed and returns its standard output. Throws LabError with the last lines it printed. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
-  const result = await attempt(command, args, options);
+  const result = await tryRun(command, args, options);
   if (result.code === 0) return result.stdout;
   const last = `${result.stderr.trim()}\n${result.stdout.trim()}`.trim().split('\n').slice(-6).join('\n       ');
   throw new LabError({
@@ -51,7 +51,7 @@ export async function run(command: string, args: readonly string[], options: Run
 }
 
 /** Starts a program whose standard output becomes another program's input, as in a shell pipe. */
-export function stream(command: string, args: readonly string[]): Readable {
+export function spawnOutputStream(command: string, args: readonly string[]): Readable {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   child.on('error', (error) => child.stdout.destroy(error));
   return child.stdout;

@@ -1,7 +1,7 @@
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
-import { failed, output, shown } from './demo-commands.ts';
+import { demoCommandError, runForOutput, runShowingStderr } from './demo-commands.ts';
 import type { Lab } from './lab.ts';
 import type { Progress } from './progress.ts';
 import { writeAtomically } from './state.ts';
@@ -13,8 +13,8 @@ const kubeconfigLifetime = '24h';
 
 /** Runs `cke-client init`: prepares Vault, the worker's credentials and Temporal for the demo's cluster. */
 export async function initialise(lab: Lab): Promise<void> {
-  const { code, stdout } = await shown(lab, 'cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
-  if (code !== 0) throw failed(lab, `cke-client init ${cluster}`, stdout.trim() || `exit code ${code}`);
+  const { code, stdout } = await runShowingStderr(lab, 'cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
+  if (code !== 0) throw demoCommandError(lab, `cke-client init ${cluster}`, stdout.trim() || `exit code ${code}`);
   process.stderr.write(stdout.replace(/^Next:.*\n/m, ''));
 }
 
@@ -44,23 +44,23 @@ export async function applyDeclaration(lab: Lab, progress: Progress, declaration
   progress.say('cke-client apply');
   for (let attempt = 1; ; attempt++) {
     const words = attempt === 1 ? ['apply', declaration, '--yes'] : ['reconcile', '--cluster', cluster, '--wait'];
-    const report = await operate(lab, words);
+    const report = await runClientOperation(lab, words);
     const milliseconds = performance.now() - begun;
     if (report.outcome === 'converged') {
       progress.times.push({ phase: 'cke-client apply', milliseconds });
       return { report, milliseconds };
     }
     const why = obstacles(report).join('\n       ');
-    if (attempt === attempts || report.outcome === 'paused') throw failed(lab, `cke-client ${words[0]}`, why);
+    if (attempt === attempts || report.outcome === 'paused') throw demoCommandError(lab, `cke-client ${words[0]}`, why);
     progress.say(`${report.outcome}, trying again: ${why}`);
     await sleep(2000);
   }
 }
 
-async function operate(lab: Lab, words: readonly string[]): Promise<OperationReport> {
-  const { code, stdout } = await shown(lab, 'cke-client', ...words, '--output', 'json');
+async function runClientOperation(lab: Lab, words: readonly string[]): Promise<OperationReport> {
+  const { code, stdout } = await runShowingStderr(lab, 'cke-client', ...words, '--output', 'json');
   if (stdout.trimStart().startsWith('{')) return operationReport.parse(JSON.parse(stdout));
-  throw failed(lab, `cke-client ${words[0] ?? ''}`, `exit code ${code}; its error message is above`);
+  throw demoCommandError(lab, `cke-client ${words[0] ?? ''}`, `exit code ${code}; its error message is above`);
 }
 
 function obstacles({ outcome, failed: failures, blockers, waits }: OperationReport): string[] {
@@ -72,21 +72,21 @@ function obstacles({ outcome, failed: failures, blockers, waits }: OperationRepo
   return all.length === 0 ? [`the operation ended with the outcome ${outcome}`] : all;
 }
 
-export async function takeKubeconfig(lab: Lab): Promise<void> {
-  const text = await output(lab, 'cke-client', 'kubeconfig', '--cluster', cluster, '--ttl', kubeconfigLifetime);
+export async function saveKubeconfig(lab: Lab): Promise<void> {
+  const text = await runForOutput(lab, 'cke-client', 'kubeconfig', '--cluster', cluster, '--ttl', kubeconfigLifetime);
   writeAtomically(lab.paths.kubeconfig, `${text}\n`, 0o600);
 }
 
 /** Waits until every Node of the lab is Ready, then sets the routes to each Node's pod CIDR. */
 export async function waitForNodes(lab: Lab): Promise<void> {
   const names = lab.nodes().map(({ name }) => `node/${name}`);
-  await output(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');
+  await runForOutput(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');
   await lab.routes();
 }
 
 /** Reconciles a second time, which should find nothing to do. */
 export async function reconcileAgain(lab: Lab): Promise<Operation> {
   const begun = performance.now();
-  const report = await operate(lab, ['reconcile', '--cluster', cluster, '--wait']);
+  const report = await runClientOperation(lab, ['reconcile', '--cluster', cluster, '--wait']);
   return { report, milliseconds: performance.now() - begun };
 }

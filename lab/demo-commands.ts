@@ -5,19 +5,19 @@ import { LabError } from './errors.ts';
 import type { Lab } from './lab.ts';
 
 /** Runs a program with the lab's environment and returns what it prints. Throws LabError with the program's error output when it fails. */
-export async function output(lab: Lab, command: string, ...args: readonly string[]): Promise<string> {
+export async function runForOutput(lab: Lab, command: string, ...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await lab.run(command, args);
   if (code === 0) return stdout.trim();
-  throw failed(lab, `${command} ${args.join(' ')}`, stderr.trim() || `exit code ${code}`);
+  throw demoCommandError(lab, `${command} ${args.join(' ')}`, stderr.trim() || `exit code ${code}`);
 }
 
-export interface Shown {
+export interface ExitCodeAndStdout {
   readonly code: number;
   readonly stdout: string;
 }
 
-/** Like `output`, but shows the program's standard error as it arrives, and leaves the exit code to the caller. */
-export function shown(lab: Lab, command: string, ...args: readonly string[]): Promise<Shown> {
+/** Like `runForOutput`, but shows the program's standard error as it arrives, and leaves the exit code to the caller. */
+export function runShowingStderr(lab: Lab, command: string, ...args: readonly string[]): Promise<ExitCodeAndStdout> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...lab.environment() };
     const child = spawn(command, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
@@ -29,7 +29,7 @@ export function shown(lab: Lab, command: string, ...args: readonly string[]): Pr
 }
 
 /** Builds an error that points to the worker's log and to the commands to try next. */
-export function failed(lab: Lab, what: string, why: string): LabError {
+export function demoCommandError(lab: Lab, what: string, why: string): LabError {
   const cure = [
     `see ${lab.paths.log('worker-1')}, and:`,
     `eval "$(npm run -s lab -- env${labOption(lab.name)})"; cke-client status`,

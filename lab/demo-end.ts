@@ -6,7 +6,7 @@ export function labOption(name: string): string {
 }
 
 /** Returns the text that tells the user how to continue, inspect or remove an interrupted demo. */
-export function howToGoOn(name: string): string {
+export function resumeHintText(name: string): string {
   const again = name === 'demo' ? 'npm run demo' : `CKE_LAB_NAME=${name} npm run demo`;
   return `Everything started so far keeps running, and the worker continues its current operation.
   continue   ${again}
@@ -16,13 +16,13 @@ export function howToGoOn(name: string): string {
 }
 
 /** Milliseconds to wait, so that cke-client, which gets the terminal's signal too, prints its "Detached" line first. */
-const clientsLastWords = 300;
+const exitDelayMs = 300;
 
 /**
  * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything created so far. The returned signal is aborted when
  * the process begins to exit; errors after that are not reported.
  */
-export function endOnSignal(lab: string): AbortSignal {
+export function exitOnSignal(lab: string): AbortSignal {
   const ending = new AbortController();
   for (const [signal, code] of [
     ['SIGINT', 130],
@@ -32,9 +32,9 @@ export function endOnSignal(lab: string): AbortSignal {
     process.once(signal, () => {
       ending.abort();
       setTimeout(() => {
-        stderr.write(`\nThe demo was interrupted. ${howToGoOn(lab)}`);
+        stderr.write(`\nThe demo was interrupted. ${resumeHintText(lab)}`);
         process.exit(code);
-      }, clientsLastWords);
+      }, exitDelayMs);
     });
   }
   return ending.signal;

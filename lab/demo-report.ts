@@ -1,6 +1,6 @@
 import Table from 'cli-table3';
 import type { Operation } from './demo-cluster.ts';
-import { output } from './demo-commands.ts';
+import { runForOutput } from './demo-commands.ts';
 import { labOption } from './demo-end.ts';
 import type { NodeAnswers, PodAnswers } from './demo-workload.ts';
 import type { Lab } from './lab.ts';
@@ -17,9 +17,9 @@ export interface ReportInput {
 
 /** The demo's final report: what is running, how long each phase took, the Web UI's address, and commands to try next. */
 export async function reportText({ lab, progress, ...found }: ReportInput): Promise<string> {
-  const nodes = await output(lab, 'kubectl', 'get', 'nodes', '--no-headers');
+  const nodes = await runForOutput(lab, 'kubectl', 'get', 'nodes', '--no-headers');
   return `
-${whatRuns({ lab, nodes, ...found })}
+${runningServicesTable({ lab, nodes, ...found })}
 
 ${durations(progress)}
 
@@ -37,10 +37,10 @@ Remove everything: npm run lab -- down${labOption(lab.name)}
 
 const webUi = (lab: Lab) => `http://127.0.0.1:${lab.record().ports.temporalUi}/namespaces/default/workflows`;
 
-const spare = { mid: '', 'left-mid': '', 'mid-mid': '', 'right-mid': '' };
-const unpainted = { head: [], border: [] };
+const noRowSeparators = { mid: '', 'left-mid': '', 'mid-mid': '', 'right-mid': '' };
+const noColours = { head: [], border: [] };
 
-function whatRuns({
+function runningServicesTable({
   lab,
   nodes,
   bootstrap,
@@ -52,7 +52,7 @@ function whatRuns({
   const lines = nodes.split('\n').map((line) => line.split(/\s+/));
   const ready = lines.filter(([, status]) => status === 'Ready');
   const version = lines[0]?.at(-1) ?? '';
-  const table = new Table({ head: ['what runs', ''], chars: spare, style: unpainted });
+  const table = new Table({ head: ['what runs', ''], chars: noRowSeparators, style: noColours });
   table.push(
     ['Temporal', `127.0.0.1:${ports.temporal}`],
     ['Vault', `https://127.0.0.1:${ports.vault}`],
@@ -79,8 +79,8 @@ function durations(progress: Progress): string {
   const table = new Table({
     head: ['phase', 'seconds'],
     colAligns: ['left', 'right'],
-    chars: spare,
-    style: unpainted,
+    chars: noRowSeparators,
+    style: noColours,
   });
   for (const { phase, milliseconds } of progress.times) table.push([phase, (milliseconds / 1000).toFixed(1)]);
   table.push(['all', (progress.elapsed() / 1000).toFixed(1)]);

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failed, output } from './demo-commands.ts';
+import { demoCommandError, runForOutput } from './demo-commands.ts';
 import type { Lab } from './lab.ts';
 
 const attempts = 40;
 const betweenAttempts = 500;
 
 export async function runWorkload(lab: Lab): Promise<void> {
-  await output(lab, 'kubectl', 'apply', '-f', join(import.meta.dirname, 'demo-workload.yaml'));
+  await runForOutput(lab, 'kubectl', 'apply', '-f', join(import.meta.dirname, 'demo-workload.yaml'));
   for (const name of ['echo', 'asker'])
-    await output(lab, 'kubectl', 'rollout', 'status', `deployment/${name}`, '--timeout=120s');
+    await runForOutput(lab, 'kubectl', 'rollout', 'status', `deployment/${name}`, '--timeout=120s');
 }
 
 /** The response that each node got from the Service. */
@@ -20,7 +20,7 @@ export interface NodeAnswers {
 
 /** Sends a request to the Service's cluster IP from every node. This checks that each node's kube-proxy has rules for the Service. */
 export async function askFromNodes(lab: Lab): Promise<NodeAnswers> {
-  const address = await output(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
+  const address = await runForOutput(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const answers = await Promise.all(
     lab.nodes().map(async ({ name }) => ({ node: name, answer: await ask(lab, name, `http://${address}/`) })),
   );
@@ -33,7 +33,7 @@ async function ask(lab: Lab, node: string, url: string): Promise<string> {
     if (answer !== undefined) return answer.trim();
     await sleep(betweenAttempts);
   }
-  throw failed(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
+  throw demoCommandError(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
 }
 
 /** The responses that one pod got from each `echo` pod (each runs on a different node) and from the Service. */
@@ -43,18 +43,29 @@ export interface PodAnswers {
 }
 
 /** Uses wget because `nc` would need a hand-written HTTP request, and `timeout` because the image's wget has no time limit of its own. */
-const asking = 'for url in "$@"; do timeout 3 wget -qO- "$url" || exit 1; done';
+const wgetScript = 'for url in "$@"; do timeout 3 wget -qO- "$url" || exit 1; done';
 
 /** From inside one pod, sends a request to each pod of the `echo` Deployment at its pod address, and then to the Service. */
 export async function askFromPod(lab: Lab): Promise<PodAnswers> {
   const podsNode = 'jsonpath={.items[0].spec.nodeName}';
   const running = '--field-selector=status.phase=Running';
-  const node = await output(lab, 'kubectl', 'get', 'pods', '-lapp=asker', running, '-o', podsNode);
+  const node = await runForOutput(lab, 'kubectl', 'get', 'pods', '-lapp=asker', running, '-o', podsNode);
   const ready = 'jsonpath={range .items[*].endpoints[?(@.conditions.ready==true)]}{.addresses[0]} {end}';
   const ofService = '-lkubernetes.io/service-name=echo';
-  const addresses = await output(lab, 'kubectl', 'get', 'endpointslices', ofService, '-o', ready);
-  const service = await output(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
+  const addresses = await runForOutput(lab, 'kubectl', 'get', 'endpointslices', ofService, '-o', ready);
+  const service = await runForOutput(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const urls = [...addresses.split(' ').map((address) => `http://${address}:8080/`), `http://${service}/`];
-  const answers = await output(lab, 'kubectl', 'exec', 'deploy/asker', '--', 'sh', '-c', asking, 'ask', ...urls);
+  const answers = await runForOutput(
+    lab,
+    'kubectl',
+    'exec',
+    'deploy/asker',
+    '--',
+    'sh',
+    '-c',
+    wgetScript,
+    'ask',
+    ...urls,
+  );
   return { node, answers: answers.split('\n') };
 }

@@ -1,7 +1,7 @@
 import process, { stdout } from 'node:process';
-import { applyDeclaration, initialise, reconcileAgain, takeKubeconfig, waitForNodes } from './demo-cluster.ts';
+import { applyDeclaration, initialise, reconcileAgain, saveKubeconfig, waitForNodes } from './demo-cluster.ts';
 import { ensureNodes, writeDeclaration } from './demo-declaration.ts';
-import { endOnSignal } from './demo-end.ts';
+import { exitOnSignal } from './demo-end.ts';
 import { reportText } from './demo-report.ts';
 import { askFromNodes, askFromPod, runWorkload } from './demo-workload.ts';
 import { explain } from './errors.ts';
@@ -23,7 +23,7 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
   await progress.phase('cke-client init', () => initialise(lab));
   await progress.phase('starting a worker', () => lab.startWorkers());
   const bootstrap = await applyDeclaration(lab, progress, declaration);
-  await progress.phase('cke-client kubeconfig', () => takeKubeconfig(lab));
+  await progress.phase('cke-client kubeconfig', () => saveKubeconfig(lab));
   await progress.phase('five Ready nodes, and routes between their pods', () => waitForNodes(lab));
   await progress.phase('a Deployment and its Service', () => runWorkload(lab));
   const fromNodes = await progress.phase('asking the Service from each node', () => askFromNodes(lab));
@@ -34,7 +34,7 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
 
 const progress = new Progress();
 const lab = openLab({ name: process.env.CKE_LAB_NAME ?? 'demo', progress });
-const ending = endOnSignal(lab.name);
+const ending = exitOnSignal(lab.name);
 try {
   await demo(lab, progress);
 } catch (error) {

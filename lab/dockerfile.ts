@@ -5,7 +5,7 @@ import type { ImageFacts } from './published-images.ts';
  * The tar archive, next to the Dockerfile, that holds the image's own files. An archive is used because `ADD` preserves the file
  * capabilities in it.
  */
-export const ownFiles = 'root.tar';
+export const rootArchiveName = 'root.tar';
 
 interface DockerfileOptions {
   readonly facts: ImageFacts;
@@ -25,17 +25,17 @@ export function dockerfile(options: DockerfileOptions): string {
 function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }: DockerfileOptions): string[] {
   if (root === 'debian') {
     const commands = [...arrange, ...(iptables === 'wrapper' ? [installWithAlternatives] : [])];
-    return [`FROM ${debian}`, `ADD ${ownFiles} /`, ...commands.map((command) => `RUN ${command}`)];
+    return [`FROM ${debian}`, `ADD ${rootArchiveName} /`, ...commands.map((command) => `RUN ${command}`)];
   }
-  if (root === 'busybox') return [`FROM ${busybox}`, `ADD ${ownFiles} /`];
-  if (root !== 'iptables') return ['FROM scratch', `ADD ${ownFiles} /`];
+  if (root === 'busybox') return [`FROM ${busybox}`, `ADD ${rootArchiveName} /`];
+  if (root !== 'iptables') return ['FROM scratch', `ADD ${rootArchiveName} /`];
   const staging = `${stageIptables}; ${installLinks('/stage')}`;
   return [
     `FROM ${debian} AS debian`,
     `RUN ${staging}`,
     'FROM scratch',
     'COPY --from=debian /stage/ /',
-    `ADD ${ownFiles} /`,
+    `ADD ${rootArchiveName} /`,
   ];
 }
 

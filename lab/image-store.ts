@@ -11,15 +11,15 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { run, stream } from './command.ts';
-import { dockerfile, ownFiles } from './dockerfile.ts';
+import { run, spawnOutputStream } from './command.ts';
+import { dockerfile, rootArchiveName } from './dockerfile.ts';
 import { busyboxImage, debianImage, imageRecipes, moreImages, toolsOf } from './images.ts';
 import type { ImageRecipe } from './images.ts';
 import { iptablesWrapper, wrapperScript } from './iptables-wrapper.ts';
 import { withLock } from './lock.ts';
 import { nodeFiles } from './node/files.ts';
 import { removeCgroup } from './node/cgroups.ts';
-import { bootMachine, forgetMachine, killMachine, runInside, waitForServices } from './node/machine.ts';
+import { bootMachine, removeMachineCgroups, killMachine, runInside, waitForServices } from './node/machine.ts';
 import { runtimeForNodes } from './node/runtime.ts';
 import type { Progress } from './progress.ts';
 import type { Roots } from './roots.ts';
@@ -121,7 +121,7 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
     const pid = await bootMachine(machine);
     await runInside(pid, ['ip', 'link', 'add', 'eth0', 'type', 'bridge']);
     await waitForServices(machine, undefined);
-    if (from === undefined) await makeRoots({ pid, roots, detail, work });
+    if (from === undefined) await importBaseImages({ pid, roots, detail, work });
     await makeImages({ pid, roots, toolchain, recipes, detail, work });
     await runInside(pid, ['sh', '-c', 'touch /run/lab/stopped/dockerd /run/lab/stopped/containerd']);
     await runInside(pid, [
@@ -136,7 +136,7 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
     ]);
   } finally {
     await killMachine(machine);
-    await forgetMachine(machine);
+    await removeMachineCgroups(machine);
     await removeCgroup(group);
   }
   mkdirSync(join(store, '..'), { recursive: true });
@@ -144,19 +144,19 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
   rmSync(work, { recursive: true, force: true });
 }
 
-type Making<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
+type BuildStepOptions<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
   readonly pid: number;
   readonly work: string;
 };
 
 /** Imports the plain Debian and BusyBox images, which are also the base of other images. */
-async function makeRoots({ pid, roots, detail, work }: Making<'roots' | 'detail'>): Promise<void> {
+async function importBaseImages({ pid, roots, detail, work }: BuildStepOptions<'roots' | 'detail'>): Promise<void> {
   detail(debianImage);
-  await runInside(pid, ['docker', 'import', '-', debianImage], stream('tar', ['-C', roots.base, '-c', '.']));
+  await runInside(pid, ['docker', 'import', '-', debianImage], spawnOutputStream('tar', ['-C', roots.base, '-c', '.']));
   await makeBusybox(pid, roots, join(work, 'busybox'));
 }
 
-async function makeImages(options: Making<'roots' | 'toolchain' | 'recipes' | 'detail'>): Promise<void> {
+async function makeImages(options: BuildStepOptions<'roots' | 'toolchain' | 'recipes' | 'detail'>): Promise<void> {
   const { pid, roots, toolchain, recipes, detail, work } = options;
   for (const recipe of recipes) {
     detail(recipe.name);
@@ -184,7 +184,11 @@ async function makeBusybox(pid: number, roots: Roots, directory: string): Promis
   );
   await run('chroot', [directory, '/bin/busybox', '--install', '-s', '/bin']);
   const change = ['--change', 'CMD ["/bin/sh"]', '--change', 'ENV PATH=/bin'];
-  await runInside(pid, ['docker', 'import', ...change, '-', busyboxImage], stream('tar', ['-C', directory, '-c', '.']));
+  await runInside(
+    pid,
+    ['docker', 'import', ...change, '-', busyboxImage],
+    spawnOutputStream('tar', ['-C', directory, '-c', '.']),
+  );
 }
 
 async function makeImage(options: {
@@ -199,7 +203,7 @@ async function makeImage(options: {
   rmSync(context, { recursive: true, force: true });
   const root = join(context, 'root');
   mkdirSync(root, { recursive: true });
-  if (facts.root === 'distroless' || facts.root === 'iptables') layAccounts(root);
+  if (facts.root === 'distroless' || facts.root === 'iptables') createTmpAndPasswd(root);
   if (facts.iptables === 'wrapper') writeAtomically(join(root, iptablesWrapper), wrapperScript, 0o755);
   for (const [path, tool] of Object.entries(programs)) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -210,18 +214,18 @@ async function makeImage(options: {
     await run('cp', ['-a', join(roots.node, source), join(root, path)]);
   }
   if (facts.capabilities !== undefined) await setCapabilities(join(root, facts.program), facts.capabilities);
-  await run('tar', ['-C', root, '--xattrs', '-cf', join(context, ownFiles), '.']);
+  await run('tar', ['-C', root, '--xattrs', '-cf', join(context, rootArchiveName), '.']);
   rmSync(root, { recursive: true });
   writeAtomically(
     join(context, 'Dockerfile'),
     dockerfile({ facts, debian: debianImage, busybox: busyboxImage, ...(arrange && { arrange }) }),
   );
   const building = ['docker', 'build', '-q', '--network', 'none', '-t', recipe.name, '-'];
-  await runInside(pid, building, stream('tar', ['-C', context, '-c', '.']));
+  await runInside(pid, building, spawnOutputStream('tar', ['-C', context, '-c', '.']));
 }
 
 /** Creates /tmp and /etc/passwd, which even distroless images have. */
-function layAccounts(root: string): void {
+function createTmpAndPasswd(root: string): void {
   mkdirSync(join(root, 'tmp'));
   chmodSync(join(root, 'tmp'), 0o1777);
   const accounts = [

@@ -1,6 +1,6 @@
 import { pauseImage } from './node/files.ts';
 import { publishedImages, type ImageFacts } from './published-images.ts';
-import { olderKubernetes, present, previous } from './versions.ts';
+import { olderKubernetes, presentVersions, previousVersions } from './versions.ts';
 import type { KubernetesProgram, ToolName } from './versions.ts';
 
 /** An image that the lab builds itself, under the name that a declaration uses by default. */
@@ -21,7 +21,7 @@ export const debianImage = 'cke.lab/debian:12';
 export const busyboxImage = 'cke.lab/busybox:1';
 
 /** Recipe for a published image of which the lab builds only the main program. */
-const published = (
+const publishedImageRecipe = (
   image: keyof typeof publishedImages,
   { name, tool, forPods = 'no' }: { name: string; tool: ToolName; forPods?: ImageRecipe['forPods'] },
 ): ImageRecipe => ({
@@ -32,7 +32,7 @@ const published = (
 });
 
 /** Recipe for an image with one program, where no other detail of the image matters. */
-const own = (name: string, program: string, tool: ToolName): ImageRecipe => ({
+const singleProgramRecipe = (name: string, program: string, tool: ToolName): ImageRecipe => ({
   name,
   facts: { root: 'distroless', program, user: '0', directory: '/', entrypoint: [program] },
   programs: { [program]: tool },
@@ -42,13 +42,13 @@ const own = (name: string, program: string, tool: ToolName): ImageRecipe => ({
 /** The images of one Kubernetes version. `programOf` maps a Kubernetes program to the lab's tool name for that version. */
 const kubernetesImages = (version: string, programOf: (name: KubernetesProgram) => ToolName): ImageRecipe[] => [
   ...(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'] as const).map((name) =>
-    published(name, { name: `registry.k8s.io/${name}:v${version}`, tool: programOf(name) }),
+    publishedImageRecipe(name, { name: `registry.k8s.io/${name}:v${version}`, tool: programOf(name) }),
   ),
-  published('kubelet', { name: `ghcr.io/siderolabs/kubelet:v${version}`, tool: programOf('kubelet') }),
+  publishedImageRecipe('kubelet', { name: `ghcr.io/siderolabs/kubelet:v${version}`, tool: programOf('kubelet') }),
 ];
 
 const etcdImage = (version: string, programs: Record<'etcd' | 'etcdctl' | 'etcdutl', ToolName>): ImageRecipe => ({
-  ...published('etcd', { name: `quay.io/coreos/etcd:v${version}`, tool: programs.etcd }),
+  ...publishedImageRecipe('etcd', { name: `quay.io/coreos/etcd:v${version}`, tool: programs.etcd }),
   programs: {
     '/usr/local/bin/etcd': programs.etcd,
     '/usr/local/bin/etcdctl': programs.etcdctl,
@@ -58,8 +58,8 @@ const etcdImage = (version: string, programs: Record<'etcd' | 'etcdctl' | 'etcdu
 
 /** The images that every lab has, except the plain Debian and BusyBox base images. */
 export const imageRecipes: readonly ImageRecipe[] = [
-  ...kubernetesImages(present.kubernetes, (name) => name),
-  etcdImage(present.etcd, { etcd: 'etcd', etcdctl: 'etcdctl', etcdutl: 'etcdutl' }),
+  ...kubernetesImages(presentVersions.kubernetes, (name) => name),
+  etcdImage(presentVersions.etcd, { etcd: 'etcd', etcdctl: 'etcdctl', etcdutl: 'etcdutl' }),
   {
     name: 'haproxy:3.0.25',
     facts: publishedImages.rivers,
@@ -70,7 +70,7 @@ export const imageRecipes: readonly ImageRecipe[] = [
     ],
     forPods: 'no',
   },
-  published('coredns', { name: 'registry.k8s.io/coredns/coredns:v1.14.7', tool: 'coredns', forPods: 'yes' }),
+  publishedImageRecipe('coredns', { name: 'registry.k8s.io/coredns/coredns:v1.14.7', tool: 'coredns', forPods: 'yes' }),
   {
     name: 'ghcr.io/cybozu/unbound:1.25.2.1',
     facts: publishedImages.unbound,
@@ -78,7 +78,7 @@ export const imageRecipes: readonly ImageRecipe[] = [
     arrange: ['mkdir -p /usr/local/unbound/sbin && mv /usr/sbin/unbound* /usr/local/unbound/sbin/'],
     forPods: 'yes',
   },
-  published('unbound-exporter', {
+  publishedImageRecipe('unbound-exporter', {
     name: 'ghcr.io/cybozu/unbound_exporter:0.5.0.4',
     tool: 'cke-lab-unbound-exporter',
     forPods: 'yes',
@@ -90,14 +90,14 @@ export const imageRecipes: readonly ImageRecipe[] = [
     packaged: { '/opt/cni/bin': '/usr/lib/cni' },
     forPods: 'no',
   },
-  own(pauseImage, '/pause', 'cke-lab-pause'),
-  own('cke.lab/echo:1', '/echo', 'cke-lab-echo'),
+  singleProgramRecipe(pauseImage, '/pause', 'cke-lab-pause'),
+  singleProgramRecipe('cke.lab/echo:1', '/echo', 'cke-lab-echo'),
 ];
 
-const previousEtcdImage = etcdImage(previous.etcd, {
-  etcd: `etcd-${previous.etcd}`,
-  etcdctl: `etcdctl-${previous.etcd}`,
-  etcdutl: `etcdutl-${previous.etcd}`,
+const previousEtcdImage = etcdImage(previousVersions.etcd, {
+  etcd: `etcd-${previousVersions.etcd}`,
+  etcdctl: `etcdctl-${previousVersions.etcd}`,
+  etcdutl: `etcdutl-${previousVersions.etcd}`,
 });
 
 const olderImages = (versions: readonly (typeof olderKubernetes)[number][]): ImageRecipe[] => [
@@ -106,7 +106,7 @@ const olderImages = (versions: readonly (typeof olderKubernetes)[number][]): Ima
 ];
 
 /** For labs in which `kubectl top` has to work. */
-const metricsServer: ImageRecipe = own(
+const metricsServer: ImageRecipe = singleProgramRecipe(
   'registry.k8s.io/metrics-server/metrics-server:v0.8.0',
   '/metrics-server',
   'metrics-server',
@@ -116,7 +116,7 @@ const metricsServer: ImageRecipe = own(
  * For labs whose Secrets are encrypted by Vault. The image holds our own plugin, which takes the same flags as the published plugin,
  * because the published plugin's Go module is not available.
  */
-const vaultKms: ImageRecipe = published('vault-kms', {
+const vaultKms: ImageRecipe = publishedImageRecipe('vault-kms', {
   name: 'ghcr.io/falcosuessgott/vault-kubernetes-kms:v1.4.0',
   tool: 'vault-kubernetes-kms',
 });
@@ -124,7 +124,7 @@ const vaultKms: ImageRecipe = published('vault-kms', {
 /** Additional images for the nodes of some labs; built only when a lab asks for them. */
 export const moreImages = {
   /** The versions from which an upgrade starts. */
-  'older too': olderImages([previous.kubernetes]),
+  'older too': olderImages([previousVersions.kubernetes]),
   'all older too': olderImages(olderKubernetes),
   /** The versions that clusters built by release 0.1.0 run. */
   'first release too': olderImages(['1.34.4']),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { execPath } from 'node:process';
-import { attempt } from './command.ts';
+import { tryRun } from './command.ts';
 import type { RunResult } from './command.ts';
 import { LabError } from './errors.ts';
 import { linkState, setLink } from './network.ts';
@@ -52,7 +52,7 @@ export type NodeService = 'sshd' | 'dockerd' | 'containerd';
 export function openNode(context: NodeContext, progress: Progress): LabNode {
   const { lab, paths, node } = context;
   const pid = () => nodePid(context);
-  const needPid = () => pid() ?? isOff(node.name, lab.name);
+  const needPid = () => pid() ?? throwNodeOff(node.name, lab.name);
   const exec = (argv: readonly string[], input?: string) => runInside(needPid(), argv, input);
   return {
     ...node,
@@ -93,7 +93,7 @@ async function fetchFrom(pid: number, url: string): Promise<string | undefined> 
     process.stdout.write(await answer.text());
     process.exitCode = answer.ok ? 0 : 1;`;
   const argv = ['--target', String(pid), '--net', '--', execPath, '--input-type=module', '-e', script, url];
-  const { code, stdout } = await attempt('nsenter', argv);
+  const { code, stdout } = await tryRun('nsenter', argv);
   return code === 0 ? stdout : undefined;
 }
 
@@ -108,7 +108,7 @@ add rule inet lab_cut out ip daddr ${set} drop
 `;
 }
 
-function isOff(name: string, lab: string): never {
+function throwNodeOff(name: string, lab: string): never {
   throw new LabError({
     what: `${name} is off`,
     why: 'it was powered off, or the lab is not up',

@@ -1,4 +1,4 @@
-import { attempt } from './command.ts';
+import { tryRun } from './command.ts';
 import { LabError } from './errors.ts';
 import { tearDown } from './down.ts';
 import { withLock } from './lock.ts';
@@ -9,7 +9,7 @@ import type { LabNode } from './lab-node.ts';
 import { destroyNode, powerOn, prepareDisk } from './nodes.ts';
 import { ensureImageStore } from './image-store.ts';
 import { ensureRoot } from './requirements.ts';
-import { ensurePackages } from './packages.ts';
+import { ensurePackageProxy } from './packages.ts';
 import { ensureNodeRoot, ensureRoots } from './roots.ts';
 import { environment } from './settings.ts';
 import { serverTools } from './servers/server.ts';
@@ -56,7 +56,7 @@ export interface Lab {
   /** Lets pods of different nodes reach each other; without an argument the pod CIDRs are read from Kubernetes. */
   routes(podCidrs?: Readonly<Record<string, string>>): Promise<Record<string, string>>;
   /** Runs a program with the lab's environment, e.g. kubectl or cke-client, and returns its exit code and output. */
-  run(command: string, args: readonly string[], input?: string): ReturnType<typeof attempt>;
+  run(command: string, args: readonly string[], input?: string): ReturnType<typeof tryRun>;
 }
 
 /** Opens a lab by name; the lab need not be up. Throws LabError for an invalid name. */
@@ -110,7 +110,7 @@ export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabO
     endWorkers: (how = 'stop') => endWorkers(paths, how),
     routes: (podCidrs) => setRoutes({ lab: record(), paths, environment: labEnvironment(), podCidrs }),
     run: (command, args, input) =>
-      attempt(command, args, {
+      tryRun(command, args, {
         env: { ...process.env, ...labEnvironment() },
         ...(input === undefined ? {} : { input }),
       }),
@@ -138,7 +138,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   const node = wider.nodes.find((candidate) => candidate.name === name) ?? noSuchNode(name, wider);
   const store = await ensureImageStore(await ensureRoots(progress), progress, wider.images);
   const lower = await ensureNodeRoot(kindOf(node), progress);
-  await ensurePackages(wider, paths);
+  await ensurePackageProxy(wider, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {
     await prepareDisk({ lab: wider, paths, node }, { lower, store });
     await powerOn({ lab: wider, paths, node }, lower);

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { run } from './command.ts';
 import { withLock } from './lock.ts';
 import { silentProgress } from './progress.ts';
-import { partialOf } from './state.ts';
+import { freshPartialPath } from './state.ts';
 import type { LabPaths } from './state.ts';
 
 /**
@@ -16,7 +16,7 @@ export async function linkableStore(store: string, { directory }: LabPaths): Pro
   mkdirSync(dirname(copy), { recursive: true });
   await withLock(`${copy}.lock`, silentProgress(), async () => {
     if (existsSync(copy)) return;
-    const partial = partialOf(copy);
+    const partial = freshPartialPath(copy);
     await run('cp', ['-a', store, partial]);
     renameSync(partial, copy);
   });

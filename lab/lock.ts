@@ -12,7 +12,7 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
   mkdirSync(dirname(file), { recursive: true });
   const me = `${process.pid}-${startTimeOf(process.pid) ?? ''}`;
   let told = false;
-  while (!taken(file, me)) {
+  while (!tryAcquireLock(file, me)) {
     const holder = holderOf(file);
     if (holder !== undefined && !isAlive(holder)) {
       // Another waiter may have taken the lock since `holder` was read. A second lock makes the check and the removal one step.
@@ -32,7 +32,7 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
   }
 }
 
-function taken(file: string, me: string): boolean {
+function tryAcquireLock(file: string, me: string): boolean {
   try {
     symlinkSync(me, file);
     return true;

@@ -5,7 +5,7 @@ import { explain, LabError } from './errors.ts';
 import { moreImages } from './images.ts';
 import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
-import { enter } from './node/machine.ts';
+import { nsenterCommand } from './node/machine.ts';
 import { Progress } from './progress.ts';
 import { serverNames } from './servers/server.ts';
 import type { ServerName } from './servers/server.ts';
@@ -103,7 +103,7 @@ node
     const pid = lab().node(name).pid();
     if (pid === undefined)
       throw new LabError({ what: `${name} is off`, why: 'no power', cure: `node power-on ${name}` });
-    const [command = 'nsenter', ...rest] = enter(pid, argv);
+    const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
     process.exitCode = spawnSync(command, rest, { stdio: 'inherit' }).status ?? 1;
   });
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { attempt, run } from './command.ts';
+import { tryRun, run } from './command.ts';
 import type { LabRecord, NodeRecord } from './state.ts';
 
 const hostAddresses = z.array(
@@ -36,7 +36,7 @@ export async function setLink(link: string, state: 'up' | 'down'): Promise<void>
 
 /** The administrative state of a link according to `ip`; "absent" if there is no such link. */
 export async function linkState(link: string): Promise<'up' | 'down' | 'absent'> {
-  const { code, stdout } = await attempt('ip', ['-j', 'link', 'show', link]);
+  const { code, stdout } = await tryRun('ip', ['-j', 'link', 'show', link]);
   if (code !== 0) return 'absent';
   const [first] = hostLinks.parse(JSON.parse(stdout));
   return first?.flags.includes('UP') ? 'up' : 'down';
@@ -48,5 +48,5 @@ export async function linkExists(link: string): Promise<boolean> {
 
 /** Removes a link if it exists. */
 export async function deleteLink(link: string): Promise<void> {
-  await attempt('ip', ['link', 'del', link]);
+  await tryRun('ip', ['link', 'del', link]);
 }

@@ -7,7 +7,7 @@ import { copyStore } from './image-store.ts';
 import { linkableStore } from './linkable-store.ts';
 import { connectNode, deleteLink, linkExists, setLink } from './network.ts';
 import { nodeFiles } from './node/files.ts';
-import { bootMachine, forgetMachine, initPid, killMachine, waitForServices } from './node/machine.ts';
+import { bootMachine, removeMachineCgroups, initPid, killMachine, waitForServices } from './node/machine.ts';
 import type { Machine } from './node/machine.ts';
 import { runtimeForNodes } from './node/runtime.ts';
 import { applyRoutes, readRoutes } from './routes.ts';
@@ -31,7 +31,7 @@ function machineOf({ lab, paths, node }: NodeContext, lower: string): Machine {
 }
 
 /** The directories from which a node is created. */
-export interface NodeMaterial {
+export interface NodeSourceDirectories {
   /** The node's read-only root file system. */
   readonly lower: string;
   /** The image store that provides the node's initial images. */
@@ -42,7 +42,10 @@ export interface NodeMaterial {
  * Fills a node's disk, unless the disk is already complete. The marker file `machine-id` is written last, so that a half-filled disk is
  * filled again.
  */
-export async function prepareDisk({ paths, node }: NodeContext, { lower, store }: NodeMaterial): Promise<void> {
+export async function prepareDisk(
+  { paths, node }: NodeContext,
+  { lower, store }: NodeSourceDirectories,
+): Promise<void> {
   const complete = join(paths.node(node.name), 'machine-id');
   if (existsSync(complete)) return;
   rmSync(paths.node(node.name), { recursive: true, force: true });
@@ -91,7 +94,7 @@ export async function destroyNode(context: NodeContext): Promise<string[]> {
   const machine = machineOf(context, '');
   await killMachine(machine);
   await deleteLink(context.node.link);
-  const left = await forgetMachine(machine);
+  const left = await removeMachineCgroups(machine);
   for (let attempts = 0; ; attempts++) {
     try {
       rmSync(machine.directory, { recursive: true, force: true });

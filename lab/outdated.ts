@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Table from 'cli-table3';
 import { maxSatisfying } from 'semver';
-import { attempt } from './command.ts';
+import { tryRun } from './command.ts';
 import { explain } from './errors.ts';
 import { imageRecipes } from './images.ts';
 import { repository } from './state.ts';
-import { modules, present } from './versions.ts';
+import { modules, presentVersions } from './versions.ts';
 
 interface Pin {
   /** The name of the pinned module or image, as written in the file that pins it. */
@@ -50,12 +50,12 @@ function imagePins(): Pin[] {
 function imagesOfNodes(): string[] {
   return imageRecipes
     .map(({ name }) => name)
-    .filter((name) => !name.endsWith(`:v${present.kubernetes}`) && !name.startsWith('cke.lab/'));
+    .filter((name) => !name.endsWith(`:v${presentVersions.kubernetes}`) && !name.startsWith('cke.lab/'));
 }
 
 /** The released versions of a Go module; none when the module proxy doesn't list them. */
 async function releases(module: string): Promise<string[]> {
-  const { stdout } = await attempt('go', ['list', '-m', '-versions', module]);
+  const { stdout } = await tryRun('go', ['list', '-m', '-versions', module]);
   return stdout.trim().split(' ').slice(1);
 }
 

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { argv } from 'node:process';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { attempt } from './command.ts';
+import { tryRun } from './command.ts';
 import { mirror } from './roots.ts';
 
 /** `packages-server.ts ADDRESS PORT`: proxies the archives that this machine's own apt uses, for nodes without internet access. */
@@ -18,7 +18,7 @@ const archives = {
 
 async function ownArchives(): Promise<Record<string, string>> {
   const format = '$(LABEL) $(REPO_URI)';
-  const { stdout } = await attempt('apt-get', ['indextargets', '--format', format, 'Created-By: Packages']);
+  const { stdout } = await tryRun('apt-get', ['indextargets', '--format', format, 'Created-By: Packages']);
   const pairs = [...stdout.matchAll(/^(Debian|Debian-Security) (https?:\S+?)\/?$/gm)];
   return Object.fromEntries(pairs.map(([, label = '', uri = '']) => [label.toLowerCase(), uri]));
 }

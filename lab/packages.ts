@@ -8,7 +8,7 @@ import type { LabPaths, LabRecord } from './state.ts';
 export const packagePort = 3142;
 
 /** Starts the Debian package proxy for `as-installed` nodes, where packages may be installed. Does nothing if the lab has no such node. */
-export async function ensurePackages(lab: LabRecord, paths: LabPaths): Promise<void> {
+export async function ensurePackageProxy(lab: LabRecord, paths: LabPaths): Promise<void> {
   if (lab.nodes.every((node) => kindOf(node).setup === 'prepared')) return;
   const argv = [execPath, join(import.meta.dirname, 'packages-server.ts'), lab.gateway, String(packagePort)];
   await ensureProcess(argv, { record: paths.record('packages'), log: paths.log('packages'), env: process.env });

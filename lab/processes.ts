@@ -91,17 +91,17 @@ export async function stopProcess(
 ): Promise<void> {
   const record = runningProcess(file);
   if (record !== undefined) {
-    signalIfThere(record.pid, signal);
-    if (!(await goneWithin(file, graceMilliseconds))) {
-      signalIfThere(record.pid, 'SIGKILL');
-      await goneWithin(file, 10_000);
+    signalIfRunning(record.pid, signal);
+    if (!(await exitsWithin(file, graceMilliseconds))) {
+      signalIfRunning(record.pid, 'SIGKILL');
+      await exitsWithin(file, 10_000);
     }
   }
   rmSync(file, { force: true });
 }
 
 /** Sends a signal to a process, or to a process group if `pid` is negative. Does nothing if the target has exited. */
-export function signalIfThere(pid: number, signal: NodeJS.Signals): void {
+export function signalIfRunning(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
@@ -110,7 +110,7 @@ export function signalIfThere(pid: number, signal: NodeJS.Signals): void {
 }
 
 /** Whether the recorded process exits within `milliseconds`. */
-export async function goneWithin(file: string, milliseconds: number): Promise<boolean> {
+export async function exitsWithin(file: string, milliseconds: number): Promise<boolean> {
   for (let waited = 0; waited < milliseconds; waited += 20) {
     if (runningProcess(file) === undefined) return true;
     await sleep(20);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { getuid, platform } from 'node:process';
-import { attempt, run } from './command.ts';
+import { tryRun, run } from './command.ts';
 import { LabError } from './errors.ts';
 import type { Progress } from './progress.ts';
 
@@ -63,8 +63,8 @@ async function install(packages: readonly string[]): Promise<void> {
   }
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   const argv = ['install', '-y', '-qq', '--no-install-recommends', ...packages];
-  if ((await attempt('apt-get', argv, { env })).code === 0) return;
-  await attempt('apt-get', ['update', '-qq'], { env });
+  if ((await tryRun('apt-get', argv, { env })).code === 0) return;
+  await tryRun('apt-get', ['update', '-qq'], { env });
   try {
     await run('apt-get', argv, { env });
   } catch (error) {

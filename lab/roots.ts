@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt, run } from './command.ts';
+import { tryRun, run } from './command.ts';
 import { withLock } from './lock.ts';
 import type { Progress } from './progress.ts';
 import { debianKeyring } from './requirements.ts';
-import { cacheDirectory, partialOf } from './state.ts';
+import { cacheDirectory, freshPartialPath } from './state.ts';
 import type { MachineKind, System } from './systems.ts';
 
-const recipe = 1;
+const rootRecipeVersion = 1;
 const suite = 'bookworm';
 /** The Debian mirror from which the root file systems are built. */
 export const mirror = process.env.CKE_LAB_DEBIAN_MIRROR ?? 'http://deb.debian.org';
@@ -51,7 +51,7 @@ export interface Roots {
 /** Returns the Debian root file systems for nodes and images. If they are not cached, mmdebstrap builds them in about 90 seconds. */
 export async function ensureRoots(progress: Progress): Promise<Roots> {
   const key = createHash('sha256')
-    .update(JSON.stringify({ recipe, suite, basePackages, nodePackages }))
+    .update(JSON.stringify({ recipe: rootRecipeVersion, suite, basePackages, nodePackages }))
     .digest('hex')
     .slice(0, 12);
   const directory = join(cacheDirectory(), 'roots');
@@ -60,8 +60,9 @@ export async function ensureRoots(progress: Progress): Promise<Roots> {
   mkdirSync(directory, { recursive: true });
   await withLock(join(directory, 'build.lock'), progress, async () => {
     if (!existsSync(roots.base))
-      await progress.phase('making the Debian root of the images', (d) => makeBase(roots, d));
-    if (!existsSync(roots.node)) await progress.phase('making the Debian root of the nodes', (d) => makeNode(roots, d));
+      await progress.phase('making the Debian root of the images', (d) => buildBaseRoot(roots, d));
+    if (!existsSync(roots.node))
+      await progress.phase('making the Debian root of the nodes', (d) => buildNodeRoot(roots, d));
   });
   return roots;
 }
@@ -69,7 +70,7 @@ export async function ensureRoots(progress: Progress): Promise<Roots> {
 /** Returns the root file system for nodes of this kind. It is built when a lab first needs it. */
 export async function ensureNodeRoot({ system, setup }: MachineKind, progress: Progress): Promise<string> {
   if (system === 'bookworm' && setup === 'prepared') return (await ensureRoots(progress)).node;
-  const wanted = { system, packages: packagesOf({ system, setup }), finish: finishing[setup] };
+  const wanted = { system, packages: packagesOf({ system, setup }), finish: finalSetupCommands[setup] };
   const key = createHash('sha256').update(JSON.stringify(wanted)).digest('hex').slice(0, 12);
   const directory = join(cacheDirectory(), 'roots');
   const root = join(directory, `${system}-${setup}-${key}`);
@@ -78,7 +79,7 @@ export async function ensureNodeRoot({ system, setup }: MachineKind, progress: P
   await withLock(join(directory, `${system}-${setup}.lock`), progress, async () => {
     if (existsSync(root)) return;
     await progress.phase(`making the Debian root of ${setup} nodes with ${system}`, async (detail) => {
-      const partial = partialOf(root);
+      const partial = freshPartialPath(root);
       await debootstrap({ ...wanted, directory: partial, detail });
       await runInRoot(partial, wanted.finish, detail);
       renameSync(partial, root);
@@ -95,7 +96,7 @@ function packagesOf({ system, setup }: MachineKind): readonly string[] {
 const addUser = "useradd --create-home --shell /bin/bash --groups docker --password '*' cke";
 
 /** Commands that run inside a new root file system as the last step of its build. */
-const finishing: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
+const finalSetupCommands: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
   prepared: [
     addUser,
     'rm -f /etc/ssh/ssh_host_* /etc/containerd/config.toml',
@@ -111,8 +112,8 @@ const finishing: Readonly<Record<MachineKind['setup'], readonly string[]>> = {
   ],
 };
 
-async function makeBase({ base }: Roots, detail: (text: string) => void): Promise<void> {
-  const partial = partialOf(base);
+async function buildBaseRoot({ base }: Roots, detail: (text: string) => void): Promise<void> {
+  const partial = freshPartialPath(base);
   await debootstrap({ system: suite, packages: basePackages, directory: partial, detail });
   renameSync(partial, base);
 }
@@ -148,8 +149,8 @@ function aptOptionsOf(system: System): string[] {
   return system === 'forky' ? ['--aptopt=Acquire::Check-Valid-Until "false"'] : [];
 }
 
-async function makeNode({ base, node }: Roots, detail: (text: string) => void): Promise<void> {
-  const partial = partialOf(node);
+async function buildNodeRoot({ base, node }: Roots, detail: (text: string) => void): Promise<void> {
+  const partial = freshPartialPath(node);
   await run('cp', ['-a', base, partial]);
   copyFileSync('/etc/resolv.conf', join(partial, 'etc/resolv.conf'));
   writeFileSync(join(partial, 'usr/sbin/policy-rc.d'), '#!/bin/sh\nexit 101\n', { mode: 0o755 });
@@ -165,7 +166,7 @@ async function makeNode({ base, node }: Roots, detail: (text: string) => void): 
     ': > /root/.bashrc && : > /root/.profile',
   ];
   await runInRoot(partial, script, detail);
-  await attempt('rm', ['-f', join(partial, 'usr/sbin/policy-rc.d')]);
+  await tryRun('rm', ['-f', join(partial, 'usr/sbin/policy-rc.d')]);
   renameSync(partial, node);
 }
 

@@ -101,7 +101,7 @@ export function writeAtomically(file: string, text: string, mode = 0o644): void 
  * Returns a temporary name beside `path`, to be renamed once the content is complete, and removes the leftovers of killed builds. Each
  * build has its own name, because a child process of a killed build may still be writing. Call this under the lock that guards `path`.
  */
-export function partialOf(path: string): string {
+export function freshPartialPath(path: string): string {
   for (const name of readdirSync(dirname(path))) {
     if (!name.startsWith(`${basename(path)}.partial`)) continue;
     try {

@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { withLock } from './lock.ts';
-import { attempt, run } from './command.ts';
+import { tryRun, run } from './command.ts';
 import { LabError } from './errors.ts';
 import { onPath } from './requirements.ts';
 import type { Progress } from './progress.ts';
-import { cacheDirectory, partialOf, repository, writeAtomically } from './state.ts';
+import { cacheDirectory, freshPartialPath, repository, writeAtomically } from './state.ts';
 import { isPinned, modules, tools } from './versions.ts';
 import type { ModuleName, ToolName } from './versions.ts';
 
@@ -63,7 +63,7 @@ async function hasVersion(name: ToolName, path: string): Promise<boolean> {
 
 async function askVersion(name: ToolName, path: string): Promise<string> {
   try {
-    const { stdout, stderr } = await attempt(path, tools[name].askVersion);
+    const { stdout, stderr } = await tryRun(path, tools[name].askVersion);
     return (stdout + stderr).slice(0, 400);
   } catch {
     return '';
@@ -118,17 +118,17 @@ const noDebugInformation = '-gcflags=all=-dwarf=false';
  * Collect garbage less often, since that takes much of the compiler's time. With GOMEMLIMIT at 2 GiB, two compilers still fit in the
  * demo's 6 GiB.
  */
-const fewCollections = { GOGC: '400', GOMEMLIMIT: '2GiB' };
+const goGcEnvironment = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 
 /** The flags, packages, working directory and environment with which Go is called for a batch. */
-function callOf({ module, programs }: Batch) {
+function goInvocationOf({ module, programs }: Batch) {
   const { stamp, tags } = modules[module];
   return {
     settings: ['-trimpath', noDebugInformation, `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
     packages: [...programs.values()].map((name) => tools[name].package),
     options: {
       cwd: join(repository, 'lab', 'toolchain', module),
-      env: { ...fewCollections, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
+      env: { ...goGcEnvironment, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
     },
   };
 }
@@ -138,17 +138,17 @@ function callOf({ module, programs }: Batch) {
  * once.
  */
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
-  const { settings, packages, options } = callOf(batch);
+  const { settings, packages, options } = goInvocationOf(batch);
   const format = '{{if .Stale}}{{.ImportPath}} {{with .Module}}{{.Version}}{{end}}{{end}}';
   const listed = await run(go, ['list', '-deps', '-f', format, ...settings, ...packages], options);
   return listed.split('\n').filter((line) => line !== '');
 }
 
 async function buildBatch(go: string, batch: Batch, onPackage: () => void): Promise<void> {
-  const { settings, packages, options } = callOf(batch);
+  const { settings, packages, options } = goInvocationOf(batch);
   const bin = join(cacheDirectory(), 'bin');
   mkdirSync(bin, { recursive: true });
-  const staging = partialOf(join(bin, `.${batch.module}`));
+  const staging = freshPartialPath(join(bin, `.${batch.module}`));
   mkdirSync(staging);
   await run(go, ['build', '-v', ...settings, '-o', `${staging}/`, ...packages], { ...options, onErrorLine: onPackage });
   for (const [program, name] of batch.programs) {

@@ -9,9 +9,9 @@ import type { ImageChoice } from './image-store.ts';
 import { imageRecipes, toolsOf } from './images.ts';
 import { ensureKernelLimits } from './kernel.ts';
 import { ensureBridge, networkInUse } from './network.ts';
-import { accepts } from './node/machine.ts';
+import { isPortOpen } from './node/machine.ts';
 import { linkName, powerOn, prepareDisk } from './nodes.ts';
-import { ensurePackages } from './packages.ts';
+import { ensurePackageProxy } from './packages.ts';
 import type { Progress } from './progress.ts';
 import { ensureProgramsInstalled } from './requirements.ts';
 import { ensureNodeRoot, ensureRoots } from './roots.ts';
@@ -70,7 +70,7 @@ export async function bringUp(
     linkPrograms(paths, tools);
   });
   await ensureBridge(lab);
-  await ensurePackages(lab, paths);
+  await ensurePackageProxy(lab, paths);
   await Promise.all([
     progress.phase('starting Temporal, Vault and etcd', () => startServers({ lab, paths, tools })),
     progress.phase(`starting ${lab.nodes.length} nodes`, () => startNodes({ lab, paths, store, lowers, progress })),
@@ -100,7 +100,7 @@ async function planLab(name: string, paths: LabPaths, options: UpOptions): Promi
     });
     const taken =
       (await networkInUse(networkOf(addresses.subnet) ?? '', `ckb${id}`)) ||
-      (await Promise.all(Object.values(addresses.ports).map((port: number) => accepts('127.0.0.1', port)))).includes(
+      (await Promise.all(Object.values(addresses.ports).map((port: number) => isPortOpen('127.0.0.1', port)))).includes(
         true,
       );
     if (taken && network === undefined && options.portBase === undefined) continue;

@@ -1,17 +1,17 @@
 /** The versions that a new cluster runs. Every lab has them. */
-export const present = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
+export const presentVersions = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
 
 /** The previous minor versions, from which an upgrade starts. */
-export const previous = { kubernetes: '1.36.8', etcd: '3.6.16' } as const;
+export const previousVersions = { kubernetes: '1.36.8', etcd: '3.6.16' } as const;
 
 /**
  * All older Kubernetes minor versions, oldest first. They all use the same etcd version. Each takes ten minutes to build, so they are
  * built only for labs that request them.
  */
-export const olderKubernetes = ['1.33.13', '1.34.4', '1.35.12', previous.kubernetes] as const;
+export const olderKubernetes = ['1.33.13', '1.34.4', '1.35.12', previousVersions.kubernetes] as const;
 
 type OlderKubernetes = (typeof olderKubernetes)[number];
-type OlderEtcd = typeof previous.etcd;
+type OlderEtcd = typeof previousVersions.etcd;
 
 interface Module {
   readonly version: string;
@@ -33,8 +33,8 @@ function kubernetesModule(version: string): Module {
 const presentModules = {
   temporal: { version: '1.5.1', tags: '', stamp: [] },
   'temporal-server': { version: '1.32.1', tags: '', stamp: [] },
-  kubernetes: kubernetesModule(present.kubernetes),
-  etcd: { version: present.etcd, tags: '', stamp: [] },
+  kubernetes: kubernetesModule(presentVersions.kubernetes),
+  etcd: { version: presentVersions.etcd, tags: '', stamp: [] },
   vault: { version: '1.21.1', tags: 'minimal', stamp: [] },
   coredns: { version: '1.14.7', tags: '', stamp: [] },
   'metrics-server': {
@@ -64,7 +64,7 @@ export type ModuleName = keyof typeof presentModules | `kubernetes-${OlderKubern
 export const modules = Object.fromEntries<Module>([
   ...Object.entries(presentModules),
   ...olderKubernetes.map((version) => [`kubernetes-${version}`, kubernetesModule(version)] as const),
-  [`etcd-${previous.etcd}`, { ...presentModules.etcd, version: previous.etcd }],
+  [`etcd-${previousVersions.etcd}`, { ...presentModules.etcd, version: previousVersions.etcd }],
 ]) as Readonly<Record<ModuleName, Module>>;
 
 interface Tool {
@@ -162,7 +162,7 @@ const atVersion = (version: string, programs: Readonly<Record<string, Tool>>) =>
 export const tools = Object.fromEntries<Tool>([
   ...Object.entries(presentTools),
   ...olderKubernetes.flatMap((version) => atVersion(version, kubernetesPrograms)),
-  ...atVersion(previous.etcd, etcdPrograms),
+  ...atVersion(previousVersions.etcd, etcdPrograms),
 ]) as Readonly<Record<ToolName, Tool>>;
 
 /** Whether `answer`, the program's output when run with `askVersion`, shows the pinned version. */

@@ -1,12 +1,12 @@
 import process from 'node:process';
 import type { Outcome } from './run-all/count.ts';
 import { lint } from './run-all/lint.ts';
-import { openPlace } from './run-all/place.ts';
+import { createTestRunDirectory } from './run-all/place.ts';
 import type { RunContext } from './run-all/place.ts';
 import { prepare } from './run-all/prepare.ts';
-import { busySuites, runSuite, stories, waitingSuite } from './run-all/suites.ts';
+import { busySuites, runSuite, e2eSuite, waitingSuite } from './run-all/suites.ts';
 import type { Suite } from './run-all/suites.ts';
-import { broken, totalsOf, verdictText } from './run-all/verdict.ts';
+import { failedSuiteOutcome, totalsOf, verdictText } from './run-all/verdict.ts';
 
 /**
  * The time limit for the whole run, including the first build of the servers. The last test layers get only the time that is left, so that
@@ -17,15 +17,16 @@ const wholeMinutes = 84;
 /** `npm test`: runs lint and all five test layers, even if some of them fail. Leaves no process running. */
 async function runAll(signal: AbortSignal): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  const place = await openPlace();
+  const place = await createTestRunDirectory();
   try {
     await runEach(outcomes, { place, signal, end: Date.now() + wholeMinutes * 60_000 });
-    if (signal.aborted) outcomes.push(broken('everything else', `not run: ended by ${String(signal.reason)}`));
+    if (signal.aborted)
+      outcomes.push(failedSuiteOutcome('everything else', `not run: ended by ${String(signal.reason)}`));
   } catch (error) {
-    outcomes.push(broken('npm test', error instanceof Error ? error.message : String(error)));
+    outcomes.push(failedSuiteOutcome('npm test', error instanceof Error ? error.message : String(error)));
   } finally {
     const left = await place.close();
-    if (left.length > 0) outcomes.push(broken('cleaning up', left.join('; ')));
+    if (left.length > 0) outcomes.push(failedSuiteOutcome('cleaning up', left.join('; ')));
   }
   return outcomes;
 }
@@ -38,7 +39,7 @@ async function runEach(outcomes: Outcome[], context: RunContext): Promise<void> 
   if (context.signal.aborted) return;
   outcomes.push(...(await prepare(context)));
   await Promise.all([run(busySuites), run([waitingSuite])]);
-  await run([stories]);
+  await run([e2eSuite]);
 }
 
 const cancelled = new AbortController();

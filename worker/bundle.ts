@@ -12,7 +12,7 @@ import { modulePath } from '../activities/module-path.ts';
 export const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
 /** Path of the prebuilt bundle. A released package contains this file, but a git checkout does not. */
-const packaged = join(import.meta.dirname, 'workflow-bundle.js');
+const packagedBundlePath = join(import.meta.dirname, 'workflow-bundle.js');
 
 /**
  * Loads the workflow code as one file. Uses the prebuilt bundle that CKE_WORKFLOW_BUNDLE names, as in the Docker image. Without that
@@ -20,7 +20,7 @@ const packaged = join(import.meta.dirname, 'workflow-bundle.js');
  * fallback would hide a broken image.
  */
 export async function loadWorkflowBundle(): Promise<string> {
-  const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packaged) && packaged);
+  const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packagedBundlePath) && packagedBundlePath);
   return prebuilt ? readFile(prebuilt, 'utf8') : bundleInChildProcess();
 }
 

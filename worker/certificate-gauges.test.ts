@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { byVault, converged, declare, seen } from '../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../cluster/decide/testing/fleet.ts';
 import { certificateGauges } from './certificate-gauges.ts';
 
 const labels = 'cluster="test",node="cp-1",component="vault-kms",kind="vault-kms"';
@@ -9,8 +9,8 @@ const seconds = (time: string) => Date.parse(time) / 1000;
 test('gauges show each certificate’s expiry, renewal time and generation, and disappear with the certificate', async () => {
   const registry = new Registry();
   const show = certificateGauges(registry);
-  const facts = converged(declare({ encryption: byVault }));
-  const container = seen(facts, 'cp-1').containers['vault-kms'];
+  const facts = converged(declare({ encryption: vaultKmsEncryption }));
+  const container = requireObservedNode(facts, 'cp-1').containers['vault-kms'];
   if (container === undefined) throw new Error('no plugin');
   const [notBefore, notAfter] = ['2025-12-01T00:00:00Z', '2026-12-01T00:00:00Z'];
   container.certificates = [{ kind: 'vault-kms', serial: '01', notBefore, notAfter, generation: 3 }];

@@ -2,11 +2,11 @@ import { Gauge, type Registry } from 'prom-client';
 import { managerCertificates } from '../activities/manager-certificates.ts';
 import type { Settings } from '../activities/settings.ts';
 import { lifetimesOf, renewsAt } from '../cluster/certificates/expiry.ts';
-import { allHeld } from '../cluster/certificates/held.ts';
+import { allHeldCertificates } from '../cluster/certificates/held.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Observation } from '../cluster/observation.ts';
 
-type HeldCertificate = ReturnType<typeof allHeld>[number];
+type HeldCertificate = ReturnType<typeof allHeldCertificates>[number];
 
 /** The data that the gauges need about a cluster. The rest of an observation is large, so it is not kept. */
 interface ClusterCertificates {
@@ -61,7 +61,7 @@ export function certificateGauges(registry: Registry) {
 
   return ({ declaration, observation }: { declaration: Declaration; observation: Observation }): void => {
     const { renewBeforeHours } = lifetimesOf(declaration);
-    latest.set(declaration.name, { renewBeforeHours, held: allHeld({ declaration, observation }) });
+    latest.set(declaration.name, { renewBeforeHours, held: allHeldCertificates({ declaration, observation }) });
     observedAt.set({ cluster: declaration.name }, Date.parse(observation.at) / 1000);
   };
 }

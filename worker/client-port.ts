@@ -34,5 +34,5 @@ export const callerOf = (call: Pick<ServerUnaryCall<unknown, unknown>, 'getAuthC
   String(call.getAuthContext().sslPeerCertificate?.subject.CN);
 
 /** The common name of a PEM certificate. */
-export const nameIn = (certificate: string): string =>
+export const commonNameOf = (certificate: string): string =>
   String(new X509Certificate(certificate).toLegacyObject().subject.CN);

@@ -44,18 +44,18 @@ export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGateway
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
   server.addService(loadKvService(), {
     Range: authorizedHandler(
-      (request: IRangeRequest) => [use('Read', request)],
+      (request: IRangeRequest) => [keyAccess('Read', request)],
       (request) => etcd.read(({ kv }) => kv.range(request)),
     ),
     Put: authorizedHandler(
-      (request: IPutRequest) => [use('Write', request)],
+      (request: IPutRequest) => [keyAccess('Write', request)],
       (request) => etcd.write(({ kv }) => kv.put(request)),
     ),
     DeleteRange: authorizedHandler(
-      (request: IDeleteRangeRequest) => [use('Write', request)],
+      (request: IDeleteRangeRequest) => [keyAccess('Write', request)],
       (request) => etcd.write(({ kv }) => kv.deleteRange(request)),
     ),
-    Txn: authorizedHandler(usesOfTransaction, (request) => etcd.write(({ kv }) => kv.txn(request))),
+    Txn: authorizedHandler(accessesOfTransaction, (request) => etcd.write(({ kv }) => kv.txn(request))),
   });
   return openClientPort(server, { address, shown });
 }
@@ -67,22 +67,27 @@ interface KeyAccess extends Range {
 
 const none = Buffer.alloc(0);
 
-const use = (may: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
+const keyAccess = (may: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
   may,
   key,
   range_end,
 });
 
-function usesOfTransaction({ compare = [], success = [], failure = [] }: ITxnRequest): KeyAccess[] {
-  return [...compare.map((one) => use('Read', one)), ...[...success, ...failure].flatMap(usesOfPart)];
+function accessesOfTransaction({ compare = [], success = [], failure = [] }: ITxnRequest): KeyAccess[] {
+  return [...compare.map((one) => keyAccess('Read', one)), ...[...success, ...failure].flatMap(accessesOfRequestOp)];
 }
 
-function usesOfPart({ request_range, request_put, request_delete_range, request_txn }: IRequestOp): KeyAccess[] {
+function accessesOfRequestOp({
+  request_range,
+  request_put,
+  request_delete_range,
+  request_txn,
+}: IRequestOp): KeyAccess[] {
   return [
-    ...(request_range ? [use('Read', request_range)] : []),
-    ...(request_put ? [use('Write', request_put)] : []),
-    ...(request_delete_range ? [use('Write', request_delete_range)] : []),
-    ...(request_txn ? usesOfTransaction(request_txn) : []),
+    ...(request_range ? [keyAccess('Read', request_range)] : []),
+    ...(request_put ? [keyAccess('Write', request_put)] : []),
+    ...(request_delete_range ? [keyAccess('Write', request_delete_range)] : []),
+    ...(request_txn ? accessesOfTransaction(request_txn) : []),
   ];
 }
 

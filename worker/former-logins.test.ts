@@ -7,13 +7,13 @@ import { text } from 'node:stream/consumers';
 import { createServer } from 'node:tls';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../test/fixtures/etcd-certificates.ts';
-import { admitFormerLogins, endOfFormerLogins } from './former-logins.ts';
+import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './former-logins.ts';
 
 const begun = new Date('2026-01-01T00:00:00Z');
 
 test('a new manager accepts no pre-upgrade logins, and an upgraded manager accepts them for 31 days', () => {
-  expect(endOfFormerLogins({ begun, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
-  const end = endOfFormerLogins({ begun, renewed: new Date('2026-02-01T00:00:00Z') });
+  expect(legacyLoginsExpireAt({ begun, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
+  const end = legacyLoginsExpireAt({ begun, renewed: new Date('2026-02-01T00:00:00Z') });
   expect(new Date(end).toISOString()).toBe('2026-03-04T00:00:00.000Z');
 });
 
@@ -32,7 +32,7 @@ test('a client without TLS reaches Temporal, which sees the certificate of the m
   const [ca_file, cert_file, key_file] = ['ca.crt', 'client.crt', 'client.key'].map((name) => authority.file(name));
   const tls = { ca_file, cert_file, key_file };
   const { port } = temporal.address() as AddressInfo;
-  const door = admitFormerLogins({ address: `127.0.0.1:${port}`, namespace: 'cke', tls }, 0);
+  const door = serveLegacyLoginProxy({ address: `127.0.0.1:${port}`, namespace: 'cke', tls }, 0);
   await once(door, 'listening');
   const client = connect((door.address() as AddressInfo).port, '127.0.0.1');
   client.write('hello');

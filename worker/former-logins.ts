@@ -14,7 +14,7 @@ const day = 1_440 * minute;
  * two times are less than a minute apart. A larger gap indicates an upgrade from release 0.1.0, because that upgrade renews the
  * certificate. Login files are valid for at most 30 days.
  */
-export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Date }): number {
+export function legacyLoginsExpireAt({ begun, renewed }: { begun: Date; renewed: Date }): number {
   return renewed.getTime() - begun.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
 }
 
@@ -22,7 +22,7 @@ export function endOfFormerLogins({ begun, renewed }: { begun: Date; renewed: Da
  * Accepts plaintext connections, and forwards them to Temporal over TLS with the manager's certificate. Login files of release 0.1.0 need
  * this proxy, because they point to a port without TLS. Listens on `port` at all addresses of this machine.
  */
-export function admitFormerLogins({ address, tls }: TemporalSettings, port: number): Server {
+export function serveLegacyLoginProxy({ address, tls }: TemporalSettings, port: number): Server {
   const [host = '', temporalPort] = address.split(/:(?=\d+$)/u);
   const read = (file: string | undefined) => (file === undefined ? undefined : readFileSync(file));
   const secured = {

@@ -3,8 +3,8 @@ import { loadSettings } from '../activities/settings.ts';
 import { connectStore } from '../activities/store/connection.ts';
 import { createStore } from '../activities/store/store.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
-import { visibleText } from '../cluster/foreign-text.ts';
-import { nameIn } from './client-port.ts';
+import { escapeControlCharacters } from '../cluster/foreign-text.ts';
+import { commonNameOf } from './client-port.ts';
 import { serveEtcdGateway } from './etcd-gateway.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
@@ -25,7 +25,7 @@ async function main(): Promise<void> {
   });
   const etcdOptions = { endpoints: etcd.endpoints, files: etcd, credentials: own };
   const { access } = createStore(etcdOptions);
-  await access.setUp(nameIn(own.certificate));
+  await access.setUp(commonNameOf(own.certificate));
   await serveTemporalGateway({
     address: '127.0.0.1:7232',
     shown,
@@ -41,6 +41,8 @@ async function main(): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  console.error(visibleText(error instanceof CkeError ? describeComplaint(error.complaint) : String(error)));
+  console.error(
+    escapeControlCharacters(error instanceof CkeError ? describeComplaint(error.complaint) : String(error)),
+  );
   process.exit(1);
 });

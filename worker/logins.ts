@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { loadSettings } from '../activities/settings.ts';
 import { createStore } from '../activities/store/store.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
-import { visibleText } from '../cluster/foreign-text.ts';
-import { nameIn } from './client-port.ts';
-import { admitFormerLogins, endOfFormerLogins } from './former-logins.ts';
+import { escapeControlCharacters } from '../cluster/foreign-text.ts';
+import { commonNameOf } from './client-port.ts';
+import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './former-logins.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
@@ -19,14 +19,14 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 const gatewayPort = 7232;
 
 /** Temporal's port in release 0.1.0. */
-const formerPort = 7233;
+const legacyTemporalPort = 7233;
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
   const credentials = etcdCredentials(etcd);
   const store = createStore({ endpoints: etcd.endpoints, files: etcd, credentials });
   const own = new X509Certificate(credentials.certificate);
-  await store.access.setUp(nameIn(credentials.certificate));
+  await store.access.setUp(commonNameOf(credentials.certificate));
   const address = `0.0.0.0:${gatewayPort}`;
   const shownFiles = { ...etcd, cert_file: '/tls/gateway.crt', key_file: '/tls/gateway.key' };
   const shown = etcdCredentials(shownFiles);
@@ -41,12 +41,12 @@ async function main(): Promise<void> {
     roleOf: (person) => store.access.roleOf(person),
   });
   const { validFromDate: begun } = new X509Certificate(credentials.ca);
-  const end = endOfFormerLogins({ begun, renewed: own.validFromDate });
+  const end = legacyLoginsExpireAt({ begun, renewed: own.validFromDate });
   const isOff = async () => (await store.access.state()) === 'off';
   const isForFormerLogins = Date.now() < end && (await isOff());
   if (isForFormerLogins) {
-    admitFormerLogins(temporal, formerPort);
-    console.log(waitingText(new Date(end)));
+    serveLegacyLoginProxy(temporal, legacyTemporalPort);
+    console.log(legacyLoginsNotice(new Date(end)));
     while (Date.now() < end && (await isOff())) await sleep(10_000);
   }
   if (await isOff()) await store.access.switchOn();
@@ -55,11 +55,13 @@ async function main(): Promise<void> {
   if (isForFormerLogins) process.exit();
 }
 
-const waitingText = (end: Date): string =>
-  `login files of release 0.1.0 may be in use. Until ${end.toISOString()}, the management etcd gives each login all rights, and Temporal accepts clients without a certificate at port ${formerPort}.
+const legacyLoginsNotice = (end: Date): string =>
+  `login files of release 0.1.0 may be in use. Until ${end.toISOString()}, the management etcd gives each login all rights, and Temporal accepts clients without a certificate at port ${legacyTemporalPort}.
 When everybody has a new login file, run: docker compose exec etcd etcdctl auth enable`;
 
 main().catch((error: unknown) => {
-  console.error(visibleText(error instanceof CkeError ? describeComplaint(error.complaint) : String(error)));
+  console.error(
+    escapeControlCharacters(error instanceof CkeError ? describeComplaint(error.complaint) : String(error)),
+  );
   process.exit(1);
 });

@@ -6,7 +6,7 @@ import { createNodes } from '../activities/node/nodes.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
 import type { Settings } from '../activities/settings.ts';
 import { createStore } from '../activities/store/store.ts';
-import { vaultServers } from '../activities/vault/client.ts';
+import { vaultClientOptionsOf } from '../activities/vault/client.ts';
 import { readAppRoleCredentials, writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import { createVault } from '../activities/vault/vault.ts';
 
@@ -24,7 +24,7 @@ export function openPorts({
     credentials: etcdCredentials(etcd),
   });
   const secrets = createVault({
-    ...vaultServers(vault),
+    ...vaultClientOptionsOf(vault),
     credentials: (cluster) => readAppRoleCredentials({ directory: credentials_directory, cluster }),
     saveCredentials: (cluster, fresh) => writeAppRoleCredentials({ directory: credentials_directory, cluster }, fresh),
   });

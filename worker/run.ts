@@ -8,7 +8,7 @@ import { createPayloadCodec } from '../activities/payloads/codec.ts';
 import { openPayloadKeyring } from '../activities/payloads/open.ts';
 import { loadSettings } from '../activities/settings.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
-import { visibleText } from '../cluster/foreign-text.ts';
+import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { clusterWorkflowId, taskQueue, wake, watchQueue } from '../workflows/contracts.ts';
 import { failureConverterPath, loadWorkflowBundle } from './bundle.ts';
 import { certificateGauges, managerCertificateGauge } from './certificate-gauges.ts';
@@ -103,7 +103,9 @@ async function main(): Promise<void> {
 
 main().catch((error: unknown) => {
   console.error(
-    visibleText(error instanceof CkeError ? describeComplaint(error.complaint) : `worker: ${String(error)}`),
+    escapeControlCharacters(
+      error instanceof CkeError ? describeComplaint(error.complaint) : `worker: ${String(error)}`,
+    ),
   );
   // Exit explicitly. Otherwise open connections would keep the failed process alive, and no restart policy would replace it.
   process.exit(1);

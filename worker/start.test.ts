@@ -7,7 +7,7 @@ import { env, execPath } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { startGreetingTemporal } from '../test/fixtures/greeting-temporal.ts';
+import { startHangingTemporal } from '../test/fixtures/greeting-temporal.ts';
 import { connectTemporal } from './temporal.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-worker-start-'));
@@ -16,7 +16,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 test.each(['main.ts', 'logins.ts', 'gateways.ts'])(
   '%s exits when it cannot read its certificates, so that it is restarted',
   async (program) => {
-    const temporal = await startGreetingTemporal();
+    const temporal = await startHangingTemporal();
     const settings = join(directory, 'cke.yaml');
     const etcd = { endpoints: ['https://127.0.0.1:1'], ca_file: 'missing.crt', cert_file: 'c', key_file: 'k' };
     const vault = { address: 'https://127.0.0.1:1' };

@@ -9,8 +9,8 @@ import {
 } from '@grpc/grpc-js';
 import { personOf } from '../activities/store/people.ts';
 import type { PersonRole } from '../activities/vault/person-roles.ts';
-import { callerOf, type Certificate, type ClientPort, nameIn, openClientPort } from './client-port.ts';
-import { inNameOf, mayAsk, methods } from './temporal-rights.ts';
+import { callerOf, type Certificate, type ClientPort, commonNameOf, openClientPort } from './client-port.ts';
+import { encodeWithSender, roleAllowsRequest, methods } from './temporal-rights.ts';
 
 export interface GatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
@@ -31,7 +31,7 @@ type Call = ServerUnaryCall<Buffer, Buffer>;
 export async function serveTemporalGateway({ address, shown, temporal, roleOf }: GatewayOptions): Promise<ClientPort> {
   const own = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
   const upstream = new Client(temporal.address, credentials.createSsl(...own));
-  const manager = nameIn(temporal.certificate);
+  const manager = commonNameOf(temporal.certificate);
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
 
   for (const [service, ofService] of Object.entries(methods)) {
@@ -47,10 +47,13 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
             if (role === undefined)
               return answer(refused(`the manager does not know ${person}: the login was revoked`));
             const decoded = read(call.request);
-            if (!mayAsk(role, decoded))
+            if (!roleAllowsRequest(role, decoded))
               return answer(refused(`${person} has the role ${role}, which does not allow this`));
             // The manager's own certificate names no person, so the request keeps the name that the client took from CKE_OPERATOR.
-            forward({ upstream, call, request: user === manager ? call.request : inNameOf(person, decoded) }, answer);
+            forward(
+              { upstream, call, request: user === manager ? call.request : encodeWithSender(person, decoded) },
+              answer,
+            );
           })
           // The management etcd does not answer, or the request can't be read.
           .catch((error: unknown) => answer({ code: status.UNAVAILABLE, details: String(error) }));

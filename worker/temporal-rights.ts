@@ -10,7 +10,7 @@ interface InputCarrier {
 }
 
 /** What a request does in Temporal. `end` cancels or terminates a workflow. */
-type Act =
+type TemporalAction =
   | { kind: 'start'; workflow: string; id: string; carrier: InputCarrier }
   | { kind: 'update'; update: string; carrier: InputCarrier }
   | { kind: 'signal'; carrier: InputCarrier }
@@ -19,7 +19,7 @@ type Act =
 
 /** A decoded request: `acts` are checked against the role, and `encode` returns the bytes to forward. */
 interface DecodedRequest {
-  acts: readonly Act[];
+  acts: readonly TemporalAction[];
   encode: () => Buffer;
 }
 
@@ -66,7 +66,7 @@ const operatorWorkflows = [
 ];
 
 /** Whether the role allows the act. A request that only reads has no acts, so it needs no permission. */
-function mayDo(role: PersonRole, act: Act): boolean {
+function roleAllowsAction(role: PersonRole, act: TemporalAction): boolean {
   switch (role) {
     case 'viewer':
       return isReadOnly(act);
@@ -81,7 +81,7 @@ function mayDo(role: PersonRole, act: Act): boolean {
   }
 }
 
-function isReadOnly(act: Act): boolean {
+function isReadOnly(act: TemporalAction): boolean {
   if (act.kind === 'start') return readOnlyWorkflows.includes(act.workflow) && readOnlyWorkflowId.test(act.id);
   return act.kind === 'end' && readOnlyWorkflowId.test(act.id);
 }
@@ -127,12 +127,12 @@ export const methods: Record<string, Record<string, (request: Buffer) => Decoded
 };
 
 /** Whether a role allows this request. */
-export function mayAsk(role: PersonRole, { acts }: DecodedRequest): boolean {
-  return acts.every((act) => mayDo(role, act));
+export function roleAllowsRequest(role: PersonRole, { acts }: DecodedRequest): boolean {
+  return acts.every((act) => roleAllowsAction(role, act));
 }
 
 /** Encodes the request for Temporal, after adding to each workflow input a header that names `person` as the sender. */
-export function inNameOf(person: string, { acts, encode }: DecodedRequest): Buffer {
+export function encodeWithSender(person: string, { acts, encode }: DecodedRequest): Buffer {
   for (const act of acts)
     if ('carrier' in act) act.carrier.header = { fields: headersWithSender(act.carrier.header?.fields ?? {}, person) };
   return encode();
@@ -143,7 +143,10 @@ interface Message<T> {
   encode(message: T): { finish(): Uint8Array };
 }
 
-function decodedAs<T>(message: Message<T>, actsOf: (request: T) => Act[]): (request: Buffer) => DecodedRequest {
+function decodedAs<T>(
+  message: Message<T>,
+  actsOf: (request: T) => TemporalAction[],
+): (request: Buffer) => DecodedRequest {
   return (bytes) => {
     const request = message.decode(bytes);
     return { acts: actsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
@@ -151,7 +154,7 @@ function decodedAs<T>(message: Message<T>, actsOf: (request: T) => Act[]): (requ
 }
 
 /** Handles a method whose requests carry no workflow input. An allowed request is forwarded unchanged. */
-function forwardedUnchanged(...acts: Act[]): (request: Buffer) => DecodedRequest {
+function forwardedUnchanged(...acts: TemporalAction[]): (request: Buffer) => DecodedRequest {
   return (bytes) => ({ acts, encode: () => bytes });
 }
 
@@ -159,20 +162,22 @@ function readOnlyMethods(names: string[]): Record<string, (request: Buffer) => D
   return Object.fromEntries(names.map((name) => [name, forwardedUnchanged()]));
 }
 
-function start(carrier: temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest): Act {
+function start(carrier: temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest): TemporalAction {
   const { workflowType, workflowId } = carrier;
   return { kind: 'start', workflow: workflowType?.name ?? '', id: workflowId ?? '', carrier };
 }
 
-function update({ request }: temporal.api.workflowservice.v1.IUpdateWorkflowExecutionRequest): Act {
+function update({ request }: temporal.api.workflowservice.v1.IUpdateWorkflowExecutionRequest): TemporalAction {
   const carrier = request?.input ?? {};
   return { kind: 'update', update: carrier.name ?? '', carrier };
 }
 
-function end({ workflowExecution }: temporal.api.workflowservice.v1.ITerminateWorkflowExecutionRequest): Act {
+function end({
+  workflowExecution,
+}: temporal.api.workflowservice.v1.ITerminateWorkflowExecutionRequest): TemporalAction {
   return { kind: 'end', id: workflowExecution?.workflowId ?? '' };
 }
 
-function scheduled({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): Act {
+function scheduled({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): TemporalAction {
   return start(schedule?.action?.startWorkflow ?? {});
 }

@@ -13,7 +13,7 @@ import { workerIdentity } from '../activities/version.ts';
 const concurrentActivities = 200;
 
 /** How long activities may continue after SIGTERM, before they are cancelled and another worker repeats them. */
-const grace = '20 seconds';
+const shutdownGracePeriod = '20 seconds';
 
 /** @throws CkeError TemporalUnavailable, SettingsInvalid */
 export async function connectTemporal({ address, tls }: TemporalSettings): Promise<NativeConnection> {
@@ -35,17 +35,17 @@ export async function connectTemporal({ address, tls }: TemporalSettings): Promi
  * operation may safely fail. The cluster's long-running workflow (`clusterWorkflow`) then starts a new operation with a higher fencing
  * epoch. `clusterWorkflow` itself must stay replayable.
  */
-const replaceable = ['NondeterminismError'];
+const failOnNondeterminism = ['NondeterminismError'];
 const workflowFailureErrorTypes = {
   '*': [],
-  reconcile: replaceable,
-  batch: replaceable,
-  planWorkflow: replaceable,
-  observeWorkflow: replaceable,
-  certificatesWorkflow: replaceable,
-  checkFilesWorkflow: replaceable,
-  sshKeyWorkflow: replaceable,
-  etcdUserWorkflow: replaceable,
+  reconcile: failOnNondeterminism,
+  batch: failOnNondeterminism,
+  planWorkflow: failOnNondeterminism,
+  observeWorkflow: failOnNondeterminism,
+  certificatesWorkflow: failOnNondeterminism,
+  checkFilesWorkflow: failOnNondeterminism,
+  sshKeyWorkflow: failOnNondeterminism,
+  etcdUserWorkflow: failOnNondeterminism,
 };
 
 export interface WorkerParts {
@@ -59,17 +59,22 @@ export interface WorkerParts {
   dataConverter?: DataConverter;
 }
 
-const common = {
+const commonWorkerOptions = {
   identity: workerIdentity({ host: hostname(), pid }),
   maxConcurrentActivityTaskExecutions: concurrentActivities,
   maxHeartbeatThrottleInterval: '2 seconds',
   defaultHeartbeatThrottleInterval: '2 seconds',
-  shutdownGraceTime: grace,
+  shutdownGraceTime: shutdownGracePeriod,
   shutdownForceTime: '30 seconds',
 } as const;
 
 export async function createWorker({ bundle, ...parts }: WorkerParts): Promise<Worker> {
-  return Worker.create({ ...parts, ...common, workflowBundle: { code: bundle }, workflowFailureErrorTypes });
+  return Worker.create({
+    ...parts,
+    ...commonWorkerOptions,
+    workflowBundle: { code: bundle },
+    workflowFailureErrorTypes,
+  });
 }
 
 /**
@@ -82,7 +87,7 @@ const queueRetryMilliseconds = 5_000;
 export async function serveQueue(parts: Omit<WorkerParts, 'bundle'>, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
-      const worker = await Worker.create({ ...parts, ...common, maxConcurrentActivityTaskPolls: 2 });
+      const worker = await Worker.create({ ...parts, ...commonWorkerOptions, maxConcurrentActivityTaskPolls: 2 });
       const running = worker.run();
       const stop = () => worker.getState() === 'RUNNING' && worker.shutdown();
       if (signal.aborted) stop();

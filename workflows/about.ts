@@ -1,7 +1,7 @@
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
 /** Markdown for the "Details" section of a workflow's page in the Temporal Web UI. Each text explains a workflow to a newcomer. */
-export const about = {
+export const workflowDescriptions = {
   cluster: inMarkdown`Keeps this cluster in line with its declaration, and runs indefinitely. This workflow contacts no server itself. It
 starts an \`…/operation\` workflow on request, after an event on a node, and at a regular interval. To see the status in a terminal, run
 \`cke-client status\`.`,

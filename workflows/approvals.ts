@@ -1,14 +1,14 @@
 import type { ApplicationFailure } from '@temporalio/common';
 import { describeSubject, type PendingApproval } from '../cluster/approval.ts';
-import type { ClusterStatus, Judgement } from './contracts.ts';
-import { lookingActivities } from './proxies.ts';
+import type { ClusterStatus, ApprovalAnswerInput } from './contracts.ts';
+import { generalActivities } from './proxies.ts';
 import { refusal } from './refusal.ts';
 
 /** The part of the cluster workflow's state that is read or changed when a user answers an approval request. */
-type ApprovalState = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: Woken };
+type ApprovalState = Pick<ClusterStatus, 'cluster' | 'state' | 'lastReport'> & { woken?: WakeEvent };
 
 /** An event or an approval answer that has woken the cluster's workflow. It is kept until the cluster has been observed again. */
-export interface Woken {
+export interface WakeEvent {
   /** Milliseconds since 1970. */
   at: number;
   because: string;
@@ -22,7 +22,10 @@ export interface Woken {
  * recorded questions later, when the answer is stored.
  * @throws ApplicationFailure ApprovalRefused if the question is not in the last report, or has expired
  */
-export function demandQuestion({ cluster, state, lastReport }: ApprovalState, { fingerprint, by }: Judgement): void {
+export function validateApprovalAnswer(
+  { cluster, state, lastReport }: ApprovalState,
+  { fingerprint, by }: ApprovalAnswerInput,
+): void {
   if (by === '' || fingerprint === '') throw refused(cluster, 'an answer needs a fingerprint and the person’s name');
   const pending = lastReport?.pending ?? [];
   const question = pending.find((one) => one.fingerprint === fingerprint);
@@ -39,14 +42,14 @@ export function demandQuestion({ cluster, state, lastReport }: ApprovalState, { 
 }
 
 /** Records the answer, and triggers an immediate reconciliation. Only the first answer to a question is accepted. */
-export async function answerQuestion(
+export async function recordApprovalAnswer(
   state: ApprovalState,
   answer: 'approved' | 'rejected',
-  { fingerprint, by, reason }: Judgement,
+  { fingerprint, by, reason }: ApprovalAnswerInput,
 ): Promise<PendingApproval> {
   const { cluster } = state;
   const given = { cluster, fingerprint, answer, by, ...(reason !== undefined && { reason }) };
-  const question = await lookingActivities.answerApproval(given);
+  const question = await generalActivities.answerApproval(given);
   if (state.lastReport?.pending)
     state.lastReport.pending = state.lastReport.pending.filter((one) => one.fingerprint !== fingerprint);
   state.woken = { at: Date.now(), because: `${by} ${answer} ${describeSubject(question)}`, by };

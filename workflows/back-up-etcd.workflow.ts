@@ -2,7 +2,7 @@ import * as wf from '@temporalio/workflow';
 import type { BackupOutcome } from '../activities/contracts/operations.ts';
 import { complaintOfFailure } from './failures.ts';
 import { backupActivities } from './proxies.ts';
-import { tell } from './tell.ts';
+import { sendNotifications } from './tell.ts';
 
 /**
  * Takes a snapshot of a cluster's etcd, verifies it and stores it at the declared location. Started by the Temporal Schedule
@@ -26,5 +26,9 @@ export async function backUpEtcd({ cluster }: { cluster: string }): Promise<Back
 async function reportFailure(cluster: string, because: string): Promise<void> {
   const webhooks = await backupActivities.recordFailedBackup({ cluster, because });
   const title = `${cluster}: etcd was not backed up`;
-  await tell({ cluster, stories: [{ event: 'failed', keys: ['backup'], title, lines: [because] }], webhooks });
+  await sendNotifications({
+    cluster,
+    stories: [{ event: 'failed', keys: ['backup'], title, lines: [because] }],
+    webhooks,
+  });
 }

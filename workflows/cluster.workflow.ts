@@ -1,10 +1,10 @@
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import * as wf from '@temporalio/workflow';
-import { newsOf, storiesOf, type Told } from '../cluster/notification.ts';
+import { unsentNotifications, notificationsOf, type SentNotificationKeys } from '../cluster/notification.ts';
 import type { OperationReport } from '../cluster/plan.ts';
 import type { PlannedChange } from '../cluster/saved-plan.ts';
-import { about } from './about.ts';
-import { answerQuestion, demandQuestion, type Woken } from './approvals.ts';
+import { workflowDescriptions } from './about.ts';
+import { recordApprovalAnswer, validateApprovalAnswer, type WakeEvent } from './approvals.ts';
 import {
   approve,
   operationWorkflowId,
@@ -18,8 +18,8 @@ import {
 } from './contracts.ts';
 import { describeCluster } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
-import { demandNoOtherPlan } from './saved-plans.ts';
-import { tell } from './tell.ts';
+import { requireNoOtherPlan } from './saved-plans.ts';
+import { sendNotifications } from './tell.ts';
 import { reconcile, type ReconcileResult } from './reconcile.workflow.ts';
 import { watch } from './watch.workflow.ts';
 import { showDetails } from './show-details.ts';
@@ -44,13 +44,13 @@ interface ClusterState extends ClusterStatus {
   requestedBy: string;
   /** Number of successive operations that did not converge. */
   setbacks: number;
-  woken?: Woken;
+  woken?: WakeEvent;
   /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;
   /** The webhooks and the events that they subscribe to, as of the latest operation. */
   webhooks?: ReconcileResult['webhooks'];
   /** Keys of the notifications that were already sent. */
-  told?: Told;
+  told?: SentNotificationKeys;
   /** Number of groups into which the nodes of a large cluster are split for the next full observation. Each operation updates it. */
   shares?: ReconcileResult['shares'];
 }
@@ -72,17 +72,17 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
       Object.assign(state, { requestedBy, because, ...(planned && { planned }) });
       return { ticket: state.requestedTicket };
     },
-    { validator: (request) => demandNoOtherPlan(state, request) },
+    { validator: (request) => requireNoOtherPlan(state, request) },
   );
   wf.setHandler(wake, ({ because }) => {
     state.woken = { at: Date.now(), because, by: 'event' };
   });
 
-  wf.setHandler(approve, (judgement) => answerQuestion(state, 'approved', judgement), {
-    validator: (judgement) => demandQuestion(state, judgement),
+  wf.setHandler(approve, (judgement) => recordApprovalAnswer(state, 'approved', judgement), {
+    validator: (judgement) => validateApprovalAnswer(state, judgement),
   });
-  wf.setHandler(reject, (judgement) => answerQuestion(state, 'rejected', judgement), {
-    validator: (judgement) => demandQuestion(state, judgement),
+  wf.setHandler(reject, (judgement) => recordApprovalAnswer(state, 'rejected', judgement), {
+    validator: (judgement) => validateApprovalAnswer(state, judgement),
   });
 
   await startWatch(cluster);
@@ -92,7 +92,7 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
       summary: 'next look at the cluster',
     });
     Object.assign(state, causeOf(state));
-    await operate(state);
+    await runOperation(state);
     if (isDestroyed(state)) break;
   }
   await wf.condition(wf.allHandlersFinished);
@@ -133,7 +133,7 @@ function secondsUntilNextOperation({ lastReport, intervalSeconds, setbacks }: Cl
   return Math.min(intervalSeconds, firstRetrySeconds * 2 ** Math.min(setbacks - 1, 10));
 }
 
-async function operate(state: ClusterState): Promise<void> {
+async function runOperation(state: ClusterState): Promise<void> {
   const { cluster, because, requestedBy, requestedTicket, planned } = state;
   delete state.planned;
   Object.assign(state, { state: 'reconciling', runningSince: new Date().toISOString() });
@@ -146,7 +146,7 @@ async function operate(state: ClusterState): Promise<void> {
       ],
       parentClosePolicy: 'REQUEST_CANCEL',
       staticSummary: inMarkdown`reconcile ${cluster}: ${because}`,
-      staticDetails: about.operation,
+      staticDetails: workflowDescriptions.operation,
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });
     Object.assign(state, { lastReport: report, intervalSeconds, webhooks, shares });
@@ -174,9 +174,9 @@ async function notifyWebhooks(state: ClusterState): Promise<void> {
   const { cluster, lastReport, webhooks = [] } = state;
   if (webhooks.length === 0 || lastReport === undefined) return;
   if (lastReport.outcome === 'paused' || lastReport.outcome === 'cancelled') return;
-  const { news: stories, told } = newsOf(storiesOf(cluster, lastReport), state.told ?? {});
+  const { news: stories, told } = unsentNotifications(notificationsOf(cluster, lastReport), state.told ?? {});
   state.told = told;
-  await tell({ cluster, stories, webhooks });
+  await sendNotifications({ cluster, stories, webhooks });
 }
 
 /** Builds the report for an operation whose workflow failed or was cancelled. The cluster's workflow records the report and continues. */
@@ -224,7 +224,7 @@ async function startWatch(cluster: string): Promise<void> {
       args: [{ cluster }],
       parentClosePolicy: 'ABANDON',
       staticSummary: inMarkdown`watch ${cluster}: Docker events and records`,
-      staticDetails: about.watch,
+      staticDetails: workflowDescriptions.watch,
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });
   } catch (error) {

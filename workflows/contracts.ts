@@ -1,10 +1,10 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import { defineSearchAttributeKey } from '@temporalio/common';
-import type { RotationWish } from '../activities/contracts/campaigns.ts';
-import type { Scope } from '../cluster/certificates/view.ts';
+import type { RotationInstructions } from '../activities/contracts/campaigns.ts';
+import type { CertificateScope } from '../cluster/certificates/view.ts';
 import type { PendingApproval } from '../cluster/approval.ts';
 import type { Rotatable, RotationStage } from '../cluster/certificates/trust.ts';
-import type { DataFate, LeftNode } from '../cluster/destruction.ts';
+import type { EtcdDataPolicy, UncleanedNode } from '../cluster/destruction.ts';
 import type { Images } from '../cluster/declaration/images.ts';
 import type { KeyChangeStage } from '../cluster/encryption/key-change.ts';
 import type { Blocker, OperationReport, Phase, Wait } from '../cluster/plan.ts';
@@ -35,7 +35,7 @@ export const inventoryWorkflowId = (cluster: string): string => `cluster/${clust
 export const rotationWorkflowId = (cluster: string, of: string): string => `cluster/${cluster}/rotate/${of}`;
 export const destroyWorkflowId = (cluster: string): string => `cluster/${cluster}/destroy`;
 /** This id ensures that only one rotation runs at a time for the same certificate kind and node. */
-export const rotateWorkflowId = (cluster: string, { kind, node }: Scope): string =>
+export const rotateWorkflowId = (cluster: string, { kind, node }: CertificateScope): string =>
   `cluster/${cluster}/certificates/${kind ?? 'all'}${node === undefined ? '' : `@${node}`}`;
 export const imagesWorkflowId = (cluster: string, digest: string): string => `cluster/${cluster}/images/${digest}`;
 export const watchWorkflowId = (cluster: string): string => `cluster/${cluster}/watch`;
@@ -77,7 +77,7 @@ export interface Ticket {
 export const requestReconcile = defineUpdate<Ticket, [ReconcileRequest]>('requestReconcile');
 
 /** A person's answer to a pending approval request, which `status` lists. */
-export interface Judgement {
+export interface ApprovalAnswerInput {
   fingerprint: string;
   /** Who answers, e.g. `alice@bastion`. */
   by: string;
@@ -85,10 +85,10 @@ export interface Judgement {
 }
 
 /** Approves a step. The update is refused if the last report does not request this approval, or if the request has expired. */
-export const approve = defineUpdate<PendingApproval, [Judgement]>('approve');
+export const approve = defineUpdate<PendingApproval, [ApprovalAnswerInput]>('approve');
 
 /** Rejects a step. The step then does not run under this revision of the declaration. */
-export const reject = defineUpdate<PendingApproval, [Judgement]>('reject');
+export const reject = defineUpdate<PendingApproval, [ApprovalAnswerInput]>('reject');
 
 /** Signals that the cluster should be observed again, because a container exited or a record in the management etcd changed. */
 export const wake = defineSignal<[{ because: string }]>('wake');
@@ -138,7 +138,7 @@ export interface OperationProgress {
  * A write that the worker makes in the management etcd on behalf of a logged-in person. Approvals depend on the writer's name, so
  * the client must not choose that name. The worker uses the name in the person's certificate.
  */
-export type PersonalWrite = { cluster: string; by: string } & (
+export type WriteForPersonInput = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }
   | { write: 'inventory template'; text: string; replaces: number }
   | { write: 'deletion of resources'; keys: ResourceKey[] }
@@ -187,7 +187,7 @@ export interface RepairProgress {
 /** Queries the progress of the workflow that repairs a machine. */
 export const repairProgress = defineQuery<RepairProgress>('repairProgress');
 
-export interface RotateCertificates extends Scope {
+export interface RotateCertificates extends CertificateScope {
   cluster: string;
   by: string;
 }
@@ -209,7 +209,7 @@ export const replacementProgress = defineQuery<ReplacementProgress>('replacement
 export interface RotateAuthority {
   cluster: string;
   of: Rotatable;
-  wish: RotationWish;
+  wish: RotationInstructions;
 }
 
 export interface RotationProgress {
@@ -226,22 +226,22 @@ export interface RotationProgress {
 export const rotationProgress = defineQuery<RotationProgress>('rotationProgress');
 
 /** Sends instructions to a running CA rotation: which nodes to exclude, how to treat pods, or whether to roll back. */
-export const directRotation = defineUpdate<RotationProgress, [RotationWish]>('directRotation');
+export const directRotation = defineUpdate<RotationProgress, [RotationInstructions]>('directRotation');
 
 /** A person's request to destroy a whole cluster. */
 export interface DestroyCluster {
   cluster: string;
   by: string;
-  data: DataFate;
+  data: EtcdDataPolicy;
 }
 
 export interface DestructionProgress {
   stage: 'beginning' | 'workers' | 'control planes' | 'done';
-  data: DataFate;
+  data: EtcdDataPolicy;
   /** Nodes that still have to be cleaned. */
   waiting: string[];
   cleaned: string[];
-  left: LeftNode[];
+  left: UncleanedNode[];
 }
 
 /** Queries the progress of the workflow that destroys a cluster. */

@@ -10,7 +10,7 @@ import {
   type DestructionProgress,
 } from './contracts.ts';
 import { complaintOfFailure } from './failures.ts';
-import { dismantlingActivities, lookingActivities } from './proxies.ts';
+import { dismantlingActivities, generalActivities } from './proxies.ts';
 import { showDetails } from './show-details.ts';
 import { joinMarkdown, inMarkdown } from '../cluster/foreign-text.ts';
 import { dismantle } from './dismantle.ts';
@@ -33,7 +33,7 @@ export async function destroyCluster({ carried, ...input }: DestroyClusterInput)
   const { cluster, by, data } = input;
   const state: DestructionProgress = { stage: 'beginning', data, waiting: [], cleaned: [], left: [], ...carried };
   wf.setHandler(destructionProgress, () => state);
-  const order = await lookingActivities.beginDestruction({ cluster, by, data });
+  const order = await generalActivities.beginDestruction({ cluster, by, data });
   const mandate: Mandate = { cluster, epoch: order.epoch, revision: order.revision };
   const seen = new Set([...state.cleaned, ...state.left.map(({ node }) => node)]);
   const isPending = (node: string) => !seen.has(node);
@@ -43,7 +43,7 @@ export async function destroyCluster({ carried, ...input }: DestroyClusterInput)
   await cleanNodes(state, mandate, { stage: 'workers', nodes: workers, input });
   await cleanNodes(state, mandate, { stage: 'control planes', nodes: controlPlanes, input });
   const done = state.cleaned.map((node) => `clean ${node}`);
-  await lookingActivities.concludeDestruction({ ...mandate, by, done, left: state.left });
+  await generalActivities.concludeDestruction({ ...mandate, by, done, left: state.left });
   // Somebody may have restarted the cluster's workflow while the nodes were being cleaned.
   await cancelWorkflows(cluster);
   state.stage = 'done';

@@ -1,15 +1,15 @@
 import type { DismantlingActivities } from '../activities/contracts/campaigns.ts';
 import type { NodeMandate } from '../activities/contracts/mandates.ts';
-import type { DataFate } from '../cluster/destruction.ts';
-import { dismantlingOrder } from '../cluster/steps/node-steps.ts';
+import type { EtcdDataPolicy } from '../cluster/destruction.ts';
+import { componentRemovalOrder } from '../cluster/steps/node-steps.ts';
 
 /** Removes everything that this program installed on a node, when the cluster is destroyed. Each activity makes one idempotent change. */
 export async function dismantle(
   mandate: NodeMandate,
-  data: DataFate,
+  data: EtcdDataPolicy,
   activities: DismantlingActivities,
 ): Promise<void> {
-  for (const component of dismantlingOrder) await activities.removeContainer({ ...mandate, component });
+  for (const component of componentRemovalOrder) await activities.removeContainer({ ...mandate, component });
   await activities.stopCondemnedMember(mandate);
   await activities.giveUpData({ ...mandate, data });
   await activities.removeFiles(mandate);

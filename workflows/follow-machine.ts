@@ -32,7 +32,7 @@ interface MachineRequest<P extends Progress> {
  * `state`.
  * @returns `look on` if the workflow's history has become long; the caller must then continue as new
  */
-export async function followMachine<P extends Progress>(
+export async function trackMachineRequest<P extends Progress>(
   state: P,
   request: MachineRequest<P>,
 ): Promise<'over' | 'look on'> {

@@ -8,7 +8,7 @@ import { inventoryWorkflowId, repairWorkflowId, searchAttributes } from './contr
 import { complaintOfFailure } from './failures.ts';
 import { inventoryActivities } from './proxies.ts';
 import { repairNode } from './repair-node.workflow.ts';
-import { tell } from './tell.ts';
+import { sendNotifications } from './tell.ts';
 
 /**
  * Generates the next declaration of a cluster from its inventory. Started by the Temporal Schedule `cluster/<name>/inventory` and by
@@ -19,7 +19,7 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
   const order = isStartedByPerson(cluster) ? given : { cluster };
   try {
     const { run, repairs = [], ...notification } = await inventoryActivities.applyInventory(order);
-    await tell({ cluster, ...notification });
+    await sendNotifications({ cluster, ...notification });
     // This loop must stay last, so that histories recorded by an older release still replay.
     for (const repair of repairs) await startRepairWorkflow(repair);
     return run;
@@ -27,7 +27,7 @@ export async function applyInventory(given: InventoryOrder): Promise<InventoryRu
     if (wf.isCancellation(error)) throw error;
     const { message, got } = complaintOfFailure(error);
     const because = got === undefined ? message : `${message}: ${got}`;
-    await tell({ cluster, ...(await inventoryActivities.recordFailedInventory({ cluster, because })) });
+    await sendNotifications({ cluster, ...(await inventoryActivities.recordFailedInventory({ cluster, because })) });
     throw error;
   }
 }

@@ -1,14 +1,14 @@
 import { ActivityFailure, TimeoutFailure } from '@temporalio/common';
 import type { Decision, Round } from '../activities/contracts/operations.ts';
-import { wantsFullLook } from '../cluster/shares.ts';
+import { needsFullObservation } from '../cluster/shares.ts';
 import { mapBounded } from './bounded.ts';
-import { lookingActivities, onWatchingWorker, shareActivities } from './proxies.ts';
+import { generalActivities, onWatchingWorker, shareActivities } from './proxies.ts';
 
 /** Number of shares that are observed in parallel. A share is a subset of the worker nodes of a large cluster. */
 const parallelShares = 5;
 
 /** If the Temporal worker that watches the cluster does not pick up a task, observations go to any worker for this many milliseconds. */
-const unwatchedMilliseconds = 60_000;
+const anyWorkerFallbackMs = 60_000;
 
 /**
  * Creates the function that an operation calls to observe its cluster and plan a round. `shares` is the number of subsets into which the
@@ -18,17 +18,17 @@ const unwatchedMilliseconds = 60_000;
  * nodes have not changed. When all nodes must be observed, the Temporal workers split the job: each observes some shares and returns a
  * digest for each node. The deciding worker then queries only the nodes whose digests differ from the digests it already has.
  */
-export function createLook(): (round: Round, shares: number | undefined) => Promise<Decision> {
+export function createRoundPlanner(): (round: Round, shares: number | undefined) => Promise<Decision> {
   let unwatchedUntil = 0;
   return async (round, shares) => {
-    if (shares === undefined || Date.now() < unwatchedUntil) return lookingActivities.observeAndDecide(round);
-    const input = wantsFullLook(round) ? { ...round, nodeDigests: await observeShares(round, shares) } : round;
+    if (shares === undefined || Date.now() < unwatchedUntil) return generalActivities.observeAndDecide(round);
+    const input = needsFullObservation(round) ? { ...round, nodeDigests: await observeShares(round, shares) } : round;
     try {
       return await onWatchingWorker(round.cluster).observeAndDecide(input);
     } catch (error) {
       if (!wasNotPickedUp(error)) throw error;
-      unwatchedUntil = Date.now() + unwatchedMilliseconds;
-      return lookingActivities.observeAndDecide(round);
+      unwatchedUntil = Date.now() + anyWorkerFallbackMs;
+      return generalActivities.observeAndDecide(round);
     }
   };
 }

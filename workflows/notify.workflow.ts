@@ -1,8 +1,8 @@
 import * as wf from '@temporalio/workflow';
 import type { NotifyActivities } from '../activities/contracts/operations.ts';
-import type { Story, Subscription } from '../cluster/notification.ts';
+import type { Notification, Subscription } from '../cluster/notification.ts';
 import { showDetails } from './show-details.ts';
-import { joinMarkdown, inMarkdown, visibleLine, type Markdown } from '../cluster/foreign-text.ts';
+import { joinMarkdown, inMarkdown, escapedLine, type Markdown } from '../cluster/foreign-text.ts';
 
 /** Retries stop after a day, because an older notification is useless. */
 const { tellWebhook } = wf.proxyActivities<NotifyActivities>({
@@ -13,7 +13,7 @@ const { tellWebhook } = wf.proxyActivities<NotifyActivities>({
 
 export interface NotifyInput {
   cluster: string;
-  stories: Story[];
+  stories: Notification[];
   webhooks: Subscription[];
   /** Time of the notification, in RFC 3339 format. */
   at: string;
@@ -24,18 +24,18 @@ export interface NotifyInput {
  * starts this workflow as an abandoned child, because nothing waits for the result. The workflow id is `cluster/<name>/notify/…`.
  */
 export async function notify({ cluster, stories, webhooks, at }: NotifyInput): Promise<void> {
-  showDetails(joinMarkdown(stories.map(describeStory), '\n\n'));
+  showDetails(joinMarkdown(stories.map(describeNotification), '\n\n'));
   const calls = webhooks.flatMap(({ name, events }) =>
     stories.filter(({ event }) => events.includes(event)).map((story) => ({ cluster, webhook: name, story, at })),
   );
   const results = await Promise.allSettled(
     calls.map((call) =>
-      tellWebhook.executeWithOptions({ summary: visibleLine(`notify ${call.webhook}: ${call.story.title}`) }, [call]),
+      tellWebhook.executeWithOptions({ summary: escapedLine(`notify ${call.webhook}: ${call.story.title}`) }, [call]),
     ),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
-function describeStory({ title, lines }: Story): Markdown {
+function describeNotification({ title, lines }: Notification): Markdown {
   return joinMarkdown([inMarkdown`**${title}**`, ...lines.map((line) => inMarkdown`- ${line}`)], '\n');
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Wait } from '../cluster/plan.ts';
-import { pauseAfterCheck, pauseBeforeLook } from './patience.ts';
+import { pauseAfterCheck, secondsUntilNextRound } from './patience.ts';
 
 const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'approval' };
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
@@ -15,7 +15,7 @@ test.each<[question: string, waits: Wait[], waited: number, pause: number | unde
   ['an API server needs minutes on a busy machine', [other, starting], 120, 5],
   ['a component keeps restarting', [starting], 600, undefined],
 ])('the pause before an operation observes again: %s', (_, waits, waited, pause) => {
-  expect(pauseBeforeLook(waits, waited)).toBe(pause);
+  expect(secondsUntilNextRound(waits, waited)).toBe(pause);
 });
 
 test('a long-running workflow checks its progress less often if a check is slow', () => {

@@ -15,7 +15,7 @@ const startupWaitSeconds = 600;
  * Returns the seconds until an operation's next check, or undefined if the operation should end. `waited` is the number of seconds that
  * the operation has waited since it last ran a step.
  */
-export function pauseBeforeLook(waits: readonly Wait[], waited: number): number | undefined {
+export function secondsUntilNextRound(waits: readonly Wait[], waited: number): number | undefined {
   // An approval may take a day, and the operation must not hold the cluster's lock for that long.
   if (waits.every(({ until }) => until === 'approval')) return undefined;
   if (waited < normalWaitSeconds) return shortPauseSeconds;

@@ -21,7 +21,7 @@ import type { InventoryActivities } from '../activities/contracts/inventory.ts';
 import type { PeopleActivities } from '../activities/contracts/people.ts';
 import type { StepActivities } from '../activities/contracts/steps.ts';
 import { watchQueue } from './contracts.ts';
-import { summaryOf, type ActivityPlace } from './summaries.ts';
+import { summaryOf, type ActivitySummaryInput } from './summaries.ts';
 
 /** Time without a heartbeat after which a worker counts as crashed. Every activity sends a heartbeat every two seconds. */
 const heartbeatTimeout = '10 seconds';
@@ -37,7 +37,7 @@ const retry = {
   maximumAttempts: 40,
 } as const;
 
-type LookingActivities = OperationActivities &
+type GeneralActivities = OperationActivities &
   ApprovalActivities &
   CampaignActivities &
   PeopleActivities &
@@ -46,7 +46,7 @@ type LookingActivities = OperationActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
 /** The timeout allows for a new worker's first observation of 5,000 nodes, which takes about a minute, mostly for SSH logins. */
-const observationProxy = proxyActivities<LookingActivities>({
+const observationProxy = proxyActivities<GeneralActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,
   retry,
@@ -107,7 +107,7 @@ type Proxied = Record<string, ActivityFunction & { executeWithOptions(options: o
  * Returns activity proxies that add a summary to each call. The Web UI's timeline shows the summary: what the activity does, and where.
  */
 function withSummaries<T extends object>(choose: (name: string) => object, options: ActivityOptions = {}): T {
-  const call = (name: string) => (input: ActivityPlace) => {
+  const call = (name: string) => (input: ActivitySummaryInput) => {
     const activity = (choose(name) as Proxied)[name];
     if (activity === undefined) throw new TypeError(`there is no activity ${name}`);
     return activity.executeWithOptions({ ...options, summary: summaryOf(name, input) }, [input]);
@@ -115,7 +115,7 @@ function withSummaries<T extends object>(choose: (name: string) => object, optio
   return new Proxy({} as T, { get: (_none, name: string) => call(name) });
 }
 
-export const lookingActivities = withSummaries<LookingActivities>(() => observationProxy);
+export const generalActivities = withSummaries<GeneralActivities>(() => observationProxy);
 
 /** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START if no worker watches it. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>

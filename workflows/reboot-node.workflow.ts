@@ -1,7 +1,7 @@
 import * as wf from '@temporalio/workflow';
 import { rebootProgress, type RebootOrder, type RebootProgress } from './contracts.ts';
-import { followMachine } from './follow-machine.ts';
-import { lookingActivities } from './proxies.ts';
+import { trackMachineRequest } from './follow-machine.ts';
+import { generalActivities } from './proxies.ts';
 
 export type RebootNodeInput = RebootOrder & { carried?: RebootProgress };
 
@@ -14,13 +14,13 @@ export async function rebootNode({ carried, ...order }: RebootNodeInput): Promis
   const { cluster, node, by } = order;
   const state: RebootProgress = carried ?? { stage: 'asking', because: `${by} asked` };
   wf.setHandler(rebootProgress, () => state);
-  const end = await followMachine(state, {
+  const end = await trackMachineRequest(state, {
     cluster,
     what: `reboot of ${node}`,
-    ask: { run: () => lookingActivities.askForReboot(order), because: `${by} wants ${node} rebooted` },
-    look: () => lookingActivities.lookAtReboot({ cluster, node }),
+    ask: { run: () => generalActivities.askForReboot(order), because: `${by} wants ${node} rebooted` },
+    look: () => generalActivities.lookAtReboot({ cluster, node }),
     isOver: (stage) => stage === 'done',
-    cancel: () => lookingActivities.cancelReboot({ cluster, node }),
+    cancel: () => generalActivities.cancelReboot({ cluster, node }),
   });
   return end === 'over' ? state : wf.continueAsNew<typeof rebootNode>({ ...order, carried: state });
 }

@@ -1,16 +1,16 @@
 import * as wf from '@temporalio/workflow';
 import type { Decision } from '../activities/contracts/operations.ts';
-import { servedBy } from '../cluster/approval.ts';
-import { asksAgain, describeStep } from '../cluster/steps/step.ts';
+import { approvalsConsumedBy } from '../cluster/approval.ts';
+import { recurringStepKinds, describeStep } from '../cluster/steps/step.ts';
 import type { OperationReport, Plan } from '../cluster/plan.ts';
 import { progress, searchAttributes, type OperationProgress, type ReconcileRequest } from './contracts.ts';
 import { describeProgress } from './details.ts';
-import { createLook } from './look.ts';
-import { pauseBeforeLook } from './patience.ts';
-import { lookingActivities } from './proxies.ts';
+import { createRoundPlanner } from './look.ts';
+import { secondsUntilNextRound } from './patience.ts';
+import { generalActivities } from './proxies.ts';
 import { runRound, type UnitDone, type UnitFailure } from './round.ts';
 import { showDetails } from './show-details.ts';
-import { visibleLine } from '../cluster/foreign-text.ts';
+import { escapedLine } from '../cluster/foreign-text.ts';
 
 /** Maximum number of rounds in one run of this workflow, to keep its history short. A run ends earlier if its rounds touch many nodes. */
 const roundsPerRun = 40;
@@ -53,7 +53,7 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
 
   let epoch = input.carried?.epoch;
   let { shares } = input;
-  const look = createLook();
+  const look = createRoundPlanner();
   let decision: Decision;
   let spent = input.carried?.spent ?? [];
   for (let waited = 0, rounds = 0; ; rounds += 1) {
@@ -67,24 +67,30 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     state.round += 1;
     const { phase, blockers, waits, pending = [] } = plan;
     Object.assign(seen, { round: state.round, phase, blockers, waits, pending });
-    show(cluster, seen);
+    showOperationProgress(cluster, seen);
     if (decision.paused) break;
     if (plan.steps.length === 0) {
-      const pause = pauseBeforeLook(waits, waited);
+      const pause = secondsUntilNextRound(waits, waited);
       if (pause === undefined) break;
-      await wf.sleep(pause * 1000, { summary: visibleLine(`waiting for ${plan.waits[0]?.on}`) });
+      await wf.sleep(pause * 1000, { summary: escapedLine(`waiting for ${plan.waits[0]?.on}`) });
       waited += pause;
       continue;
     }
     waited = 0;
     wf.upsertSearchAttributes([{ key: searchAttributes.phase, value: plan.phase }]);
     // `runRound` appends to `seen.done` as each step finishes. `state.done` is the same array.
-    const { done, failed } = await runRound({ cluster, decision, seen, show: () => show(cluster, seen) });
-    spent = servedBy(plan.steps, stepKindsOf(failed));
+    const { done, failed } = await runRound({
+      cluster,
+      decision,
+      seen,
+      show: () => showOperationProgress(cluster, seen),
+    });
+    spent = approvalsConsumedBy(plan.steps, stepKindsOf(failed));
     state.failed.push(...failed, ...unitsRepeatedTooOften(done, state.done).map(repetitionFailure));
-    if (isRunOver(rounds)) await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
+    if (shouldContinueAsNew(rounds))
+      await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
   }
-  return conclude({ input, decision, state });
+  return concludeOperation({ input, decision, state });
 }
 
 /**
@@ -98,14 +104,16 @@ const maxRepeats = 3;
  * must last enough rounds to detect a unit that repeats without effect. The next run might miss the repetition, because it receives only
  * the titles of the last 100 finished units.
  */
-const isRunOver = (rounds: number): boolean =>
+const shouldContinueAsNew = (rounds: number): boolean =>
   rounds >= roundsPerRun ||
   (rounds > maxRepeats && wf.workflowInfo().continueAsNewSuggested && wf.patched('long histories end a run'));
 
 function unitsRepeatedTooOften(units: UnitDone[], all: string[]): UnitDone[] {
   const times = new Map<string, number>();
   for (const title of all) times.set(title, (times.get(title) ?? 0) + 1);
-  return units.filter(({ title, aside }) => !asksAgain.has(aside.step) && (times.get(title) ?? 0) > maxRepeats);
+  return units.filter(
+    ({ title, aside }) => !recurringStepKinds.has(aside.step) && (times.get(title) ?? 0) > maxRepeats,
+  );
 }
 
 function repetitionFailure({ title, aside }: UnitDone): UnitFailure {
@@ -130,7 +138,7 @@ interface Conclusion {
   state: { round: number; done: string[]; failed: UnitFailure[] };
 }
 
-async function conclude({ input, decision, state }: Conclusion): Promise<ReconcileResult> {
+async function concludeOperation({ input, decision, state }: Conclusion): Promise<ReconcileResult> {
   const { plan } = decision;
   const report: OperationReport = {
     outcome: outcomeOf(decision, state.failed),
@@ -151,7 +159,7 @@ async function conclude({ input, decision, state }: Conclusion): Promise<Reconci
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);
-    await lookingActivities.finishOperation({
+    await generalActivities.finishOperation({
       cluster: input.cluster,
       requestedBy: input.requestedBy,
       because: input.because,
@@ -174,6 +182,6 @@ function outcomeOf({ paused, plan }: Decision, failed: UnitFailure[]): Operation
   return plan.waits.length > 0 || plan.pending !== undefined ? 'waiting' : 'converged';
 }
 
-function show(cluster: string, seen: OperationProgress): void {
+function showOperationProgress(cluster: string, seen: OperationProgress): void {
   showDetails(describeProgress(cluster, seen));
 }

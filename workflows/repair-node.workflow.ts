@@ -1,8 +1,8 @@
 import * as wf from '@temporalio/workflow';
 import type { RepairOrder } from '../activities/contracts/campaigns.ts';
 import { repairProgress, type RepairProgress } from './contracts.ts';
-import { followMachine } from './follow-machine.ts';
-import { lookingActivities } from './proxies.ts';
+import { trackMachineRequest } from './follow-machine.ts';
+import { generalActivities } from './proxies.ts';
 
 export type RepairNodeInput = RepairOrder & { carried?: RepairProgress };
 
@@ -18,16 +18,16 @@ export async function repairNode({ carried, ...order }: RepairNodeInput): Promis
   const { cluster, machine, by, operation } = order;
   const state: RepairProgress = carried ?? { stage: 'asking', because: `${by} asked` };
   wf.setHandler(repairProgress, () => state);
-  const end = await followMachine(state, {
+  const end = await trackMachineRequest(state, {
     cluster,
     what: `repair of ${machine}`,
     ask: {
-      run: () => lookingActivities.askForRepair(order),
+      run: () => generalActivities.askForRepair(order),
       because: `${by} wants ${machine} repaired: ${operation}`,
     },
-    look: () => lookingActivities.lookAtRepair({ cluster, machine }),
+    look: () => generalActivities.lookAtRepair({ cluster, machine }),
     isOver: (stage) => finalStages.includes(stage),
-    cancel: () => lookingActivities.cancelRepair({ cluster, machine, by }),
+    cancel: () => generalActivities.cancelRepair({ cluster, machine, by }),
   });
   return end === 'over' ? state : wf.continueAsNew<typeof repairNode>({ ...order, carried: state });
 }

@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import { replacementProgress, type ReplacementProgress, type ReplaceNode } from './contracts.ts';
-import { lookingActivities } from './proxies.ts';
+import { generalActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
@@ -33,12 +33,12 @@ export async function replaceNode({ carried, ...input }: ReplaceNodeInput): Prom
   reportProgress(state);
   if (state.stage === 'checking') {
     // From here on the replacement is declared, and cancelling does not undo it.
-    const { revision } = await lookingActivities.acceptDeclaration(input);
+    const { revision } = await generalActivities.acceptDeclaration(input);
     reportProgress({ stage: 'reconciling', because: 'the declaration is accepted', revision });
     await wakeEntity(cluster, `${by} replaces ${old} with ${replacement}`);
   }
   for (let look = 0; look < checksPerRun; look += 1) {
-    const seen = await lookingActivities.lookAtReplacement({ cluster, old, replacement });
+    const seen = await generalActivities.lookAtReplacement({ cluster, old, replacement });
     reportProgress({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
     if (seen.state === 'done') return state;
     await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for reconciliation' });

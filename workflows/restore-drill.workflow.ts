@@ -2,7 +2,7 @@ import * as wf from '@temporalio/workflow';
 import type { Drill } from '../cluster/etcd/backup.ts';
 import { complaintOfFailure } from './failures.ts';
 import { drillActivities } from './proxies.ts';
-import { tell } from './tell.ts';
+import { sendNotifications } from './tell.ts';
 
 /**
  * Tests whether the newest snapshot of a cluster's etcd can be restored. Started by `cke-client etcd drill`, and by the Temporal Schedule
@@ -18,7 +18,11 @@ export async function restoreDrill({ cluster }: { cluster: string }): Promise<Dr
     const because = got === undefined ? message : `${message}: ${got}`;
     const webhooks = await drillActivities.recordFailedDrill({ cluster, because });
     const title = `${cluster}: the restore drill of etcd failed`;
-    await tell({ cluster, stories: [{ event: 'failed', keys: ['restore-drill'], title, lines: [because] }], webhooks });
+    await sendNotifications({
+      cluster,
+      stories: [{ event: 'failed', keys: ['restore-drill'], title, lines: [because] }],
+      webhooks,
+    });
     throw error;
   }
 }

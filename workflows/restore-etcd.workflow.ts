@@ -1,4 +1,4 @@
-import type { RecoveryOrder, RestoreOrder, SurvivorsOrder } from '../activities/contracts/operations.ts';
+import type { RecoveryOrder, RestoreOrder, SurvivorsQuery } from '../activities/contracts/operations.ts';
 import type { Survivor } from '../cluster/etcd/recovery.ts';
 import { recoveryActivities, restoreActivities } from './proxies.ts';
 
@@ -11,7 +11,7 @@ export async function restoreEtcdWorkflow(input: RestoreOrder): Promise<void> {
  * Returns the state of the remaining etcd members, and changes nothing. `cke-client etcd restore` and `cke-client etcd recover` show the
  * result before they ask for confirmation.
  */
-export async function survivorsWorkflow(input: SurvivorsOrder): Promise<Survivor[]> {
+export async function survivorsWorkflow(input: SurvivorsQuery): Promise<Survivor[]> {
   return recoveryActivities.lookAtSurvivors(input);
 }
 

@@ -1,12 +1,12 @@
 import * as wf from '@temporalio/workflow';
-import type { RotationPlace } from '../activities/contracts/campaigns.ts';
+import type { RotationRef } from '../activities/contracts/campaigns.ts';
 import { tokenSigner, type Rotation } from '../cluster/certificates/trust.ts';
 import { lookAtRotation } from './campaigns/rotation-look.ts';
 import { directRotation, rotationProgress } from './contracts.ts';
 import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
-import { lookingActivities, rotationActivities } from './proxies.ts';
+import { generalActivities, rotationActivities } from './proxies.ts';
 import { pauseAfterCheck } from './patience.ts';
 import { wakeEntity } from './wake.ts';
 import { showDetails } from './show-details.ts';
@@ -84,11 +84,11 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
  * become long; the caller must then continue as new.
  */
 async function waitForApproval(
-  wanted: RotationPlace & { to: string; by: string },
+  wanted: RotationRef & { to: string; by: string },
   reportProgress: (next: Partial<RotationProgress>) => void,
 ): Promise<boolean> {
   for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const missing = await lookingActivities.missingForRotation(wanted);
+    const missing = await generalActivities.missingForRotation(wanted);
     if (missing === undefined) return true;
     reportProgress({ missing: [missing], more: 0 });
     if (checks === 0) await wakeEntity(wanted.cluster, `${wanted.by} wants to rotate ${wanted.of}`);

@@ -1,7 +1,7 @@
 import * as wf from '@temporalio/workflow';
 import { renewalProgress, type RotateCertificates, type RenewalProgress } from './contracts.ts';
 import { pauseAfterCheck } from './patience.ts';
-import { lookingActivities } from './proxies.ts';
+import { generalActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
@@ -30,14 +30,14 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
   reportProgress(state);
   if (state.generation === undefined) {
     const { firstExecutionRunId: id } = wf.workflowInfo();
-    const { generation } = await lookingActivities.askForRenewal({ cluster, by, id, ...scope });
+    const { generation } = await generalActivities.askForRenewal({ cluster, by, id, ...scope });
     reportProgress({ stage: 'reconciling', because: 'the request is recorded', generation });
     await wakeEntity(cluster, `${by} rotates ${what}`);
   }
   const { generation = 1 } = state;
   for (let look = 0; look < checksPerRun; look += 1) {
     const began = Date.now();
-    const seen = await lookingActivities.lookAtRenewal({ cluster, generation, ...scope });
+    const seen = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
     reportProgress({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
     if (seen.state === 'done') return state;
     await wf.sleep(pauseAfterCheck(Date.now() - began) * 1000, { summary: 'waiting for reconciliation' });

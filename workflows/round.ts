@@ -4,7 +4,7 @@ import type { Mandate } from '../activities/contracts/mandates.ts';
 import type { SetAside } from '../cluster/decide/facts.ts';
 import type { Complaint } from '../cluster/errors.ts';
 import type { Unit } from '../cluster/steps/definition.ts';
-import { asksAgain, describeStep, nodesOf, type Step, unitsOf } from '../cluster/steps/step.ts';
+import { recurringStepKinds, describeStep, nodesOf, type Step, unitsOf } from '../cluster/steps/step.ts';
 import type { batch } from './batch.workflow.ts';
 import { mapBounded } from './bounded.ts';
 import { batchWorkflowId, type OperationProgress } from './contracts.ts';
@@ -76,7 +76,7 @@ export async function runRound({ cluster, decision, seen, show }: RoundInput): P
 
 /** Steps that repeat on purpose are reported only once. */
 function shouldReport({ title, aside }: UnitDone, reportedTitles: string[]): boolean {
-  return !asksAgain.has(aside.step) || !reportedTitles.includes(title);
+  return !recurringStepKinds.has(aside.step) || !reportedTitles.includes(title);
 }
 
 interface StepInput {
@@ -150,7 +150,7 @@ async function runBatches({ step, mandate, lanes, round, index, advance }: StepI
   return mergeBatchResults(parts, results);
 }
 
-function asideForAll(step: Step, { code, message }: Complaint): SetAside[] {
+function setAsideAllNodes(step: Step, { code, message }: Complaint): SetAside[] {
   return nodesOf(step).map((node) => ({ step: step.kind, node, code, because: message }));
 }
 
@@ -159,7 +159,7 @@ function mergeBatchResults(parts: Step[], results: PromiseSettledResult<RoundRes
   const all = results.map((result, index): RoundResult => {
     if (result.status === 'fulfilled') return result.value;
     const [part, complaint] = [parts[index], complaintOfFailure(result.reason)];
-    const failed = part && { title: describeStep(part), complaint, aside: asideForAll(part, complaint) };
+    const failed = part && { title: describeStep(part), complaint, aside: setAsideAllNodes(part, complaint) };
     return { done: [], failed: failed ? [failed] : [] };
   });
   return { done: all.flatMap(({ done }) => done), failed: all.flatMap(({ failed }) => failed) };

@@ -7,7 +7,7 @@ import { refusal } from './refusal.ts';
  * stale.
  * @throws ApplicationFailure StoreConflict
  */
-export function demandNoOtherPlan(
+export function requireNoOtherPlan(
   { cluster, planned: waiting }: { cluster: string; planned?: PlannedChange },
   { planned }: ReconcileRequest,
 ): void {

@@ -1,5 +1,5 @@
 import * as wf from '@temporalio/workflow';
-import { lookAtKeyChange } from './campaigns/key-change-look.ts';
+import { checkKeyChange } from './campaigns/key-change-look.ts';
 import { keyChangeProgress, type KeyChangeProgress } from './contracts.ts';
 import { complaintOfFailure } from './failures.ts';
 import { rotationActivities } from './proxies.ts';
@@ -63,7 +63,7 @@ async function begin({ cluster, by }: ChangeSecretsKey, reportProgress: ReportPr
 async function checkAndAdvance(cluster: string, reportProgress: ReportProgress): Promise<number> {
   const wake = (because: string) => wakeEntity(cluster, because);
   try {
-    const pace = await lookAtKeyChange(cluster, { activities: rotationActivities, tell: reportProgress, wake });
+    const pace = await checkKeyChange(cluster, { activities: rotationActivities, tell: reportProgress, wake });
     return pace === 'busy' ? busySeconds : idleSeconds;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;

@@ -1,7 +1,7 @@
-import { visibleLine } from '../cluster/foreign-text.ts';
+import { escapedLine } from '../cluster/foreign-text.ts';
 
 /** The fields of an activity's input that appear in the activity's summary. */
-export interface ActivityPlace {
+export interface ActivitySummaryInput {
   readonly cluster: string;
   readonly node?: string;
   /** Name of a node, or address of a machine outside of the cluster. */
@@ -20,9 +20,9 @@ export interface ActivityPlace {
   readonly shares?: number;
 }
 
-type Phrase = (place: ActivityPlace) => string;
+type Phrase = (place: ActivitySummaryInput) => string;
 
-const component = ({ component: name = 'the component', node }: ActivityPlace): string => `${name} on ${node}`;
+const component = ({ component: name = 'the component', node }: ActivitySummaryInput): string => `${name} on ${node}`;
 
 /** The summary of each activity, written for people who know Kubernetes but not this code. */
 const phrases: Readonly<Record<string, Phrase>> = {
@@ -143,8 +143,8 @@ const phrases: Readonly<Record<string, Phrase>> = {
 };
 
 /** Returns an activity's summary for the Web UI's timeline: what the activity does, and where. */
-export function summaryOf(activity: string, place: ActivityPlace): string {
-  return visibleLine((phrases[activity] ?? phraseFromName(activity))(place));
+export function summaryOf(activity: string, place: ActivitySummaryInput): string {
+  return escapedLine((phrases[activity] ?? phraseFromName(activity))(place));
 }
 
 /** Builds a summary from the activity's name, for activities that are not listed in `phrases`. */

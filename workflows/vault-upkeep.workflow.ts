@@ -1,5 +1,5 @@
-import { authorities, pluginAuthority } from '../cluster/certificates/certificate.ts';
-import { lookingActivities } from './proxies.ts';
+import { authorities, kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
+import { generalActivities } from './proxies.ts';
 
 /**
  * Runs the daily Vault maintenance for one cluster, and then ends. Started by the Temporal Schedule `cluster/<name>/vault`, which
@@ -7,8 +7,8 @@ import { lookingActivities } from './proxies.ts';
  * request only starts a background job in Vault.
  */
 export async function vaultUpkeep({ cluster }: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }> {
-  const renewal = await lookingActivities.renewSecretId({ cluster });
-  for (const authority of [...authorities, pluginAuthority])
-    await lookingActivities.tidyAuthority({ cluster, authority });
+  const renewal = await generalActivities.renewSecretId({ cluster });
+  for (const authority of [...authorities, kmsPluginAuthority])
+    await generalActivities.tidyAuthority({ cluster, authority });
   return renewal;
 }

@@ -1,5 +1,5 @@
 import * as wf from '@temporalio/workflow';
-import type { WatchActivities, WatchBegun } from '../activities/contracts/operations.ts';
+import type { WatchActivities, WatchStartKind } from '../activities/contracts/operations.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
@@ -14,7 +14,13 @@ const { watchCluster } = wf.proxyActivities<WatchActivities>({
  * Keeps an activity running that watches the cluster's events and wakes the cluster's main workflow. The workflow id is
  * `cluster/<name>/watch`. This workflow runs until it is cancelled or terminated.
  */
-export async function watch({ cluster, begun = 'at first' }: { cluster: string; begun?: WatchBegun }): Promise<void> {
+export async function watch({
+  cluster,
+  begun = 'at first',
+}: {
+  cluster: string;
+  begun?: WatchStartKind;
+}): Promise<void> {
   showDetails(inMarkdown`Watches the records of **${cluster}** and the Docker events of all its nodes`);
   await watchCluster({ cluster, begun });
   await wf.continueAsNew<typeof watch>({ cluster, begun: 'again' });

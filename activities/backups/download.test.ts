@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
-import { demandSnapshot, type DownloadPorts } from './download.ts';
+import { requireSnapshot, type DownloadPorts } from './download.ts';
 import { startBucketService } from './testing/bucket-service.ts';
 
 const snapshots = mkdtempSync(join(tmpdir(), 'cke-download-'));
@@ -16,9 +16,9 @@ test('before a restore is planned, the snapshot is checked to exist in the bucke
   const declaration = { ...declare(), etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };
   const vault = { bucketCredentials: async () => ({ accessKeyId: 'id', secretAccessKey: 'key' }) };
   const ports: DownloadPorts = { vault, snapshots };
-  await demandSnapshot(ports, declaration, 's3://b/test/a.db');
-  await expect(demandSnapshot(ports, declaration, 's3://b/test/nope.db')).rejects.toThrow('s3://b/test/nope.db');
-  await expect(demandSnapshot(ports, declare(), 's3://b/test/a.db')).rejects.toThrow('declares no bucket');
+  await requireSnapshot(ports, declaration, 's3://b/test/a.db');
+  await expect(requireSnapshot(ports, declaration, 's3://b/test/nope.db')).rejects.toThrow('s3://b/test/nope.db');
+  await expect(requireSnapshot(ports, declare(), 's3://b/test/a.db')).rejects.toThrow('declares no bucket');
   expect(readdirSync(snapshots)).toEqual([]);
   service.stop();
 });

@@ -7,10 +7,10 @@ import { CkeError } from '../../cluster/errors.ts';
 import { megabytes } from '../../cluster/etcd/backup.ts';
 import type { Vault } from '../vault/vault.ts';
 import {
-  demandSnapshotFile,
-  downloadEnding,
+  requireSnapshotFile,
+  downloadSuffix,
   snapshotDirectory,
-  verifiedFile,
+  verifySnapshotFile,
   type SnapshotFile,
 } from './snapshot-file.ts';
 
@@ -29,7 +29,7 @@ export function isInBucket(place: string): boolean {
  * the retention count.
  */
 export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, place: string): string {
-  return join(snapshotDirectory(declaration, snapshots), `${basename(place)}${downloadEnding}`);
+  return join(snapshotDirectory(declaration, snapshots), `${basename(place)}${downloadSuffix}`);
 }
 
 /**
@@ -37,19 +37,23 @@ export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declar
  * only after it is complete and verified.
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
-export async function download(ports: DownloadPorts, declaration: Declaration, place: string): Promise<SnapshotFile> {
+export async function downloadSnapshot(
+  ports: DownloadPorts,
+  declaration: Declaration,
+  place: string,
+): Promise<SnapshotFile> {
   const path = pathOfDownload(ports, declaration, place);
-  if (await stat(path).catch(() => undefined)) return verifiedFile(place, path);
-  const wanted = await objectAt(ports, declaration, place);
+  if (await stat(path).catch(() => undefined)) return verifySnapshotFile(place, path);
+  const wanted = await objectAccessOf(ports, declaration, place);
   const { copyFromS3, sizeInS3 } = await import('./s3.ts');
   const home = snapshotDirectory(declaration, ports.snapshots);
   await mkdir(home, { recursive: true, mode: 0o700 });
-  await demandDiskSpace({ place, home, bytes: await sizeInS3(wanted) });
+  await requireDiskSpace({ place, home, bytes: await sizeInS3(wanted) });
   // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
     await copyFromS3({ ...wanted, path: partial });
-    const snapshot = await verifiedFile(place, partial);
+    const snapshot = await verifySnapshotFile(place, partial);
     await rename(partial, path);
     return { ...snapshot, path };
   } finally {
@@ -61,22 +65,22 @@ export async function download(ports: DownloadPorts, declaration: Declaration, p
  * Checks that a snapshot exists at `place` (a file or an S3 object), without reading the snapshot.
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
-export async function demandSnapshot(ports: DownloadPorts, declaration: Declaration, place: string): Promise<void> {
-  if (!isInBucket(place)) return demandSnapshotFile(place);
+export async function requireSnapshot(ports: DownloadPorts, declaration: Declaration, place: string): Promise<void> {
+  if (!isInBucket(place)) return requireSnapshotFile(place);
   if (await stat(pathOfDownload(ports, declaration, place)).catch(() => undefined)) return;
   const { sizeInS3 } = await import('./s3.ts');
-  await sizeInS3(await objectAt(ports, declaration, place));
+  await sizeInS3(await objectAccessOf(ports, declaration, place));
 }
 
 /** Returns the S3 settings and the credentials that are needed to read the object at `place`. */
-async function objectAt({ vault }: DownloadPorts, declaration: Declaration, place: string) {
+async function objectAccessOf({ vault }: DownloadPorts, declaration: Declaration, place: string) {
   const target = declaration.etcd_backup?.s3;
   if (target === undefined) throw noBucket(declaration, place);
   const entry = target.credentials_secret;
   return { target, credentials: await vault.bucketCredentials({ cluster: declaration.name, entry }), place };
 }
 
-async function demandDiskSpace({ place, home, bytes }: { place: string; home: string; bytes: number }): Promise<void> {
+async function requireDiskSpace({ place, home, bytes }: { place: string; home: string; bytes: number }): Promise<void> {
   const { bavail, bsize } = await statfs(home);
   if (bavail * bsize >= bytes) return;
   throw new CkeError({

@@ -5,7 +5,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import type { BackupRecord } from '../../cluster/etcd/backup.ts';
 import { drillActivities } from './drill.ts';
-import { placeHere } from './snapshot-file.ts';
+import { localPlaceOf } from './snapshot-file.ts';
 
 /** The number of keys in the restored etcd, by prefix. */
 const found = { '/registry/pods/': 2 };
@@ -19,7 +19,7 @@ for (const program of ['etcd', 'etcdutl']) {
 }
 
 const at = '2026-01-01T00:00:00Z';
-const place = placeHere(join(directory, 'a.db'));
+const place = localPlaceOf(join(directory, 'a.db'));
 const kept = [{ at, clusterId: 'c', revision: '10', bytes: 10, place }];
 
 async function drillOn(before: BackupRecord) {
@@ -47,7 +47,7 @@ test('a restore drill reports when it had no key counts from the cluster to comp
   expect(await drillOn({ kept, counted: { place, keys: found } })).not.toHaveProperty('uncompared');
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
   expect(await drillOn({ kept })).toMatchObject(nothingCounted);
-  const ofAnother = { place: placeHere('/b.db'), keys: found };
+  const ofAnother = { place: localPlaceOf('/b.db'), keys: found };
   expect(await drillOn({ kept, counted: ofAnother })).toMatchObject(nothingCounted);
 });
 

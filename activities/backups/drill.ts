@@ -38,7 +38,7 @@ export function drillActivities({ declarations, ...ports }: DrillPorts & WithDec
   return {
     async restoreForTest({ cluster }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      const drill = await restoreNewest(ports, declaration);
+      const drill = await drillNewestSnapshot(ports, declaration);
       await backups.change(cluster, (record) => withDrill(record, drill));
       return drill;
     },
@@ -56,14 +56,14 @@ export function drillActivities({ declarations, ...ports }: DrillPorts & WithDec
 const callMs = 60_000;
 
 /** Disk space that etcd needs besides the database: two files of its write-ahead log. */
-const logBytes = 256e6;
+const walBytes = 256e6;
 
 /**
  * Restores the newest snapshot on this machine into a temporary etcd. Then compares the key counts with the counts that the cluster had
  * when the snapshot was taken.
  * @throws CkeError BackupFailed, or an error from Vault
  */
-async function restoreNewest(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
+async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
   const { kept, counted } = await ports.store.backups.get(declaration.name);
   const [newest] = kept.flatMap((backup) => {
     const path = pathOnThisMachine(backup.place);
@@ -104,7 +104,7 @@ async function missingPrograms(): Promise<string | undefined> {
 async function resourceShortage(path: string, { bytes }: Backup): Promise<string | undefined> {
   const { bavail, bsize } = await statfs(dirname(path));
   const room = [
-    { what: `${dirname(path)} on ${hostname()}`, free: bavail * bsize, needed: 2 * bytes + logBytes },
+    { what: `${dirname(path)} on ${hostname()}`, free: bavail * bsize, needed: 2 * bytes + walBytes },
     { what: `the memory of ${hostname()}`, free: availableMemory(), needed: bytes },
   ];
   const short = room.find(({ free, needed }) => free < needed);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { copyToS3, sizeInS3 } from './s3.ts';
-import { startBucketService, type Habits } from './testing/bucket-service.ts';
+import { startBucketService, type BucketQuirks } from './testing/bucket-service.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-bucket-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -14,7 +14,7 @@ afterEach(() => service?.stop());
 const credentials = { accessKeyId: 'id', secretAccessKey: 'key' };
 
 /** Copies one snapshot per day into a bucket with a retention of two snapshots. */
-async function copyDays(days: number, habits: Habits) {
+async function copyDays(days: number, habits: BucketQuirks) {
   service = await startBucketService(habits);
   const { endpoint, objects } = service;
   const target = { endpoint, bucket: 'b', region: 'us-east-1', prefix: 'etcd', credentials_secret: 's' };
@@ -27,7 +27,7 @@ async function copyDays(days: number, habits: Habits) {
   return { results, stored: [...objects].map(([key, content]) => [key, content.toString()]) };
 }
 
-test.each<Habits>([{ checksums: 'refused' }, { checksums: 'required' }])(
+test.each<BucketQuirks>([{ checksums: 'refused' }, { checksums: 'required' }])(
   'a snapshot is copied and old copies are deleted when checksum headers are $checksums',
   async (habits) => {
     const { results, stored } = await copyDays(3, habits);

@@ -20,7 +20,7 @@ interface Access {
   credentials: BucketCredentials;
 }
 
-interface Copy extends Access {
+interface S3Upload extends Access {
   target: S3Target;
   cluster: string;
   path: string;
@@ -29,7 +29,7 @@ interface Copy extends Access {
   keep: number;
 }
 
-interface Copied {
+interface S3UploadResult {
   place: string;
   /** The `s3://` URLs of the older snapshots that were deleted. */
   dropped: string[];
@@ -45,14 +45,14 @@ const partBytes = 16 * 1024 * 1024;
  * fail the backup; its reason is returned in `undeleted`.
  * @throws CkeError BackupFailed
  */
-export async function copyToS3(copy: Copy): Promise<Copied> {
+export async function copyToS3(copy: S3Upload): Promise<S3UploadResult> {
   const key = `${keyPrefixOf(copy)}${basename(copy.path)}`;
   const client = clientOf(copy, 'WHEN_REQUIRED');
   try {
     await uploadWithChecksumFallback(client, copy, key);
-    return { place: placeOf(copy.target, key), ...(await dropOld(client, copy)) };
+    return { place: s3UrlOf(copy.target, key), ...(await pruneBucketSnapshots(client, copy)) };
   } catch (error) {
-    throw error instanceof CkeError ? error : refused(copy, error);
+    throw error instanceof CkeError ? error : uploadFailedError(copy, error);
   } finally {
     client.destroy();
   }
@@ -66,7 +66,7 @@ interface ObjectAccess extends Access {
 /** Size in bytes of an object. @throws CkeError BackupFailed */
 export async function sizeInS3(wanted: ObjectAccess): Promise<number> {
   const { ContentLength: bytes = 0 } = await readFromBucket(wanted, (client) =>
-    client.send(new HeadObjectCommand(objectAt(wanted.place))),
+    client.send(new HeadObjectCommand(parseS3Url(wanted.place))),
   );
   return bytes;
 }
@@ -74,7 +74,7 @@ export async function sizeInS3(wanted: ObjectAccess): Promise<number> {
 /** Downloads an object to a new file with mode 0600. When this throws, the file may be incomplete. @throws CkeError BackupFailed */
 export async function copyFromS3({ path, ...wanted }: ObjectAccess & { path: string }): Promise<void> {
   await readFromBucket(wanted, async (client) => {
-    const { Body } = await client.send(new GetObjectCommand(objectAt(wanted.place)));
+    const { Body } = await client.send(new GetObjectCommand(parseS3Url(wanted.place)));
     if (!(Body instanceof Readable)) throw new TypeError('the body of the S3 response is not a stream');
     await pipeline(Body, createWriteStream(path, { mode: 0o600 }));
   });
@@ -98,7 +98,7 @@ async function readFromBucket<T>(wanted: ObjectAccess, read: (client: S3Client) 
   }
 }
 
-function objectAt(place: string): { Bucket: string; Key: string } {
+function parseS3Url(place: string): { Bucket: string; Key: string } {
   const [, Bucket = '', Key = ''] = /^s3:\/\/([^/]+)\/(.+)$/u.exec(place) ?? [];
   return { Bucket, Key };
 }
@@ -119,7 +119,7 @@ function clientOf({ target: { endpoint, region }, credentials }: Access, checksu
  * Uploads without checksum headers first, and retries with the headers if the service demands them. Backblaze B2 refuses uploads that have
  * checksum headers, whereas buckets with Object Lock require the headers.
  */
-async function uploadWithChecksumFallback(client: S3Client, copy: Copy, key: string): Promise<void> {
+async function uploadWithChecksumFallback(client: S3Client, copy: S3Upload, key: string): Promise<void> {
   try {
     await upload(client, copy, key);
   } catch (error) {
@@ -130,7 +130,7 @@ async function uploadWithChecksumFallback(client: S3Client, copy: Copy, key: str
 }
 
 /** The service verifies each part against the SHA-256 in the request's signature. The final size check shows that no part is missing. */
-async function upload(client: S3Client, { target, path, bytes, cluster }: Copy, key: string): Promise<void> {
+async function upload(client: S3Client, { target, path, bytes, cluster }: S3Upload, key: string): Promise<void> {
   const { bucket: Bucket } = target;
   const params = { Bucket, Key: key, Body: createReadStream(path), ContentLength: bytes };
   await new Upload({ client, params, partSize: partBytes, queueSize: 2, leavePartsOnError: false }).done();
@@ -138,7 +138,7 @@ async function upload(client: S3Client, { target, path, bytes, cluster }: Copy, 
   if (arrived === bytes) return;
   throw new CkeError({
     code: 'BackupFailed',
-    message: `the etcd snapshot of ${cluster} is incomplete at ${placeOf(target, key)}`,
+    message: `the etcd snapshot of ${cluster} is incomplete at ${s3UrlOf(target, key)}`,
     got: `${arrived ?? 0} bytes`,
     want: `${bytes} bytes`,
     remedy: 'retry',
@@ -146,13 +146,16 @@ async function upload(client: S3Client, { target, path, bytes, cluster }: Copy, 
 }
 
 /** Deletes one object per request, because services that require a Content-MD5 header refuse the SDK's bulk deletion. */
-async function dropOld(client: S3Client, copy: Copy): Promise<Pick<Copied, 'dropped' | 'undeleted'>> {
+async function pruneBucketSnapshots(
+  client: S3Client,
+  copy: S3Upload,
+): Promise<Pick<S3UploadResult, 'dropped' | 'undeleted'>> {
   const { target, keep } = copy;
   const dropped: string[] = [];
   try {
-    for (const Key of (await copiesIn(client, copy)).slice(0, -keep)) {
+    for (const Key of (await listSnapshotKeys(client, copy)).slice(0, -keep)) {
       await client.send(new DeleteObjectCommand({ Bucket: target.bucket, Key }));
-      dropped.push(placeOf(target, Key));
+      dropped.push(s3UrlOf(target, Key));
     }
     return { dropped };
   } catch (error) {
@@ -161,7 +164,7 @@ async function dropOld(client: S3Client, copy: Copy): Promise<Pick<Copied, 'drop
 }
 
 /** Returns the keys of this cluster's snapshots, oldest first. Sorting by name suffices, because each name begins with a timestamp. */
-async function copiesIn(client: S3Client, copy: Copy): Promise<string[]> {
+async function listSnapshotKeys(client: S3Client, copy: S3Upload): Promise<string[]> {
   const keys: string[] = [];
   const pages = paginateListObjectsV2({ client }, { Bucket: copy.target.bucket, Prefix: keyPrefixOf(copy) });
   for await (const { Contents: found = [] } of pages)
@@ -169,16 +172,16 @@ async function copiesIn(client: S3Client, copy: Copy): Promise<string[]> {
   return keys.toSorted();
 }
 
-function keyPrefixOf({ target, cluster }: Copy): string {
+function keyPrefixOf({ target, cluster }: S3Upload): string {
   const { prefix } = target;
   return `${prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`}${cluster}/`;
 }
 
-function placeOf({ bucket }: S3Target, key: string): string {
+function s3UrlOf({ bucket }: S3Target, key: string): string {
   return `s3://${bucket}/${key}`;
 }
 
-function refused({ target, cluster }: Copy, error: unknown): CkeError {
+function uploadFailedError({ target, cluster }: S3Upload, error: unknown): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `the etcd snapshot of ${cluster} was not copied to the bucket ${target.bucket} at ${target.endpoint}`,

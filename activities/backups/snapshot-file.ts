@@ -5,12 +5,12 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { checksumBytes, checksumFits, endsInChecksum } from '../../cluster/etcd/snapshot.ts';
+import { checksumBytes, checksumMatches, endsInChecksum } from '../../cluster/etcd/snapshot.ts';
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 
 /** File name suffix of snapshots that were downloaded for a restore. These files don't count towards the retention limit. */
-export const downloadEnding = '.downloaded';
+export const downloadSuffix = '.downloaded';
 
 /** A verified snapshot on this machine. */
 export interface SnapshotFile {
@@ -25,20 +25,20 @@ export interface SnapshotFile {
  * @throws CkeError BackupFailed when the file is on another machine, is missing, or is not a snapshot
  */
 export async function openSnapshotFile(place: string): Promise<SnapshotFile> {
-  return verifiedFile(place, pathHere(place));
+  return verifySnapshotFile(place, requireLocalPath(place));
 }
 
 /**
  * Checks that the snapshot file is on this machine and has a plausible size. Does not read the file, which may be gigabytes.
  * @throws CkeError BackupFailed
  */
-export async function demandSnapshotFile(place: string): Promise<void> {
-  demandUsable(place, endsInChecksum(await sizeOf(place, pathHere(place))));
+export async function requireSnapshotFile(place: string): Promise<void> {
+  requireUsable(place, endsInChecksum(await sizeOf(place, requireLocalPath(place))));
 }
 
-function pathHere(place: string): string {
+function requireLocalPath(place: string): string {
   const path = pathOnThisMachine(place);
-  if (path === undefined) throw notHere(place);
+  if (path === undefined) throw snapshotNotLocalError(place);
   return path;
 }
 
@@ -46,9 +46,9 @@ function pathHere(place: string): string {
  * Verifies the checksum of the snapshot at `path`. `place` is where the snapshot came from, and is used in error messages.
  * @throws CkeError BackupFailed
  */
-export async function verifiedFile(place: string, path: string): Promise<SnapshotFile> {
+export async function verifySnapshotFile(place: string, path: string): Promise<SnapshotFile> {
   const bytes = await sizeOf(place, path);
-  demandUsable(place, endsInChecksum(bytes));
+  requireUsable(place, endsInChecksum(bytes));
   const [whole, body] = [createHash('sha256'), createHash('sha256')];
   let read = 0;
   for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
@@ -56,7 +56,10 @@ export async function verifiedFile(place: string, path: string): Promise<Snapsho
     body.update(chunk.subarray(0, Math.max(0, bytes - checksumBytes - read)));
     read += chunk.length;
   }
-  demandUsable(place, checksumFits(body.digest().equals(await endOf(path, bytes)) ? 'matches' : 'differs'));
+  requireUsable(
+    place,
+    checksumMatches(body.digest().equals(await readTrailingChecksum(path, bytes)) ? 'matches' : 'differs'),
+  );
   return { path, bytes, digest: whole.digest('hex') };
 }
 
@@ -66,13 +69,13 @@ export function snapshotDirectory({ name, etcd_backup: wanted }: Declaration, sn
 }
 
 /** Formats a local path as `machine:/path`. */
-export function placeHere(path: string): string {
+export function localPlaceOf(path: string): string {
   return `${hostname()}:${path}`;
 }
 
 /** Returns the path part of `machine:/path` if `machine` is this machine. Returns undefined for another machine or a bucket. */
 export function pathOnThisMachine(place: string): string | undefined {
-  const here = placeHere('');
+  const here = localPlaceOf('');
   const path = place.startsWith(here) ? place.slice(here.length) : place;
   return path.startsWith('/') ? path : undefined;
 }
@@ -80,10 +83,10 @@ export function pathOnThisMachine(place: string): string | undefined {
 /** Removes the file at `machine:/path` if it was downloaded to this machine for a restore. */
 export async function dropDownload(place: string): Promise<void> {
   const path = pathOnThisMachine(place);
-  if (path?.endsWith(downloadEnding)) await rm(path, { force: true });
+  if (path?.endsWith(downloadSuffix)) await rm(path, { force: true });
 }
 
-function notHere(place: string): CkeError {
+function snapshotNotLocalError(place: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `the snapshot ${place} is not on this worker's machine, ${hostname()}`,
@@ -96,11 +99,11 @@ async function sizeOf(place: string, path: string): Promise<number> {
   try {
     return (await stat(path)).size;
   } catch (error) {
-    throw unusable(place, fileTrouble(error, 'read'));
+    throw unusableSnapshotError(place, describeFileError(error, 'read'));
   }
 }
 
-async function endOf(path: string, bytes: number): Promise<Buffer> {
+async function readTrailingChecksum(path: string, bytes: number): Promise<Buffer> {
   const file = await open(path);
   try {
     const { buffer } = await file.read(Buffer.alloc(checksumBytes), 0, checksumBytes, bytes - checksumBytes);
@@ -110,11 +113,11 @@ async function endOf(path: string, bytes: number): Promise<Buffer> {
   }
 }
 
-function demandUsable(place: string, verdict: Verdict): void {
-  if (verdict.kind !== 'allowed') throw unusable(place, verdict.because);
+function requireUsable(place: string, verdict: Verdict): void {
+  if (verdict.kind !== 'allowed') throw unusableSnapshotError(place, verdict.because);
 }
 
-function unusable(place: string, because: string): CkeError {
+function unusableSnapshotError(place: string, because: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `${place} can't be restored: ${because}`,

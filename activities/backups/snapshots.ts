@@ -5,10 +5,10 @@ import { withBackup, type Backup, type TakenBackup } from '../../cluster/etcd/ba
 import type { OwnCredentials } from '../credentials.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
 import type { SnapshotOrder } from '../etcd/snapshot.ts';
-import { access } from '../steps/etcd-access.ts';
+import { etcdAccessOf } from '../steps/etcd-access.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import { pathOnThisMachine, placeHere } from './snapshot-file.ts';
+import { pathOnThisMachine, localPlaceOf } from './snapshot-file.ts';
 
 export interface BackupPorts {
   store: Pick<Store, 'records' | 'backups'>;
@@ -19,13 +19,13 @@ export interface BackupPorts {
 }
 
 /** How many snapshots are kept if the declaration sets no retention. */
-const keptSnapshots = 10;
+const defaultSnapshotRetention = 10;
 
 /**
  * Time limits for taking a snapshot. The limit before a membership change is short, because steps wait for that snapshot. The limit for a
  * backup is long, because a backup may fetch gigabytes over a slow link.
  */
-const beforeChangeMs = 100_000;
+const preChangeSnapshotTimeoutMs = 100_000;
 const backupMs = 20 * 60_000;
 
 /**
@@ -33,7 +33,10 @@ const backupMs = 20 * 60_000;
  * @throws CkeError EtcdUnavailable, QuorumAtRisk, SettingsInvalid, StoreConflict
  */
 export async function snapshotBeforeChange(ports: BackupPorts, declaration: Declaration): Promise<void> {
-  await takeLocalSnapshot(ports, declaration, { withinMs: beforeChangeMs, otherwise: 'its members are not changed' });
+  await takeLocalSnapshot(ports, declaration, {
+    withinMs: preChangeSnapshotTimeoutMs,
+    otherwise: 'its members are not changed',
+  });
 }
 
 /**
@@ -95,15 +98,15 @@ async function takeLocalSnapshot(
   declaration: Declaration,
   order: Omit<SnapshotOrder, 'directory' | 'keep'>,
 ): Promise<Backup> {
-  const { directory = snapshots, retention = keptSnapshots, s3 } = declaration.etcd_backup ?? {};
-  const reach = await access({ store, credentials }, declaration);
+  const { directory = snapshots, retention = defaultSnapshotRetention, s3 } = declaration.etcd_backup ?? {};
+  const reach = await etcdAccessOf({ store, credentials }, declaration);
   const taken = await etcd.snapshot({ ...reach, ...order, directory, keep: retention });
   const { clusterId, revision, keys, bytes } = taken;
-  const place = placeHere(taken.path);
+  const place = localPlaceOf(taken.path);
   const backup = { at: new Date().toISOString(), clusterId, revision, bytes, place };
   const change: TakenBackup = {
     backup,
-    dropped: taken.dropped.map(placeHere),
+    dropped: taken.dropped.map(localPlaceOf),
     ...(s3 && { copy: 'to come' }),
     ...(keys && { counted: { place, keys } }),
   };

@@ -14,7 +14,7 @@ export interface ServerCertificate {
   privateKey: string;
 }
 
-interface Throwaway {
+interface ThrowAwayEtcdInput {
   /** Path of the snapshot. The data directory is restored next to this file. */
   path: string;
   server: ServerCertificate;
@@ -38,25 +38,28 @@ const killOnStdinClose = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
  * etcd is stopped and its files are removed. If an attempt is killed, the next attempt removes the leftover files.
  * @throws CkeError BackupFailed
  */
-export async function inThrowAwayEtcd<T>(given: Throwaway, read: (endpoint: string) => Promise<T>): Promise<T> {
+export async function inThrowAwayEtcd<T>(
+  given: ThrowAwayEtcdInput,
+  read: (endpoint: string) => Promise<T>,
+): Promise<T> {
   const home = dirname(given.path);
   for (const left of await readdir(home))
     if (left.startsWith(directoryPrefix)) await rm(join(home, left), { recursive: true, force: true });
   const directory = await mkdtemp(join(home, directoryPrefix));
   try {
-    await unpack(given.path, directory);
+    await restoreDataDirectory(given.path, directory);
     return await withRunningEtcd(directory, given.server, read);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
 }
 
-async function unpack(path: string, directory: string): Promise<void> {
+async function restoreDataDirectory(path: string, directory: string): Promise<void> {
   const argv = ['snapshot', 'restore', path, `--data-dir=${join(directory, 'data')}`];
   try {
     await promisify(execFile)('etcdutl', argv, { timeout: unpackMs });
   } catch (error) {
-    throw failed(`etcdutl can't restore ${path}`, error instanceof Error ? error.message : 'unknown error');
+    throw drillFailedError(`etcdutl can't restore ${path}`, error instanceof Error ? error.message : 'unknown error');
   }
 }
 
@@ -85,7 +88,7 @@ async function withRunningEtcd<T>(
   });
   const ended = once(etcd, 'exit');
   try {
-    return await read(`https://${await addressIn(join(directory, 'etcd.log'))}`);
+    return await read(`https://${await awaitListenAddress(join(directory, 'etcd.log'))}`);
   } finally {
     etcd.stdin.end();
     await ended;
@@ -93,19 +96,20 @@ async function withRunningEtcd<T>(
 }
 
 /** etcd chooses its port, and logs the address once it accepts clients. */
-async function addressIn(log: string): Promise<string> {
+async function awaitListenAddress(log: string): Promise<string> {
   const deadline = Date.now() + startMs;
   for (;;) {
     const text = await readFile(log, 'utf8').catch(() => '');
     const [, address] = /"serving client traffic securely".*?"address":"([^"]+)"/u.exec(text) ?? [];
     if (address !== undefined) return address;
     const [, fatal] = /"level":"fatal".*?"error":"([^"]+)"/u.exec(text) ?? [];
-    if (fatal !== undefined) throw failed('etcd does not start on the restored data', fatal);
-    if (Date.now() > deadline) throw failed('etcd does not start on the restored data', `no answer in ${startMs} ms`);
+    if (fatal !== undefined) throw drillFailedError('etcd does not start on the restored data', fatal);
+    if (Date.now() > deadline)
+      throw drillFailedError('etcd does not start on the restored data', `no answer in ${startMs} ms`);
     await sleep(pollMs);
   }
 }
 
-function failed(message: string, got: string): CkeError {
+function drillFailedError(message: string, got: string): CkeError {
   return new CkeError({ code: 'BackupFailed', message, got: got.slice(0, 300), remedy: 'retry' });
 }

@@ -1,6 +1,6 @@
-import type { Scope } from '../../cluster/certificates/view.ts';
+import type { CertificateScope } from '../../cluster/certificates/view.ts';
 import type { PodPolicy, Rotatable, Rotation, RotationStage } from '../../cluster/certificates/trust.ts';
-import type { Condemned, DataFate, LeftNode } from '../../cluster/destruction.ts';
+import type { NodesToClean, EtcdDataPolicy, UncleanedNode } from '../../cluster/destruction.ts';
 import type { RebootStage } from '../../cluster/reboot.ts';
 import type { RepairStage } from '../../cluster/repair.ts';
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
@@ -13,19 +13,19 @@ export interface DestructionActivities {
   beginDestruction(input: {
     cluster: string;
     by: string;
-    data: DataFate;
-  }): Promise<{ epoch: number; revision: number; data: DataFate } & Condemned>;
+    data: EtcdDataPolicy;
+  }): Promise<{ epoch: number; revision: number; data: EtcdDataPolicy } & NodesToClean>;
   /** Stops and removes the container of the node's etcd member. */
   stopCondemnedMember(input: NodeMandate): Promise<void>;
   /**
    * Moves the node's etcd data into the trash directory, or deletes both the data and the trash, depending on `data`. Then deletes the
    * node's membership record (W-01, W-02).
    */
-  giveUpData(input: NodeMandate & { data: DataFate }): Promise<void>;
+  giveUpData(input: NodeMandate & { data: EtcdDataPolicy }): Promise<void>;
   /** Throws NotHealthy if any container that this program created is still on the node. */
   confirmClean(input: NodeMandate): Promise<void>;
   /** Clears the cluster's records, and adds the result to its history. */
-  concludeDestruction(input: Mandate & { by: string; done: string[]; left: LeftNode[] }): Promise<void>;
+  concludeDestruction(input: Mandate & { by: string; done: string[]; left: UncleanedNode[] }): Promise<void>;
 }
 
 /** The activities that run for each node of a cluster that is being destroyed. */
@@ -45,12 +45,12 @@ export interface CampaignActivities {
     by: string;
   }): Promise<{ revision: number }>;
   /** Records that a person wants new certificates. Idempotent by `id`. */
-  askForRenewal(input: { cluster: string; by: string; id: string } & Scope): Promise<{ generation: number }>;
-  lookAtRenewal(input: { cluster: string; generation: number } & Scope): Promise<CampaignLook>;
-  lookAtReplacement(input: { cluster: string; old: string; replacement: string }): Promise<CampaignLook>;
+  askForRenewal(input: { cluster: string; by: string; id: string } & CertificateScope): Promise<{ generation: number }>;
+  lookAtRenewal(input: { cluster: string; generation: number } & CertificateScope): Promise<CampaignCheckResult>;
+  lookAtReplacement(input: { cluster: string; old: string; replacement: string }): Promise<CampaignCheckResult>;
   /** Adds a node to the reboot queue. Throws InvalidRequest for an undeclared node. */
   askForReboot(input: { cluster: string; node: string; by: string }): Promise<void>;
-  lookAtReboot(input: { cluster: string; node: string }): Promise<RebootLook>;
+  lookAtReboot(input: { cluster: string; node: string }): Promise<RebootCheckResult>;
   /** Takes a node out of the reboot queue; the node becomes schedulable again. */
   cancelReboot(input: { cluster: string; node: string }): Promise<void>;
   /**
@@ -58,26 +58,26 @@ export interface CampaignActivities {
    * type, or if the machine has another unfinished repair.
    */
   askForRepair(input: RepairOrder): Promise<void>;
-  lookAtRepair(input: MachinePlace): Promise<RepairLook>;
+  lookAtRepair(input: MachineRef): Promise<RepairCheckResult>;
   /** Cancels an unfinished repair; the node becomes schedulable again. */
-  cancelRepair(input: MachinePlace & { by: string }): Promise<void>;
+  cancelRepair(input: MachineRef & { by: string }): Promise<void>;
 }
 
-export interface MachinePlace {
+export interface MachineRef {
   cluster: string;
   /** Name of a node, or address of a machine outside of the cluster. */
   machine: string;
 }
 
 /** A request to repair a machine. */
-export interface RepairOrder extends MachinePlace {
+export interface RepairOrder extends MachineRef {
   operation: string;
   machineType: string;
   by: string;
 }
 
 /** State of a requested repair. */
-export interface RepairLook {
+export interface RepairCheckResult {
   stage: RepairStage | 'deleted';
   because: string;
   /** True if the repair may begin or continue, but the cluster's workflow has not noticed yet. The caller should wake that workflow. */
@@ -85,25 +85,25 @@ export interface RepairLook {
 }
 
 /** State of a requested reboot. */
-export interface RebootLook {
+export interface RebootCheckResult {
   stage: RebootStage | 'done';
   because: string;
   /** True if the reboot may begin, but the cluster's workflow has not noticed yet. The caller should wake that workflow. */
   isNext: boolean;
 }
 
-export interface CampaignLook {
+export interface CampaignCheckResult {
   state: 'done' | 'going on';
   because: string;
 }
 
-export interface RotationPlace {
+export interface RotationRef {
   cluster: string;
   of: Rotatable;
 }
 
 /** A person's instructions for a running CA rotation. */
-export interface RotationWish {
+export interface RotationInstructions {
   by: string;
   /** Nodes that the rotation does not wait for. */
   without: string[];
@@ -113,7 +113,7 @@ export interface RotationWish {
   turn?: 'back';
 }
 
-export interface RotationLook {
+export interface RotationCheckResult {
   /** `complete` and `going on` describe the current stage. `over` means that no rotation is in progress. */
   state: 'complete' | 'going on' | 'over';
   rotation?: Rotation;
@@ -128,20 +128,20 @@ export interface RotationLook {
  */
 export interface RotationActivities {
   /** Creates the new issuer and begins the rotation, or resumes a running rotation. Throws RotationRefused. */
-  beginRotation(input: RotationPlace & RotationWish & { to: string }): Promise<Rotation>;
-  directRotation(input: RotationPlace & RotationWish): Promise<Rotation>;
-  lookAtRotation(input: RotationPlace): Promise<RotationLook>;
+  beginRotation(input: RotationRef & RotationInstructions & { to: string }): Promise<Rotation>;
+  directRotation(input: RotationRef & RotationInstructions): Promise<Rotation>;
+  lookAtRotation(input: RotationRef): Promise<RotationCheckResult>;
   /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last stage. Idempotent. */
-  advanceRotation(input: RotationPlace & { stage: RotationStage }): Promise<void>;
+  advanceRotation(input: RotationRef & { stage: RotationStage }): Promise<void>;
   /**
    * Does one of three things, depending on the stage: restarts workloads, removes the old CA from the bundle that the API servers publish,
    * or updates the CAs that Vault trusts when the KMS plugins log in.
    */
-  settleHolders(input: RotationPlace): Promise<void>;
+  settleHolders(input: RotationRef): Promise<void>;
 }
 
 /** Progress of a rotation of the key that encrypts Secrets. */
-export interface KeyChangeLook {
+export interface KeyChangeCheckResult {
   state: 'moved' | 'waiting' | 'done';
   /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;
@@ -167,7 +167,7 @@ export interface EncryptionActivities {
    * Records the next stage if the current stage is complete. Pass `secrets: 'clean'` if a pass over all Secrets found none that is
    * encrypted with the old key.
    */
-  advanceKeyChange(input: { cluster: string; secrets: 'clean' | 'unknown' }): Promise<KeyChangeLook>;
+  advanceKeyChange(input: { cluster: string; secrets: 'clean' | 'unknown' }): Promise<KeyChangeCheckResult>;
   /**
    * Rewrites Secrets that are still encrypted with the old key, and returns after some seconds. In the result, `after` is the etcd key to
    * continue from. `after` is absent when the pass is complete.

@@ -1,5 +1,5 @@
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import type { Story, Subscription } from '../../cluster/notification.ts';
+import type { Notification, Subscription } from '../../cluster/notification.ts';
 import type { RepairOrder } from './campaigns.ts';
 
 export interface InventoryOrder {
@@ -18,9 +18,9 @@ export interface TemplateOrder {
 }
 
 /** The result of an inventory run, with the notifications to send (`stories`) and the webhooks that may subscribe to them. */
-export interface InventoryNews {
+export interface InventoryRunResult {
   run: InventoryRun;
-  stories: Story[];
+  stories: Notification[];
   webhooks: Subscription[];
 }
 
@@ -36,7 +36,7 @@ export interface InventoryActivities {
    * Generates the declaration from the inventory, accepts it as the next revision, and records the run. `repairs` lists the machines that
    * the run added to the repair queue, and is absent when there are none.
    */
-  applyInventory(input: InventoryOrder): Promise<InventoryNews & { repairs?: RepairOrder[] }>;
+  applyInventory(input: InventoryOrder): Promise<InventoryRunResult & { repairs?: RepairOrder[] }>;
   /** Records that the inventory could not be read. */
-  recordFailedInventory(input: { cluster: string; because: string }): Promise<InventoryNews>;
+  recordFailedInventory(input: { cluster: string; because: string }): Promise<InventoryRunResult>;
 }

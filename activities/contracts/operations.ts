@@ -1,13 +1,13 @@
 import type { PendingApproval } from '../../cluster/approval.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
-import type { CertificatesView, Scope } from '../../cluster/certificates/view.ts';
+import type { CertificatesView, CertificateScope } from '../../cluster/certificates/view.ts';
 import type { ClusterView } from '../../cluster/view.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { SetAside } from '../../cluster/decide/facts.ts';
 import type { Backup, Drill } from '../../cluster/etcd/backup.ts';
 import type { Survivor } from '../../cluster/etcd/recovery.ts';
-import type { Story, Subscription } from '../../cluster/notification.ts';
+import type { Notification, Subscription } from '../../cluster/notification.ts';
 import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { PlannedChange, PlanPreview } from '../../cluster/saved-plan.ts';
 import type { AnswerInput } from '../store/approvals.ts';
@@ -77,11 +77,11 @@ export interface ApprovalActivities {
   missingForRotation(input: { cluster: string; of: Rotatable; to: string; by: string }): Promise<string | undefined>;
 }
 
-export interface TellWebhook {
+export interface WebhookNotification {
   cluster: string;
   /** Name of the webhook in the declaration. */
   webhook: string;
-  story: Story;
+  story: Notification;
   /** When the event happened, in RFC 3339 format. */
   at: string;
 }
@@ -90,7 +90,7 @@ export interface NotifyActivities {
   /**
    * Posts one notification (`story`) to one webhook; does nothing when the webhook is not declared any more. Throws NotificationFailed.
    */
-  tellWebhook(input: TellWebhook): Promise<void>;
+  tellWebhook(input: WebhookNotification): Promise<void>;
 }
 
 /** The result of checking one node's files. `damage` has one sentence for each component with damaged files. */
@@ -101,7 +101,7 @@ export type FileCheck =
 export interface ViewActivities {
   view(input: { cluster: string }): Promise<ClusterView>;
   /** Lists the certificates that are installed on the nodes. */
-  certificates(input: { cluster: string } & Scope): Promise<CertificatesView>;
+  certificates(input: { cluster: string } & CertificateScope): Promise<CertificatesView>;
   /** Compares the files on one node, or on all nodes, with the files that were installed. The next operation repairs damaged files. */
   checkFiles(input: { cluster: string; node?: string }): Promise<FileCheck[]>;
   /** Plans for the declaration `text`, or for the accepted one when `text` is absent. */
@@ -160,12 +160,12 @@ export interface RestoreActivities {
  * The input of `lookAtSurvivors`. For a restore from a snapshot, `place` is the snapshot's location. For a recovery from a surviving
  * member, `from` is the node whose data are used.
  */
-export interface SurvivorsOrder extends Pick<RestoreOrder, 'cluster' | 'lost' | 'by'> {
+export interface SurvivorsQuery extends Pick<RestoreOrder, 'cluster' | 'lost' | 'by'> {
   from?: string;
   place?: string;
 }
 
-export interface RecoveryOrder extends Omit<SurvivorsOrder, 'place'> {
+export interface RecoveryOrder extends Omit<SurvivorsQuery, 'place'> {
   from: string;
 }
 
@@ -177,7 +177,7 @@ export interface RecoveryActivities {
    * @throws CkeError QuorumAtRisk if the quorum is not lost, or if the member `from` must not be used
    * @throws CkeError BackupFailed if there is no snapshot at `place`
    */
-  lookAtSurvivors(input: SurvivorsOrder): Promise<Survivor[]>;
+  lookAtSurvivors(input: SurvivorsQuery): Promise<Survivor[]>;
   /**
    * Copies the data of the member `from` to the worker's machine, and requests a restore from that copy.
    * @throws the errors of `lookAtSurvivors` and `beginRestore`
@@ -198,7 +198,7 @@ export interface ImageActivities {
   }): Promise<{ pulled: number }>;
 }
 
-export type WatchBegun = 'at first' | 'again';
+export type WatchStartKind = 'at first' | 'again';
 
 export interface WatchActivities {
   /**
@@ -206,5 +206,5 @@ export interface WatchActivities {
    * cancelled or its worker stops. `begun: 'again'` means that an earlier watch was interrupted. Events may have been missed, so the
    * workflow is woken at once.
    */
-  watchCluster(input: { cluster: string; begun: WatchBegun }): Promise<void>;
+  watchCluster(input: { cluster: string; begun: WatchStartKind }): Promise<void>;
 }

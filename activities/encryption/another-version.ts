@@ -13,7 +13,7 @@ interface VersionPorts {
  * this, because the API server replaces its data key only when the key id changes.
  * @throws CkeError StoreConflict, or an error from Vault
  */
-export async function wantAnotherVersion({ store, vault }: VersionPorts, cluster: string): Promise<void> {
+export async function rotateTransitKeyAgain({ store, vault }: VersionPorts, cluster: string): Promise<void> {
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
   const version = change && kmsVersion(change.to);

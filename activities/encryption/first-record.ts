@@ -24,24 +24,24 @@ export async function recordEncryption({ store, vault }: RecordPorts, declaratio
   const settled =
     provider === 'kms'
       ? [kmsCipher((await vault.transitKey({ cluster })).latest)]
-      : await ownKeys(vault, cluster, provider);
+      : await initialLocalCiphers(vault, cluster, provider);
   await store.encryption.put(cluster, firstRecord(settled), { version: '0' });
 }
 
-async function ownKeys(
+async function initialLocalCiphers(
   vault: RecordPorts['vault'],
   cluster: string,
   provider: LocalProvider | 'none' | undefined,
 ): Promise<Cipher[]> {
   const first = await vault.firstCiphers({ cluster });
   const fits = first.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
-  return fits.length > 0 ? fits : first.slice(0, 1).map((cipher) => asDeclared(cipher, provider));
+  return fits.length > 0 ? fits : first.slice(0, 1).map((cipher) => withDeclaredProvider(cipher, provider));
 }
 
 /**
  * Pairs the first key with the declared provider. Any provider fits, because nothing has used the key since `cke-client init` created it.
  */
-function asDeclared(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
+function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);
   return provider === 'none' || parts.provider === 'identity' ? 'identity' : `${provider} ${parts.key}`;
 }
@@ -50,7 +50,7 @@ function asDeclared(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): 
  * Returns the cluster's encryption record, and creates the record if it is missing. A cluster without a record encrypts with the keys that
  * Vault had when the cluster was created.
  */
-export async function encryptionRecordOf(
+export async function ensureEncryptionRecord(
   { store, vault }: RecordPorts,
   cluster: string,
 ): Promise<Stored<EncryptionRecord>> {

@@ -5,32 +5,32 @@ import {
   ciphersOf,
   describeChange,
   stageText,
-  versionToKeep,
-  versionToNotice,
+  oldestKeyVersionToKeep,
+  requiredKeyVersion,
   writingCipher,
   type EncryptionRecord,
 } from '../../cluster/encryption/key-change.ts';
-import { allServeWith, type Serving } from '../../cluster/encryption/serving.ts';
+import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/serving.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { approvalFacts } from '../approvals.ts';
-import type { EncryptionActivities, KeyChangeLook } from '../contracts/campaigns.ts';
+import type { EncryptionActivities, KeyChangeCheckResult } from '../contracts/campaigns.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { Look } from '../observe/ports.ts';
+import type { ClusterObserver } from '../observe/ports.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import { encryptionRecordOf } from './first-record.ts';
-import { nextCipher } from './next-cipher.ts';
-import { whyNotNoticed } from './noticed-version.ts';
+import { ensureEncryptionRecord } from './first-record.ts';
+import { ensureNextCipher } from './next-cipher.ts';
+import { whyKmsVersionNotInUse } from './noticed-version.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
 
 export interface KeyChangePorts {
   store: Store;
   declarations: AcceptedDeclarations;
-  look: Look;
+  look: ClusterObserver;
   now: () => Date;
   vault: Vault;
   etcd: EtcdClusters;
@@ -54,9 +54,9 @@ export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities
 async function beginKeyChange(ports: KeyChangePorts, { cluster, by }: { cluster: string; by: string }) {
   const { store, vault, declarations } = ports;
   const { declaration } = await declarations.get(cluster, 'latest');
-  const { value: record, version } = await encryptionRecordOf(ports, cluster);
+  const { value: record, version } = await ensureEncryptionRecord(ports, cluster);
   if (record.change !== undefined) return { change: describeChange(record, record.change) };
-  const { to, generation } = await nextCipher({ declaration, record, vault });
+  const { to, generation } = await ensureNextCipher({ declaration, record, vault });
   if (to === writingCipher(record)) throw nothingToRotate(cluster);
   const change = { stage: 'adding' as const, to, by, since: ports.now().toISOString() };
   const begun = { ...record, generation, change };
@@ -77,7 +77,7 @@ function nothingToRotate(cluster: string): CkeError {
 async function advanceKeyChange(
   ports: KeyChangePorts,
   { cluster, secrets }: { cluster: string; secrets: 'clean' | 'unknown' },
-): Promise<KeyChangeLook> {
+): Promise<KeyChangeCheckResult> {
   const { store, declarations, look, vault } = ports;
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
@@ -99,7 +99,7 @@ async function advanceKeyChange(
   const because = whyNotComplete(stage, serving, secrets);
   const servers = serving.state === 'complete' && without.length === 0 ? 'complete' : 'open';
   if (because !== undefined) return { state: 'waiting', stage, servers, because };
-  const oldest = versionToKeep(stored.value);
+  const oldest = oldestKeyVersionToKeep(stored.value);
   if (oldest !== undefined) await vault.dropTransitVersionsBefore({ cluster, version: oldest });
   const { value } = await store.encryption.put(cluster, encryptionAfterStage(stored.value), {
     version: stored.version,
@@ -110,7 +110,7 @@ async function advanceKeyChange(
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
 }
 
-interface ServingInput {
+interface ApiServerKeysCheck {
   declaration: Declaration;
   observation: Observation;
   record: EncryptionRecord;
@@ -119,16 +119,19 @@ interface ServingInput {
 }
 
 /** Checks that every API server uses the keys in the record. With vault-kms, each must also know the transit key's newest version. */
-async function checkApiServers({ kubernetes, credentials }: KeyChangePorts, input: ServingInput): Promise<Serving> {
+async function checkApiServers(
+  { kubernetes, credentials }: KeyChangePorts,
+  input: ApiServerKeysCheck,
+): Promise<CipherRolloutState> {
   const { record, declaration, without } = input;
-  const serving = allServeWith({ ...input, ciphers: ciphersOf(record) });
-  const version = versionToNotice(record);
+  const serving = cipherRolloutState({ ...input, ciphers: ciphersOf(record) });
+  const version = requiredKeyVersion(record);
   if (serving.state === 'open' || version === undefined) return serving;
-  const because = await whyNotNoticed({ declaration, version, without, kubernetes, credentials });
+  const because = await whyKmsVersionNotInUse({ declaration, version, without, kubernetes, credentials });
   return because === undefined ? serving : { state: 'open', because };
 }
 
-function whyNotComplete(stage: string, serving: Serving, secrets: 'clean' | 'unknown'): string | undefined {
+function whyNotComplete(stage: string, serving: CipherRolloutState, secrets: 'clean' | 'unknown'): string | undefined {
   if (serving.state === 'open') return serving.because;
   return stage === 'rewriting' && secrets === 'unknown' ? 'Secrets are being rewritten' : undefined;
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { byVault, declare } from '../../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
 import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
 import type { Stored } from '../store/value.ts';
-import { wantAnotherVersion } from './another-version.ts';
-import { nextCipher } from './next-cipher.ts';
+import { rotateTransitKeyAgain } from './another-version.ts';
+import { ensureNextCipher } from './next-cipher.ts';
 
 /** A fake Vault whose transit key has `latest` versions. It records the requests to create a key or a version. */
 function vaultWith(latest: number) {
@@ -31,16 +31,34 @@ test.each<
     asked: string[],
   ]
 >([
-  ['from secretbox to KMS', byVault, ['secretbox key-3'], 1, 'kms v1', []],
-  ['from secretbox to KMS, with a transit key that was rotated before', byVault, ['secretbox key-3'], 4, 'kms v4', []],
-  ['a KMS key rotation', byVault, ['kms v1'], 1, 'kms v2', ['a version after 1']],
-  ['a KMS key rotation when the new version exists already', byVault, ['kms v1'], 2, 'kms v2', ['a version after 1']],
+  ['from secretbox to KMS', vaultKmsEncryption, ['secretbox key-3'], 1, 'kms v1', []],
+  [
+    'from secretbox to KMS, with a transit key that was rotated before',
+    vaultKmsEncryption,
+    ['secretbox key-3'],
+    4,
+    'kms v4',
+    [],
+  ],
+  ['a KMS key rotation', vaultKmsEncryption, ['kms v1'], 1, 'kms v2', ['a version after 1']],
+  [
+    'a KMS key rotation when the new version exists already',
+    vaultKmsEncryption,
+    ['kms v1'],
+    2,
+    'kms v2',
+    ['a version after 1'],
+  ],
   ['no provider is declared, so the current provider stays', '', ['kms v1'], 1, 'kms v2', ['a version after 1']],
   ['from KMS back to secretbox', secretbox, ['kms v2'], 2, 'secretbox key-4', ['key-4']],
   ['from KMS to no encryption', '{provider: none}', ['kms v2'], 2, 'identity', []],
 ])('the next cipher for Secrets: %s', async (_, encryption, settled, latest, to, asked) => {
   const vault = vaultWith(latest);
-  const next = await nextCipher({ declaration: declare({ encryption }), record: { generation: 3, settled }, vault });
+  const next = await ensureNextCipher({
+    declaration: declare({ encryption }),
+    record: { generation: 3, settled },
+    vault,
+  });
   expect(next).toEqual({ to, generation: to.startsWith('secretbox') ? 4 : 3 });
   expect(vault.asked).toEqual(asked);
 });
@@ -59,7 +77,7 @@ test('if a data key was wrapped at the moment of the rotation, the change contin
       return stored;
     },
   };
-  await wantAnotherVersion({ store: { encryption }, vault: vaultWith(2) }, 'test');
+  await rotateTransitKeyAgain({ store: { encryption }, vault: vaultWith(2) }, 'test');
   expect(stored.value).toEqual({
     generation: 1,
     settled: ['kms v1'],

@@ -3,7 +3,7 @@ import { writingCipher, type EncryptionRecord } from '../../cluster/encryption/k
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { Vault } from '../vault/vault.ts';
 
-interface NextInput {
+interface NextCipherInput {
   declaration: Declaration;
   record: EncryptionRecord;
   vault: Pick<Vault, 'ensureEncryptionKey' | 'ensureTransitVersionAfter' | 'transitKey'>;
@@ -13,20 +13,26 @@ interface NextInput {
  * Creates the next encryption key for Secrets in Vault, or reuses the key of an interrupted attempt. The key is for the declared provider,
  * or for the current provider if none is declared. Returns the new cipher (`to`) and the number in the key's name (`generation`).
  */
-export async function nextCipher(input: NextInput): Promise<Pick<EncryptionRecord, 'generation'> & { to: Cipher }> {
+export async function ensureNextCipher(
+  input: NextCipherInput,
+): Promise<Pick<EncryptionRecord, 'generation'> & { to: Cipher }> {
   const { declaration, record, vault } = input;
   const { name: cluster } = declaration;
   const { generation } = record;
   const provider = declaration.secrets_encryption?.provider ?? providerOf(writingCipher(record));
   if (provider === 'none') return { generation, to: 'identity' };
-  if (provider === 'kms') return { generation, to: kmsCipher(await nextVersion(input)) };
+  if (provider === 'kms') return { generation, to: kmsCipher(await ensureNextTransitVersion(input)) };
   const key = `key-${generation + 1}`;
   await vault.ensureEncryptionKey({ cluster, key });
   return { generation: generation + 1, to: `${provider} ${key}` };
 }
 
 /** When the cluster switches to kms from another provider, the transit key's newest version is used without a rotation. */
-async function nextVersion({ declaration: { name: cluster }, record, vault }: NextInput): Promise<number> {
+async function ensureNextTransitVersion({
+  declaration: { name: cluster },
+  record,
+  vault,
+}: NextCipherInput): Promise<number> {
   const present = kmsVersion(writingCipher(record));
   return present === undefined
     ? (await vault.transitKey({ cluster })).latest

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { byVault, declare } from '../../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
 import type { KmsKeyId } from '../kubernetes/kms-key-id.ts';
-import { whyNotNoticed } from './noticed-version.ts';
+import { whyKmsVersionNotInUse } from './noticed-version.ts';
 
 const hashOf = (version: string): KmsKeyId => ({
   state: 'known',
@@ -20,12 +20,12 @@ test.each<[question: string, known: KmsKeyId[], without: string[], expected: str
   ['one API server does not answer', [hashOf('2'), hashOf('2'), silent], [], notSeen],
   ['an API server that a person has excluded does not answer', [hashOf('2'), hashOf('2'), silent], ['cp-3'], undefined],
 ])('checking that all API servers write with the new key version: %s', async (_, known, without, expected) => {
-  const declaration = declare({ encryption: byVault });
+  const declaration = declare({ encryption: vaultKmsEncryption });
   const own = { ca: '', certificate: '', privateKey: '' };
   const credentials = { etcd: async () => own, kubernetes: async () => own };
   const kubernetes = {
     kmsKeyId: async ({ address }: { address: string }) =>
       known[declaration.nodes.findIndex((node) => node.address === address)] ?? silent,
   };
-  expect(await whyNotNoticed({ declaration, version: 2, without, kubernetes, credentials })).toBe(expected);
+  expect(await whyKmsVersionNotInUse({ declaration, version: 2, without, kubernetes, credentials })).toBe(expected);
 });

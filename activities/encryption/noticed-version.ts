@@ -4,7 +4,7 @@ import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 
-interface NoticedInput {
+interface KmsVersionCheck {
   declaration: Declaration;
   /** Version of the transit key; vault-kms reports it as the key id. */
   version: number;
@@ -18,7 +18,7 @@ interface NoticedInput {
  * Returns why an API server might not encrypt with this version of the transit key yet, or undefined if all API servers use it. Each API
  * server polls its KMS plugin once a minute, and exposes the hash of the key id in its metrics.
  */
-export async function whyNotNoticed(input: NoticedInput): Promise<string | undefined> {
+export async function whyKmsVersionNotInUse(input: KmsVersionCheck): Promise<string | undefined> {
   const { declaration, version, without, kubernetes } = input;
   const credentials = await input.credentials.kubernetes(declaration);
   const wanted = keyIdHash(version);

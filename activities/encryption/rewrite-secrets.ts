@@ -1,13 +1,13 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import { isTorn, isWrittenWith, type Cipher } from '../../cluster/encryption/cipher.ts';
+import { hasStaleWrappedKey, isWrittenWith, type Cipher } from '../../cluster/encryption/cipher.ts';
 import type { RewriteInput } from '../contracts/campaigns.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { access } from '../steps/etcd-access.ts';
-import { wantAnotherVersion } from './another-version.ts';
+import { etcdAccessOf } from '../steps/etcd-access.ts';
+import { rotateTransitKeyAgain } from './another-version.ts';
 import type { KeyChangePorts } from './key-change.ts';
 
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */
-const registry = '/registry/secrets/';
+const secretsKeyPrefix = '/registry/secrets/';
 
 /** Keys per etcd request. The page is small because a Secret can be 1 MiB, and a response is limited to 64 MiB. */
 const pageSize = 50;
@@ -28,20 +28,20 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   const change = (await store.encryption.get(cluster))?.value.change;
   if (change?.stage !== 'rewriting') return { cluster, looked: 0, rewritten: 0 };
   const { declaration } = await declarations.get(cluster, 'latest');
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const rewrite = await rewriter(ports, declaration);
   const end = Date.now() + timeBudgetMilliseconds;
   let { after, looked, rewritten } = input;
   for (;;) {
     const query = {
-      prefix: registry,
+      prefix: secretsKeyPrefix,
       limit: pageSize,
-      mark: markOf(change.to),
+      mark: encryptionClassifierFor(change.to),
       ...(after !== undefined && { after }),
     };
     const { entries, left, more } = await etcd.page({ ...reach, query });
     if (entries.some(({ mark }) => mark === 'torn')) {
-      await wantAnotherVersion(ports, cluster);
+      await rotateTransitKeyAgain(ports, cluster);
       return { cluster, looked, rewritten };
     }
     const stale = entries.filter(({ mark }) => mark === 'old');
@@ -55,8 +55,8 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   }
 }
 
-const markOf = (to: Cipher) => (value: Uint8Array) =>
-  isTorn(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
+const encryptionClassifierFor = (to: Cipher) => (value: Uint8Array) =>
+  hasStaleWrappedKey(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
 
 /**
  * Returns a function that rewrites Secrets through the API servers, several at a time. If a Secret fails, the error names the Secret, and
@@ -65,7 +65,7 @@ const markOf = (to: Cipher) => (value: Uint8Array) =>
 async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration: Declaration) {
   const servers = await serversOf(credentials, declaration);
   return async (keys: string[]): Promise<void> => {
-    const queue = keys.map((key) => key.slice(registry.length).split('/'));
+    const queue = keys.map((key) => key.slice(secretsKeyPrefix.length).split('/'));
     const lane = async () => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         const [namespace = '', name = ''] = next;

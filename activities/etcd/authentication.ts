@@ -3,7 +3,7 @@ import { EtcdCallError } from './gateway.ts';
 import { ensureRole, ensureUser } from './grants.ts';
 
 /** Prefix of all keys that the API server keeps in etcd. */
-const registry = '/registry/';
+const kubernetesKeyPrefix = '/registry/';
 
 /**
  * Creates the etcd users root and kube-apiserver, and enables authentication. Both users have no password; they log in by the common name
@@ -12,7 +12,7 @@ const registry = '/registry/';
  */
 export async function setUpAuthentication(gateway: EtcdGateway): Promise<void> {
   await ensureRole(gateway, 'root', []);
-  await ensureRole(gateway, 'kube-apiserver', [{ may: 'Readwrite', prefix: registry }]);
+  await ensureRole(gateway, 'kube-apiserver', [{ may: 'Readwrite', prefix: kubernetesKeyPrefix }]);
   await ensureUser(gateway, 'root', ['root']);
   // The API server needs the role root, because it compacts etcd and only that role may compact.
   await ensureUser(gateway, 'kube-apiserver', ['kube-apiserver', 'root']);

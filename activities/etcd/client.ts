@@ -19,18 +19,18 @@ export interface EtcdClientOptions {
 type FaultHandling = NonNullable<IOptions['faultHandling']>;
 type Policy = NonNullable<FaultHandling['global']>;
 
-const nothingHappens = () => ({ dispose: () => undefined });
+const noopListener = () => ({ dispose: () => undefined });
 
 /**
  * Sends each call once. The library's default policies repeat calls that must not be repeated, and its circuit breaker blocks unrelated
  * calls.
  */
-const once: Policy = {
+const noRetryPolicy: Policy = {
   get _altReturn(): never {
     throw new TypeError('_altReturn exists only for the type checker and must not be read');
   },
-  onSuccess: nothingHappens,
-  onFailure: nothingHappens,
+  onSuccess: noopListener,
+  onFailure: noopListener,
   execute: async (call, signal) => call({ signal: signal ?? new AbortController().signal }),
 };
 
@@ -58,6 +58,6 @@ export function openEtcdClient({ endpoint, credentials, timeoutMs }: EtcdClientO
     },
     grpcOptions: keepalive,
     defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + timeoutMs }),
-    faultHandling: { global: once, host: () => once },
+    faultHandling: { global: noRetryPolicy, host: () => noRetryPolicy },
   });
 }

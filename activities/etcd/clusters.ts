@@ -1,39 +1,39 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { demand } from '../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../cluster/etcd/demand.ts';
 import { leaderOf } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import { mayMoveLeader } from '../../cluster/etcd/restart.ts';
 import type { EtcdUser } from '../../cluster/etcd/user.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 import { createProber } from './probe.ts';
-import { createSteadiness } from './steadiness.ts';
+import { createSyncTracker } from './steadiness.ts';
 import { takeSnapshot, type Snapshot, type SnapshotOrder } from './snapshot.ts';
 import { authenticationState, setUpAuthentication } from './authentication.ts';
-import { asCkeError, unavailable } from './etcd-errors.ts';
+import { asCkeError, etcdUnavailableError } from './etcd-errors.ts';
 import { clientUrl, createEtcdGateways } from './gateways.ts';
-import type { EtcdReach } from './gateways.ts';
+import type { EtcdTarget } from './gateways.ts';
 import type { EtcdGateway, MemberStatus, Page, PageQuery } from './gateway.ts';
 import { ensureEtcdUser } from './users.ts';
-import { memberships } from './members.ts';
-import type { Memberships } from './members.ts';
+import { createMembershipClient } from './members.ts';
+import type { MembershipClient } from './members.ts';
 import { dataVersionOf } from './data-version.ts';
 import { clientUrlOf, observeMembers } from './observe.ts';
 import type { ObserveEtcd } from './observe.ts';
 
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
-export interface EtcdClusters extends Memberships {
+export interface EtcdClusters extends MembershipClient {
   /** Observes the members, normally with two calls per member. If the cluster is down, returns `unobservable` instead of throwing. */
   observe(reach: ObserveEtcd): Promise<EtcdObservation>;
   /** Returns each member's own status, even without a quorum. `status` is absent if the member does not answer. */
-  statuses(reach: EtcdReach): Promise<{ node: string; status?: MemberStatus }[]>;
+  statuses(reach: EtcdTarget): Promise<{ node: string; status?: MemberStatus }[]>;
   /** Adds each member's storage version to the observation, if the member reports one. */
-  withDataVersions(reach: EtcdReach, seen: EtcdObservation): Promise<EtcdObservation>;
+  withDataVersions(reach: EtcdTarget, seen: EtcdObservation): Promise<EtcdObservation>;
   /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused */
-  enableAuthentication(reach: EtcdReach): Promise<void>;
+  enableAuthentication(reach: EtcdTarget): Promise<void>;
   /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused, InvalidRequest */
-  ensureUser(asked: EtcdReach & { wanted: EtcdUser }): Promise<void>;
+  ensureUser(asked: EtcdTarget & { wanted: EtcdUser }): Promise<void>;
   /** Moves leadership to the member with this id, unless it leads already. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
-  moveLeader(move: EtcdReach & { to: string }): Promise<void>;
+  moveLeader(move: EtcdTarget & { to: string }): Promise<void>;
   /** Streams a snapshot from an in-sync voter into a file under `order.directory`, and verifies the file (W-10). */
   snapshot(order: ObserveEtcd & SnapshotOrder): Promise<Snapshot>;
   /**
@@ -53,28 +53,28 @@ export interface EtcdClustersOptions {
 const [leaderChecks, pauseMs] = [10, 100];
 
 /** How long the authentication status `enabled` is cached. It is cached because every query of it adds an entry to etcd's log. */
-const authenticationMemoryMs = 300_000;
+const authStatusCacheMs = 300_000;
 
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
   const gateways = createEtcdGateways({ timeoutMs });
   const observer = { gateways, prober: createProber() };
   const seenEnabled = new Map<string, number>();
-  const steadiness = createSteadiness();
+  const steadiness = createSyncTracker();
 
-  const authenticationOf = async (reach: EtcdReach, etcd: ObservedEtcd) => {
+  const authenticationOf = async (reach: EtcdTarget, etcd: ObservedEtcd) => {
     const key = `${reach.cluster} ${etcd.clusterId}`;
-    if (Date.now() - (seenEnabled.get(key) ?? 0) < authenticationMemoryMs) return 'enabled';
+    if (Date.now() - (seenEnabled.get(key) ?? 0) < authStatusCacheMs) return 'enabled';
     const state = await authenticationState(syncedGateway(reach, etcd));
     if (state === 'enabled') seenEnabled.set(key, Date.now());
     return state;
   };
-  const syncedGateway = (reach: EtcdReach, etcd: ObservedEtcd): EtcdGateway => {
+  const syncedGateway = (reach: EtcdTarget, etcd: ObservedEtcd): EtcdGateway => {
     const synced = etcd.members.find(
       ({ role, sync, leader }) => role === 'voter' && sync === 'synced' && leader === 'leader',
     );
     const member = synced ?? etcd.members.find(({ role, sync }) => role === 'voter' && sync === 'synced');
     const endpoint = member && clientUrlOf(member);
-    if (endpoint === undefined) throw unavailable(reach.cluster, 'none of its voters is in sync');
+    if (endpoint === undefined) throw etcdUnavailableError(reach.cluster, 'none of its voters is in sync');
     return gateways.at(reach, endpoint);
   };
   const observe = async (reach: ObserveEtcd): Promise<EtcdObservation> => {
@@ -90,7 +90,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
   /** Observes the members afresh, before or after a call. Throws EtcdUnavailable if etcd is unobservable. */
   const facts = async (reach: ObserveEtcd): Promise<ObservedEtcd> => {
     const etcd = await observeMembers(observer, reach);
-    if (etcd.state === 'unobservable') throw unavailable(reach.cluster, etcd.because);
+    if (etcd.state === 'unobservable') throw etcdUnavailableError(reach.cluster, etcd.because);
     return etcd;
   };
 
@@ -128,15 +128,15 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       const before = await facts(reach);
       const leader = leaderOf(before);
       if (leader?.id === to) return;
-      demand(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${reach.cluster}`);
+      requireAllowed(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${reach.cluster}`);
       const endpoint = leader && clientUrlOf(leader);
-      if (endpoint === undefined) throw unavailable(reach.cluster, 'it has no reachable leader');
+      if (endpoint === undefined) throw etcdUnavailableError(reach.cluster, 'it has no reachable leader');
       await asCkeError(reach.cluster, 'move its leadership', gateways.at(reach, endpoint).moveLeader(to));
       for (let check = 0; check < leaderChecks; check++) {
         if (leaderOf(await facts(reach))?.id === to) return;
         await sleep(pauseMs);
       }
-      throw unavailable(reach.cluster, `member ${to} did not become the leader after the leadership transfer`);
+      throw etcdUnavailableError(reach.cluster, `member ${to} did not become the leader after the leadership transfer`);
     },
     async snapshot(input) {
       const etcd = await facts(input);
@@ -144,7 +144,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       const voters = etcd.members.filter(({ role, sync }) => role === 'voter' && sync === 'synced');
       const member = voters.find(({ leader }) => leader === 'follower') ?? voters[0];
       const endpoint = member && clientUrlOf(member);
-      if (endpoint === undefined) throw unavailable(input.cluster, 'none of its voters is in sync');
+      if (endpoint === undefined) throw etcdUnavailableError(input.cluster, 'none of its voters is in sync');
       const gateway = gateways.at(input, endpoint);
       const { revision } = await asCkeError(input.cluster, 'report its revision', gateway.status());
       // If counting fails, the snapshot is still valid. Only restore drills need the key counts, for their comparison.
@@ -157,7 +157,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       const gateway = syncedGateway(reach, await facts(reach));
       return asCkeError(reach.cluster, 'read its keys', gateway.page(query));
     },
-    ...memberships({
+    ...createMembershipClient({
       facts,
       gatewayOf: (reach, member) => gateways.at(reach, clientUrlOf(member) ?? ''),
       syncedGateway,

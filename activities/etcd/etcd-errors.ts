@@ -11,7 +11,7 @@ export async function asCkeError<T>(cluster: string, act: string, call: Promise<
   }
 }
 
-const final: readonly string[] = ['refused', 'stop'];
+const permanentFailureKinds: readonly string[] = ['refused', 'stop'];
 
 export function etcdError(cluster: string, act: string, { endpoint, failure }: EtcdCallError): CkeError {
   const refused = failure.kind === 'refused' || failure.kind === 'wait' || failure.kind === 'stop';
@@ -20,7 +20,7 @@ export function etcdError(cluster: string, act: string, { endpoint, failure }: E
     message: `etcd of ${cluster} (${endpoint}) did not ${act}`,
     got: failure.because,
     ...(fixes[failure.kind] !== undefined && { fix: fixes[failure.kind] }),
-    remedy: final.includes(failure.kind) ? 'never' : 'retry',
+    remedy: permanentFailureKinds.includes(failure.kind) ? 'never' : 'retry',
   });
 }
 
@@ -33,7 +33,7 @@ const fixes: Partial<Record<EtcdCallError['failure']['kind'], string>> = {
     'then etcdctl defrag on one member at a time, then etcdctl alarm disarm',
 };
 
-export function unavailable(cluster: string, because: string): CkeError {
+export function etcdUnavailableError(cluster: string, because: string): CkeError {
   return new CkeError({
     code: 'EtcdUnavailable',
     message: `etcd of ${cluster} cannot be used`,

@@ -17,7 +17,7 @@ export interface EtcdFailure {
 }
 
 /** The first match wins, so specific messages come first. */
-const texts: readonly (readonly [text: string, kind: EtcdFailureKind])[] = [
+const failureKindsByText: readonly (readonly [text: string, kind: EtcdFailureKind])[] = [
   ['cluster ID mismatch', 'stop'],
   ['corrupt cluster', 'stop'],
   ['corrupt', 'stop'],
@@ -62,7 +62,8 @@ const texts: readonly (readonly [text: string, kind: EtcdFailureKind])[] = [
  */
 export function classifyEtcdError(error: unknown): EtcdFailure {
   const message = error instanceof Error ? error.message : String(error);
-  const kind = texts.find(([text]) => message.toLowerCase().includes(text.toLowerCase()))?.[1] ?? 'unknown';
+  const kind =
+    failureKindsByText.find(([text]) => message.toLowerCase().includes(text.toLowerCase()))?.[1] ?? 'unknown';
   return { kind, because: oneLine(message) };
 }
 

@@ -4,7 +4,7 @@ import { openEtcdGateway } from './gateway.ts';
 import type { EtcdGateway } from './gateway.ts';
 
 /** How to reach a cluster's etcd. */
-export interface EtcdReach {
+export interface EtcdTarget {
   cluster: string;
   /** Control planes; their etcd serves clients on port 2379 and peers on port 2380. */
   nodes: { name: string; address: string }[];
@@ -14,7 +14,7 @@ export interface EtcdReach {
 
 /** Connections to etcd members. They stay open, because a TLS handshake costs more than the rest of an observation. */
 export interface EtcdGateways {
-  at(reach: Pick<EtcdReach, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
+  at(reach: Pick<EtcdTarget, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
   /** Closes all connections to a cluster's members, except the connections to `endpoints`. */
   keepOnly(cluster: string, endpoints: readonly string[]): void;
   close(): void;

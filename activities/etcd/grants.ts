@@ -20,7 +20,7 @@ export async function ensureRole({ auth }: Authentication, name: string, grants:
   const wanted = grants.map(({ may, prefix }) => ({
     permType: may,
     key: Buffer.from(prefix),
-    range_end: endOf(prefix),
+    range_end: prefixRangeEnd(prefix),
   }));
   const lacking = wanted.filter(
     (one) => !perm.some((present) => present.permType === one.permType && isSameRange(present, one)),
@@ -63,7 +63,7 @@ export async function ensureUser({ auth }: Authentication, user: string, roles: 
 }
 
 /** Returns the first key after all keys with this prefix, by incrementing the last byte. That can't overflow: UTF-8 has no byte 255. */
-function endOf(prefix: string): Buffer {
+function prefixRangeEnd(prefix: string): Buffer {
   const end = Buffer.from(prefix);
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;
   return end;

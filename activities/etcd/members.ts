@@ -1,6 +1,6 @@
 import type { AddLearner, PromoteLearner } from '../../cluster/etcd/addition.ts';
 import { mayAddLearner, mayPromote } from '../../cluster/etcd/addition.ts';
-import { demand } from '../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../cluster/etcd/demand.ts';
 import { leaderOf, memberById } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from '../../cluster/etcd/removal.ts';
@@ -8,10 +8,10 @@ import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from '.
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';
-import { etcdError, unavailable } from './etcd-errors.ts';
+import { etcdError, etcdUnavailableError } from './etcd-errors.ts';
 import { EtcdCallError } from './gateway.ts';
 import type { EtcdGateway } from './gateway.ts';
-import type { EtcdReach } from './gateways.ts';
+import type { EtcdTarget } from './gateways.ts';
 import type { ObserveEtcd } from './observe.ts';
 
 /**
@@ -19,7 +19,7 @@ import type { ObserveEtcd } from './observe.ts';
  * and verifies the result. A retry succeeds if an earlier attempt has already made the change.
  * @throws CkeError QuorumAtRisk if a safety rule refuses the change, EtcdRefused, EtcdUnavailable
  */
-export interface Memberships {
+export interface MembershipClient {
   /** Adds a learner, never a voter (I-05), and returns its id. If an unstarted learner already has this peer URL, returns that id. */
   addLearner(add: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string>;
   /** Promotes a learner, through the leader (I-17). Does nothing for a voter. */
@@ -32,12 +32,12 @@ export interface Memberships {
 
 interface MembershipPorts {
   facts(reach: ObserveEtcd): Promise<ObservedEtcd>;
-  gatewayOf(reach: EtcdReach, member: EtcdMember): EtcdGateway;
+  gatewayOf(reach: EtcdTarget, member: EtcdMember): EtcdGateway;
   /** A connection to a voter in sync, preferably the leader. */
-  syncedGateway(reach: EtcdReach, etcd: ObservedEtcd): EtcdGateway;
+  syncedGateway(reach: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
 }
 
-export function memberships(ports: MembershipPorts): Memberships {
+export function createMembershipClient(ports: MembershipPorts): MembershipClient {
   return {
     addLearner: (add) => addLearner(ports, add),
     promote: (promotion) => promote(ports, promotion),
@@ -52,17 +52,17 @@ async function addLearner(ports: MembershipPorts, add: ObserveEtcd & Omit<AddLea
   const withUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(add.peerUrl));
   const before = await ports.facts(add);
   const present = withUrl(before);
-  if (present) return adopted(add.cluster, present);
-  demand(mayAddLearner({ ...add, etcd: before }), `${act} to etcd of ${add.cluster}`);
-  await sentOnce(add.cluster, act, ports.syncedGateway(add, before).addLearner(add.peerUrl));
+  if (present) return adoptUnstartedLearner(add.cluster, present);
+  requireAllowed(mayAddLearner({ ...add, etcd: before }), `${act} to etcd of ${add.cluster}`);
+  await awaitMembershipCall(add.cluster, act, ports.syncedGateway(add, before).addLearner(add.peerUrl));
   const added = withUrl(await ports.facts(add));
   if (added === undefined)
-    throw unavailable(add.cluster, `the learner with the peer URL ${add.peerUrl} is not in the member list`);
-  return adopted(add.cluster, added);
+    throw etcdUnavailableError(add.cluster, `the learner with the peer URL ${add.peerUrl} is not in the member list`);
+  return adoptUnstartedLearner(add.cluster, added);
 }
 
 /** Returns the id of an unstarted learner, which an interrupted attempt may have added. Throws for any other member. */
-function adopted(cluster: string, member: EtcdMember): string {
+function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
   if (member.role === 'learner' && member.name === '') return member.id;
   throw new CkeError({
     code: 'QuorumAtRisk',
@@ -78,13 +78,16 @@ async function promote(ports: MembershipPorts, promotion: ObserveEtcd & Omit<Pro
   const act = `promote learner ${promotion.memberId}`;
   const before = await ports.facts(promotion);
   if (memberById(before, promotion.memberId)?.role === 'voter') return;
-  demand(mayPromote({ ...promotion, etcd: before }), `${act} of etcd of ${promotion.cluster}`);
+  requireAllowed(mayPromote({ ...promotion, etcd: before }), `${act} of etcd of ${promotion.cluster}`);
   const leader = leaderOf(before);
-  if (leader === undefined) throw unavailable(promotion.cluster, 'it has no leader');
-  await sentOnce(promotion.cluster, act, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
+  if (leader === undefined) throw etcdUnavailableError(promotion.cluster, 'it has no leader');
+  await awaitMembershipCall(promotion.cluster, act, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
   const after = memberById(await ports.facts(promotion), promotion.memberId);
   if (after?.role !== 'voter')
-    throw unavailable(promotion.cluster, `member ${promotion.memberId} is still not a voter after its promotion`);
+    throw etcdUnavailableError(
+      promotion.cluster,
+      `member ${promotion.memberId} is still not a voter after its promotion`,
+    );
 }
 
 async function remove(
@@ -96,18 +99,18 @@ async function remove(
   const act = `remove member ${memberId}`;
   const before = await ports.facts(removal);
   if (memberById(before, memberId) === undefined) return;
-  demand(mayRemove(before), `${act} of etcd of ${cluster}`);
+  requireAllowed(mayRemove(before), `${act} of etcd of ${cluster}`);
   const others = { ...before, members: before.members.filter(({ id }) => id !== memberId) };
-  await sentOnce(cluster, act, ports.syncedGateway(removal, others).remove(memberId));
+  await awaitMembershipCall(cluster, act, ports.syncedGateway(removal, others).remove(memberId));
   if (memberById(await ports.facts(removal), memberId))
-    throw unavailable(cluster, `member ${memberId} is still listed after its removal`);
+    throw etcdUnavailableError(cluster, `member ${memberId} is still listed after its removal`);
 }
 
 /**
  * Awaits a membership call, and never repeats it. Ignores a lost response, and an error that says the change was already made: the
  * caller reads the member list afterwards to learn the outcome.
  */
-async function sentOnce(cluster: string, act: string, call: Promise<unknown>): Promise<void> {
+async function awaitMembershipCall(cluster: string, act: string, call: Promise<unknown>): Promise<void> {
   try {
     await call;
   } catch (error) {

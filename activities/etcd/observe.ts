@@ -1,14 +1,14 @@
 import { peerUrl } from '../../cluster/components/etcd.ts';
-import { agree } from '../../cluster/etcd/agreement.ts';
+import { compareMemberLists } from '../../cluster/etcd/agreement.ts';
 import { quorum } from '../../cluster/etcd/quorum.ts';
 import type { EtcdMember, EtcdObservation, EtcdRecord } from '../../cluster/observation.ts';
 import { clientUrl } from './gateways.ts';
-import type { EtcdGateways, EtcdReach } from './gateways.ts';
+import type { EtcdGateways, EtcdTarget } from './gateways.ts';
 import type { ListedMember, MemberList } from './gateway.ts';
 import { assessMember, leaderAmong } from './assess.ts';
 import type { Probe, Prober } from './probe.ts';
 
-export interface ObserveEtcd extends EtcdReach {
+export interface ObserveEtcd extends EtcdTarget {
   /**
    * The member ids in our records. A cluster that has none of these members is not ours. Such a cluster appears when someone starts a
    * wiped member by hand: the member bootstraps a new, empty cluster that looks healthy.
@@ -52,14 +52,14 @@ async function observeOnce({ gateways, prober }: Observer, reach: ObserveEtcd): 
   const probe = async (endpoint: string) => [endpoint, await prober.probe(gateways.at(reach, endpoint))] as const;
   const declared = reach.nodes.map(({ address }) => clientUrl(address));
   const probes = new Map(await Promise.all(declared.map(probe)));
-  const view = authoritativeView(reach, probes);
+  const view = chooseMemberList(reach, probes);
   if (view.state === 'none') return { etcd: { state: 'unobservable', because: view.because }, lists: 'none' };
   const strays = view.list.members
     .flatMap((member) => endpointOf(reach, member) ?? [])
     .filter((one) => !probes.has(one));
   for (const [endpoint, answer] of await Promise.all(strays.map(probe))) probes.set(endpoint, answer);
   gateways.keepOnly(reach.cluster, [...probes.keys()]);
-  const agreement = agree(viewsOf(reach, probes, view.list.clusterId));
+  const agreement = compareMemberLists(reportedMemberLists(reach, probes, view.list.clusterId));
   if (agreement.kind === 'disagreed')
     return { etcd: { state: 'unobservable', because: agreement.because }, lists: 'differ' };
   const leaderId = leaderAmong(probes, view.list.clusterId);
@@ -73,13 +73,13 @@ async function observeOnce({ gateways, prober }: Observer, reach: ObserveEtcd): 
   return { etcd: { state: 'observed', clusterId, members, authentication: 'unknown' }, lists: 'agree' };
 }
 
-type View = { state: 'read'; list: MemberList } | { state: 'none'; because: string };
+type MemberListChoice = { state: 'read'; list: MemberList } | { state: 'none'; because: string };
 
 /**
  * Picks our cluster's member list. A list qualifies if it was read through a quorum and contains a recorded member. If these lists have
  * different cluster ids, the id that most members report wins. This outvotes a wiped member that bootstrapped its own cluster.
  */
-function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes): View {
+function chooseMemberList({ nodes, knownMembers }: ObserveEtcd, probes: Probes): MemberListChoice {
   const lists = [...probes.values()].flatMap((probe) =>
     probe.state === 'answered' && probe.view.state === 'read' ? [probe.view.list] : [],
   );
@@ -97,19 +97,19 @@ function authoritativeView({ nodes, knownMembers }: ObserveEtcd, probes: Probes)
   };
 }
 
-function whyNoMemberList(nodes: EtcdReach['nodes'], probes: Probes, foreign: number): string {
-  const each = nodes.map(({ name, address }) => `${name}: ${conditionOf(probes.get(clientUrl(address)))}`).join('; ');
+function whyNoMemberList(nodes: EtcdTarget['nodes'], probes: Probes, foreign: number): string {
+  const each = nodes.map(({ name, address }) => `${name}: ${describeProbe(probes.get(clientUrl(address)))}`).join('; ');
   const what = foreign > 0 ? 'only a cluster with none of our members answers' : 'no member can read through a quorum';
   return `${what} (a quorum is ${quorum(nodes.length)} of ${nodes.length} control planes): ${each}`;
 }
 
-function conditionOf(probe: Probe | undefined): string {
+function describeProbe(probe: Probe | undefined): string {
   if (probe === undefined) return 'not asked';
   if (probe.state !== 'answered') return probe.because;
   return probe.view.state === 'failed' ? probe.view.because : `belongs to cluster ${probe.status.clusterId}`;
 }
 
-function viewsOf({ nodes }: ObserveEtcd, probes: Probes, clusterId: string) {
+function reportedMemberLists({ nodes }: ObserveEtcd, probes: Probes, clusterId: string) {
   const label = (endpoint: string) => nodes.find(({ address }) => clientUrl(address) === endpoint)?.name ?? endpoint;
   return [...probes].flatMap(([endpoint, probe]) =>
     probe.state === 'answered' && probe.view.state === 'read' && probe.view.list.clusterId === clusterId

@@ -27,7 +27,7 @@ export interface Prober {
   probe(gateway: EtcdGateway): Promise<Probe>;
 }
 
-export function createProber(canConnect: (endpoint: string) => Promise<boolean> = connects): Prober {
+export function createProber(canConnect: (endpoint: string) => Promise<boolean> = answersTcp): Prober {
   const silent = new Set<string>();
   return {
     async probe(gateway) {
@@ -43,7 +43,7 @@ export function createProber(canConnect: (endpoint: string) => Promise<boolean> 
 }
 
 /** Whether the machine answers on this port. A refused connection counts as an answer. */
-function connects(endpoint: string): Promise<boolean> {
+function answersTcp(endpoint: string): Promise<boolean> {
   const { hostname, port } = new URL(endpoint);
   return new Promise((resolve) => {
     const socket = connect({ host: hostname.replace(/^\[|\]$/gu, ''), port: Number(port) });
@@ -60,12 +60,12 @@ function connects(endpoint: string): Promise<boolean> {
 async function probeMember(gateway: EtcdGateway): Promise<Probe> {
   const first = await probeOnce(gateway);
   // A broken connection says nothing about the member, so the probe is repeated on a new connection.
-  return first.state === 'broken' ? settled(await probeOnce(gateway)) : first;
+  return first.state === 'broken' ? treatBrokenAsSilent(await probeOnce(gateway)) : first;
 }
 
 async function probeOnce(gateway: EtcdGateway): Promise<Probe | { state: 'broken'; because: string }> {
   const [status, list] = await Promise.allSettled([gateway.status(), gateway.members()]);
-  if (status.status === 'rejected') return unanswered(gateway.endpoint, status.reason);
+  if (status.status === 'rejected') return classifyProbeError(gateway.endpoint, status.reason);
   const view =
     list.status === 'fulfilled'
       ? ({ state: 'read', list: list.value } as const)
@@ -73,13 +73,16 @@ async function probeOnce(gateway: EtcdGateway): Promise<Probe | { state: 'broken
   return { state: 'answered', status: status.value, view };
 }
 
-function unanswered(endpoint: string, error: unknown): { state: 'refused' | 'silent' | 'broken'; because: string } {
+function classifyProbeError(
+  endpoint: string,
+  error: unknown,
+): { state: 'refused' | 'silent' | 'broken'; because: string } {
   const because = reasonOf(error);
   if (because.includes('ECONNREFUSED')) return { state: 'refused', because: `nothing listens on ${endpoint}` };
   return { state: /dropped|ECONNRESET|closed/iu.test(because) ? 'broken' : 'silent', because };
 }
 
-function settled(probe: Probe | { state: 'broken'; because: string }): Probe {
+function treatBrokenAsSilent(probe: Probe | { state: 'broken'; because: string }): Probe {
   return probe.state === 'broken' ? { state: 'silent', because: probe.because } : probe;
 }
 

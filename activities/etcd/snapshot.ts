@@ -6,10 +6,10 @@ import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { checksumBytes, isReliableSnapshot } from '../../cluster/etcd/snapshot.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { downloadEnding } from '../backups/snapshot-file.ts';
+import { downloadSuffix } from '../backups/snapshot-file.ts';
 import { openEtcdClient } from './client.ts';
 import { classifyEtcdError } from './failure.ts';
-import type { EtcdReach } from './gateways.ts';
+import type { EtcdTarget } from './gateways.ts';
 import type { KeyCounts } from './key-counts.ts';
 
 /** How to take a snapshot. */
@@ -26,7 +26,7 @@ export interface SnapshotOrder {
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
 }
 
-export interface TakeSnapshot extends Pick<EtcdReach, 'cluster' | 'credentials'>, SnapshotOrder {
+export interface TakeSnapshot extends Pick<EtcdTarget, 'cluster' | 'credentials'>, SnapshotOrder {
   endpoint: string;
   clusterId: string;
   /** Revision of the member before the snapshot, decimal. */
@@ -49,7 +49,7 @@ export interface Snapshot {
 }
 
 /** A partial snapshot or a downloaded copy that is older than this (one day) was left behind by a crashed attempt. */
-const partialMs = 86_400_000;
+const leftoverFileAgeMs = 86_400_000;
 
 /**
  * Streams a snapshot of one member into a file and verifies the SHA-256 that etcd puts at its end (W-10).
@@ -64,7 +64,7 @@ export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
   try {
     await mkdir(home, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw unwritable(input, home, error);
+    throw unwritableDirectoryError(input, home, error);
   }
   try {
     const checksum = await download(input, partial);
@@ -78,23 +78,30 @@ export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
       alarms: input.alarms,
       copy: 'elsewhere',
     });
-    if (verdict.kind !== 'allowed') throw unreliable(input, verdict.because);
+    if (verdict.kind !== 'allowed') throw unreliableSnapshotError(input, verdict.because);
     await rename(partial, path);
-    return { path, clusterId, revision, ...(keys && { keys }), bytes: size, dropped: await dropOld(home, keep) };
+    return {
+      path,
+      clusterId,
+      revision,
+      ...(keys && { keys }),
+      bytes: size,
+      dropped: await pruneLocalSnapshots(home, keep),
+    };
   } finally {
     await rm(partial, { force: true });
   }
 }
 
 /** Deletes the oldest snapshots beyond `keep`, and returns their paths. Also deletes files that crashed workers left behind. */
-async function dropOld(home: string, keep: number): Promise<string[]> {
+async function pruneLocalSnapshots(home: string, keep: number): Promise<string[]> {
   const names = (await readdir(home)).toSorted();
   const whole = names.filter((name) => name.endsWith('.db'));
   const old = whole.slice(0, -keep).map((name) => join(home, name));
   for (const path of old) await rm(path, { force: true });
-  for (const name of names.filter((one) => one.endsWith('.partial') || one.endsWith(downloadEnding))) {
+  for (const name of names.filter((one) => one.endsWith('.partial') || one.endsWith(downloadSuffix))) {
     const { mtimeMs } = await stat(join(home, name));
-    if (Date.now() - mtimeMs > partialMs) await rm(join(home, name), { force: true });
+    if (Date.now() - mtimeMs > leftoverFileAgeMs) await rm(join(home, name), { force: true });
   }
   return old;
 }
@@ -137,7 +144,7 @@ async function download(input: TakeSnapshot, path: string): Promise<'matches' | 
   return hash.digest().equals(tail) ? 'matches' : 'differs';
 }
 
-function unreliable({ cluster, otherwise }: TakeSnapshot, because: string): CkeError {
+function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshot, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
     message: `the snapshot of etcd of ${cluster} can't be relied on (${because}), and without a snapshot ${otherwise}`,
@@ -145,7 +152,7 @@ function unreliable({ cluster, otherwise }: TakeSnapshot, because: string): CkeE
   });
 }
 
-function unwritable({ otherwise }: TakeSnapshot, home: string, error: unknown): CkeError {
+function unwritableDirectoryError({ otherwise }: TakeSnapshot, home: string, error: unknown): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${home}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,

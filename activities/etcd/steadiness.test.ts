@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
-import { createSteadiness } from './steadiness.ts';
+import { createSyncTracker } from './steadiness.ts';
 
 const member = (id: string, sync: EtcdMember['sync'] = 'synced', role: EtcdMember['role'] = 'voter'): EtcdMember => ({
   id,
@@ -21,7 +21,7 @@ const etcd = (...members: EtcdMember[]): EtcdObservation => ({
 /** Notes each observation at its given second. Returns each member's `sinceSeconds` after the last observation. */
 function look(...looks: [second: number, seen: EtcdObservation][]) {
   let now = 0;
-  const steadiness = createSteadiness(() => now * 1000);
+  const steadiness = createSyncTracker(() => now * 1000);
   const noted = looks.map(([second, seen]) => {
     now = second;
     return steadiness.note('demo', seen);

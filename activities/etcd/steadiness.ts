@@ -16,7 +16,7 @@ interface SyncHistory {
  * Tracks how long each member has been in sync or out of sync. Any change to the member list resets the timers of all in-sync members
  * (I-04). Adding a member waits for these timers, so a removed member's peer URL can't be reused right away (I-12).
  */
-export interface Steadiness {
+export interface SyncTracker {
   /** Returns the observation with `sinceSeconds` filled in. */
   note(cluster: string, etcd: EtcdObservation): EtcdObservation;
 }
@@ -24,7 +24,7 @@ export interface Steadiness {
 /**
  * The timers live in this worker's memory. After a restart, or on another worker, they start at 0. That is safe: it only delays changes.
  */
-export function createSteadiness(now: () => number = Date.now): Steadiness {
+export function createSyncTracker(now: () => number = Date.now): SyncTracker {
   const known = new Map<string, SyncHistory>();
   return {
     note(cluster, etcd) {
@@ -35,7 +35,7 @@ export function createSteadiness(now: () => number = Date.now): Steadiness {
         return etcd;
       }
       const at = now();
-      const list = signature(etcd);
+      const list = memberListSignature(etcd);
       const steady = before && before.list === list && at - before.at <= longestGapMilliseconds ? before : undefined;
       const members: SyncHistory['members'] = new Map();
       const noted = etcd.members.map((member) => {
@@ -51,6 +51,6 @@ export function createSteadiness(now: () => number = Date.now): Steadiness {
   };
 }
 
-function signature({ clusterId, members }: ObservedEtcd): string {
+function memberListSignature({ clusterId, members }: ObservedEtcd): string {
   return [clusterId, ...members.map(({ id, role }) => `${id} ${role}`).toSorted()].join(', ');
 }

@@ -1,4 +1,4 @@
-import { demandHarmless, type EtcdUser } from '../../cluster/etcd/user.ts';
+import { requireSafeEtcdUser, type EtcdUser } from '../../cluster/etcd/user.ts';
 import type { EtcdGateway } from './gateway.ts';
 import { ensureRole, ensureUser } from './grants.ts';
 
@@ -9,7 +9,7 @@ import { ensureRole, ensureUser } from './grants.ts';
  * @throws CkeError InvalidRequest if the prefix would expose Kubernetes' keys, or if the role is one of our own
  */
 export async function ensureEtcdUser(gateway: EtcdGateway, wanted: EtcdUser): Promise<void> {
-  demandHarmless(wanted);
+  requireSafeEtcdUser(wanted);
   const { user, role, prefix } = wanted;
   await ensureRole(gateway, role, [{ may: 'Readwrite', prefix }]);
   await ensureUser(gateway, user, [role]);

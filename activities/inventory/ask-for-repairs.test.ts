@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { machine } from '../../cluster/inventory/testing/fleet-facts.ts';
-import type { RepairWish } from '../../cluster/observation.ts';
+import type { RepairRequest } from '../../cluster/observation.ts';
 import { queueRepairs } from './ask-for-repairs.ts';
 
 const operation = '{operation: unreachable, repair_steps: [{repair_command: [reset]}], health_check_command: [check]}';
@@ -18,7 +18,7 @@ async function asked(most: number) {
     reboots: { 'worker-1': { ...wish, begun }, 'worker-2': wish },
   };
   const wishes: string[] = [];
-  const askForInventory = async (_cluster: string, wanted: RepairWish[]) => {
+  const askForInventory = async (_cluster: string, wanted: RepairRequest[]) => {
     wishes.push(...wanted.map(({ address }) => address));
     return { added: wishes, tooMany: 0 };
   };

@@ -1,15 +1,15 @@
 import { CkeError } from '../../cluster/errors.ts';
-import { collect } from '../collect.ts';
+import { readStreamWithLimit } from '../collect.ts';
 
 const deadlineSeconds = 30;
 /** Size limit of a response. A list of 5,000 machines with a few labels each takes about 5 MiB. */
-export const mostAnswerBytes = 16 * 1024 * 1024;
+export const maxInventoryBytes = 16 * 1024 * 1024;
 
 /**
  * Fetches the body of an inventory's response. Allows 30 s and 16 MiB at most, and follows no redirects.
  * @throws CkeError InventoryFailed
  */
-export async function fetchAnswer(url: string, request: { query?: object } = {}): Promise<string> {
+export async function fetchInventory(url: string, request: { query?: object } = {}): Promise<string> {
   const { query } = request;
   const { host } = new URL(url);
   const options = query && {
@@ -20,12 +20,15 @@ export async function fetchAnswer(url: string, request: { query?: object } = {})
   const signal = AbortSignal.timeout(deadlineSeconds * 1000);
   try {
     const response = await fetch(url, { ...options, redirect: 'manual', signal });
-    if (!response.ok) throw failed(host, `HTTP status ${response.status}`);
-    const tooLong = () => failed(host, `more than ${mostAnswerBytes} bytes`);
-    return (await collect(response.body ?? [], { mostBytes: mostAnswerBytes, tooLong })).toString();
+    if (!response.ok) throw inventoryFetchError(host, `HTTP status ${response.status}`);
+    const tooLong = () => inventoryFetchError(host, `more than ${maxInventoryBytes} bytes`);
+    return (await readStreamWithLimit(response.body ?? [], { mostBytes: maxInventoryBytes, tooLong })).toString();
   } catch (error) {
     if (error instanceof CkeError) throw error;
-    throw failed(host, signal.aborted ? `no complete answer within ${deadlineSeconds} s` : reasonOf(error));
+    throw inventoryFetchError(
+      host,
+      signal.aborted ? `no complete answer within ${deadlineSeconds} s` : reasonOf(error),
+    );
   }
 }
 
@@ -35,7 +38,7 @@ function reasonOf(error: unknown): string {
   return cause?.code ?? 'the connection broke';
 }
 
-function failed(host: string, got: string): CkeError {
+function inventoryFetchError(host: string, got: string): CkeError {
   return new CkeError({
     code: 'InventoryFailed',
     message: `the inventory ${host} did not answer as expected`,

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import { machineStates } from '../../cluster/inventory/machine.ts';
 import type { ListedMachine } from './host-keys.ts';
-import { parseAnswer } from './parse-answer.ts';
+import { parseInventoryResponse } from './parse-answer.ts';
 
-const word = z.string('want a text').min(1, 'want a text that is not empty');
-const whole = z.int('want a whole number').min(0, 'want a whole number, 0 or greater');
+const nonEmptyString = z.string('want a text').min(1, 'want a text that is not empty');
+const nonNegativeInteger = z.int('want a whole number').min(0, 'want a whole number, 0 or greater');
 const time = z.union(
   [z.iso.datetime({ offset: true }), z.iso.date()],
   'want a date, such as 2027-03-31 or 2027-03-31T00:00:00Z',
@@ -12,24 +12,24 @@ const time = z.union(
 
 /** One machine in the JSON that `inventory.url` or `inventory.command` returns. docs/inventory.md describes the fields. */
 const machineSchema = z.strictObject({
-  serial: word,
+  serial: nonEmptyString,
   address: z.union([z.ipv4(), z.ipv6()], 'want an IP address, such as 10.20.1.11'),
   hostname: z.string('want a text').exactOptional(),
-  role: word.exactOptional(),
-  type: word.exactOptional(),
-  host_key: word.exactOptional(),
+  role: nonEmptyString.exactOptional(),
+  type: nonEmptyString.exactOptional(),
+  host_key: nonEmptyString.exactOptional(),
   state: z.enum(machineStates, `want one of ${machineStates.join(', ')}`).default('healthy'),
   state_since: time.exactOptional(),
-  rack: whole.exactOptional(),
-  index_in_rack: whole.exactOptional(),
+  rack: nonNegativeInteger.exactOptional(),
+  index_in_rack: nonNegativeInteger.exactOptional(),
   registered: time.exactOptional(),
   retires: time.exactOptional(),
   labels: z.record(z.string(), z.string('want a text'), 'want a mapping of texts').default({}),
 });
 
 /** Reads a JSON list of machines. @throws CkeError InventoryFailed */
-export function genericMachines(answer: string, now: Date): ListedMachine[] {
-  return parseAnswer(answer, z.array(machineSchema, 'want a list of machines')).map((machine) => {
+export function parseGenericMachines(answer: string, now: Date): ListedMachine[] {
+  return parseInventoryResponse(answer, z.array(machineSchema, 'want a list of machines')).map((machine) => {
     const { state_since, host_key, index_in_rack, registered, retires, ...rest } = machine;
     return {
       ...rest,

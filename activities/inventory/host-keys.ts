@@ -4,7 +4,7 @@ import { isMapping, type Mapping } from '../../cluster/declaration/mapping.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';
 import type { InventoryRefusal } from '../../cluster/inventory/next-nodes.ts';
 import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
-import { withoutHostKey } from '../change-rules.ts';
+import { newControlPlanesWithoutHostKey } from '../change-rules.ts';
 import { fingerprintCommand } from '../node/host-key.ts';
 
 export interface ListedMachine extends Machine {
@@ -41,7 +41,7 @@ interface DeclarationChange {
  * keys during an inventory run. Returns undefined if there is nothing to refuse. Pure.
  */
 export function hostKeysMissing({ inventory, ...change }: DeclarationChange): InventoryRefusal | undefined {
-  const nodes = change.wished.ssh.require_host_keys ? withoutHostKey(change) : [];
+  const nodes = change.wished.ssh.require_host_keys ? newControlPlanesWithoutHostKey(change) : [];
   if (nodes.length === 0) return undefined;
   return {
     message: 'new control planes have no host key, and ssh.require_host_keys is true in the template',

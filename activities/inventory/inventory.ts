@@ -1,36 +1,36 @@
-import { openTemplate } from '../../cluster/declaration/inventory-template.ts';
-import { inventoryStories, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
+import { parseAcceptedTemplate } from '../../cluster/declaration/inventory-template.ts';
+import { inventoryNotifications, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { subscriptionsOf } from '../../cluster/notification.ts';
-import type { InventoryActivities, InventoryNews, TemplateOrder } from '../contracts/inventory.ts';
+import type { InventoryActivities, InventoryRunResult, TemplateOrder } from '../contracts/inventory.ts';
 import { queueRepairs } from './ask-for-repairs.ts';
-import { propose, type InventoryPorts } from './propose.ts';
+import { proposeDeclaration, type InventoryPorts } from './propose.ts';
 
 /** Activities that generate the next declaration from an inventory's machines. They don't change the cluster: the reconcile loop does. */
 export function inventoryActivities(ports: InventoryPorts): InventoryActivities {
   const { declarations, inventory } = ports.store;
 
-  const recorded = async (cluster: string, run: InventoryRun): Promise<InventoryNews> => {
+  const recorded = async (cluster: string, run: InventoryRun): Promise<InventoryRunResult> => {
     const [before, stored, latest] = await Promise.all([
       inventory.lastRun(cluster),
       inventory.template(cluster),
       declarations.get(cluster, 'latest'),
     ]);
     await inventory.recordRun(cluster, run);
-    const template = openTemplate({ text: stored?.text ?? '' });
+    const template = parseAcceptedTemplate({ text: stored?.text ?? '' });
     // Webhooks are notified only if the cluster already has a declaration.
     const webhooks = template && latest ? subscriptionsOf(template.declaration) : [];
-    return { run, stories: inventoryStories(cluster, run, before), webhooks };
+    return { run, stories: inventoryNotifications(cluster, run, before), webhooks };
   };
 
   return {
-    planFromInventory: async (order) => (await propose(ports, order)).run,
+    planFromInventory: async (order) => (await proposeDeclaration(ports, order)).run,
 
     planFromTemplate: async ({ cluster, by, text }) =>
-      (await propose(withTemplate(ports, { by, text }), { cluster, by })).run,
+      (await proposeDeclaration(withTemplate(ports, { by, text }), { cluster, by })).run,
 
     async applyInventory(order) {
       const { cluster, by: person = 'nobody', approved } = order;
-      const { run, accept, fleet } = await propose(ports, order);
+      const { run, accept, fleet } = await proposeDeclaration(ports, order);
       const repairs = fleet && (await queueRepairs(ports.store, cluster, fleet));
       const by = approved === undefined ? 'inventory' : `inventory, approved by ${person}`;
       const revision = accept && (await declarations.put(cluster, accept.text, { by, ...accept.judged }));

@@ -2,10 +2,10 @@ import type { InventorySettings } from '../../cluster/declaration/inventory-sche
 import { canonicalAddress } from '../../cluster/declaration/address-rules.ts';
 import { MAX_NODES } from '../../cluster/declaration/node-schema.ts';
 import { runCommand } from '../command.ts';
-import { fetchAnswer, mostAnswerBytes } from './fetch-answer.ts';
-import { genericMachines } from './generic-machines.ts';
+import { fetchInventory, maxInventoryBytes } from './fetch-answer.ts';
+import { parseGenericMachines } from './generic-machines.ts';
 import type { ListedMachine } from './host-keys.ts';
-import { unusable } from './parse-answer.ts';
+import { invalidInventoryError } from './parse-answer.ts';
 import { sabakanMachines } from './sabakan.ts';
 
 const commandOptions = {
@@ -13,7 +13,7 @@ const commandOptions = {
   timeoutSeconds: 60,
   retries: 0,
   intervalSeconds: 0,
-  mostBytes: mostAnswerBytes,
+  mostBytes: maxInventoryBytes,
 };
 
 /**
@@ -23,29 +23,29 @@ const commandOptions = {
 export async function listMachines({ sabakan, url, command = [] }: InventorySettings): Promise<ListedMachine[]> {
   const machines: ListedMachine[] =
     sabakan === undefined
-      ? genericMachines(
-          url === undefined ? await runCommand(command, commandOptions) : await fetchAnswer(url),
+      ? parseGenericMachines(
+          url === undefined ? await runCommand(command, commandOptions) : await fetchInventory(url),
           new Date(),
         )
       : await sabakanMachines(sabakan);
   if (machines.length > MAX_NODES)
-    throw unusable(`${machines.length} machines, but a cluster can have at most ${MAX_NODES}`);
+    throw invalidInventoryError(`${machines.length} machines, but a cluster can have at most ${MAX_NODES}`);
   const canonical = machines.map((machine) => ({
     ...machine,
     address: canonicalAddress(machine.address) ?? machine.address,
   }));
   for (const field of ['serial', 'address'] as const)
-    demandUnique(
+    requireUnique(
       canonical.map((machine) => machine[field]),
       field,
     );
   return canonical;
 }
 
-function demandUnique(values: readonly string[], field: string): void {
+function requireUnique(values: readonly string[], field: string): void {
   const seen = new Set<string>();
   for (const value of values) {
-    if (seen.has(value)) throw unusable(`two machines have the ${field} ${value}`);
+    if (seen.has(value)) throw invalidInventoryError(`two machines have the ${field} ${value}`);
     seen.add(value);
   }
 }

@@ -7,13 +7,13 @@ import { CkeError } from '../../cluster/errors.ts';
  * Parses and validates an inventory's JSON response.
  * @throws CkeError InventoryFailed, which names the machine and its first invalid field
  */
-export function parseAnswer<T>(text: string, schema: z.ZodType<T>): T {
+export function parseInventoryResponse<T>(text: string, schema: z.ZodType<T>): T {
   const answer = jsonOf(text);
   const parsed = schema.safeParse(answer);
   if (parsed.success) return parsed.data;
   const [{ path, message } = { path: [], message: 'unknown' }] = parsed.error.issues;
   const steps = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
-  throw unusable(`${describeField(answer, steps)}: ${message}`);
+  throw invalidInventoryError(`${describeField(answer, steps)}: ${message}`);
 }
 
 /** Names the invalid field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
@@ -30,11 +30,11 @@ function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw unusable(`no JSON: ${text.trim().slice(0, 60) || 'an empty answer'}`);
+    throw invalidInventoryError(`no JSON: ${text.trim().slice(0, 60) || 'an empty answer'}`);
   }
 }
 
-export function unusable(got: string): CkeError {
+export function invalidInventoryError(got: string): CkeError {
   return new CkeError({
     code: 'InventoryFailed',
     message: 'the answer of the inventory can’t be used',

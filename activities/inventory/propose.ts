@@ -1,8 +1,12 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
-import { nodeEntries, openTemplate, type InventoryTemplate } from '../../cluster/declaration/inventory-template.ts';
+import {
+  nodeEntries,
+  parseAcceptedTemplate,
+  type InventoryTemplate,
+} from '../../cluster/declaration/inventory-template.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { withStandingMembers } from '../../cluster/etcd/standing-members.ts';
+import { withUnrecordedMembers } from '../../cluster/etcd/standing-members.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';
 import {
@@ -17,10 +21,10 @@ import { viewCluster } from '../../cluster/view.ts';
 import { shortHashOf } from '../approvals.ts';
 import { findChangeProblems } from '../change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
-import { declarationOf, declaredBy, judgeEdit, type NextDeclaration } from '../declarations.ts';
-import type { Look } from '../observe/ports.ts';
+import { declarationOf, declarationWithoutTrust, judgeEdit, type NextDeclaration } from '../declarations.ts';
+import type { ClusterObserver } from '../observe/ports.ts';
 import type { PutDeclaration, StoredDeclaration } from '../store/declarations.ts';
-import { withoutTemplate, type StoredTemplate } from '../store/inventory.ts';
+import { noInventoryError, type StoredTemplate } from '../store/inventory.ts';
 import type { Store } from '../store/store.ts';
 import { generatedDeclaration, isGenerated } from './generated-declaration.ts';
 import { hostKeysMissing, withHostKeys, type ListedMachine } from './host-keys.ts';
@@ -28,7 +32,7 @@ import { listMachines } from './list-machines.ts';
 
 export interface InventoryPorts {
   store: Pick<Store, 'declarations' | 'inventory' | 'records' | 'repairs'>;
-  look: Look;
+  look: ClusterObserver;
   /** Lists the machines of the inventory. */
   machinesOf?: (settings: InventorySettings) => Promise<ListedMachine[]>;
 }
@@ -47,7 +51,7 @@ export interface Proposal {
  * @throws CkeError InvalidRequest if the cluster has no template
  * @throws CkeError ApprovalRefused if the approved removals differ from the pending removals
  */
-export async function propose(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
+export async function proposeDeclaration(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
   const { store, machinesOf = listMachines } = ports;
   const { cluster, approved } = order;
   const at = new Date().toISOString();
@@ -55,9 +59,9 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
     store.inventory.template(cluster),
     store.declarations.get(cluster, 'latest'),
   ]);
-  const template = stored && openTemplate({ ...latest, text: stored.text });
-  if (stored === undefined || template === undefined) throw withoutTemplate(cluster);
-  const obstacle = latest === undefined ? refuseScheduledCreation(order) : changedByHand(stored, latest);
+  const template = stored && parseAcceptedTemplate({ ...latest, text: stored.text });
+  if (stored === undefined || template === undefined) throw noInventoryError(cluster);
+  const obstacle = latest === undefined ? refuseScheduledCreation(order) : refuseIfEditedByHand(stored, latest);
   if (obstacle !== undefined) return { run: { at, outcome: 'refused', refusal: obstacle } };
 
   const look = observeLazily(ports.look, cluster, latest);
@@ -65,8 +69,8 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   const fleet = { machines, declaration: template.declaration };
   const refuse = (refusal: InventoryRefusal): Proposal => ({ run: { at, outcome: 'refused', refusal }, fleet });
   const facts = await withNodeTaints(factsOf(template, machines, latest), look);
-  const carriedOut = await approvedBefore(store, order, latest);
-  const next = withApproval(facts, carriedOut ? undefined : approved);
+  const carriedOut = await alreadyAppliedRemovals(store, order, latest);
+  const next = nextNodesWithApproval(facts, carriedOut ? undefined : approved);
   if (next.outcome === 'refused') return refuse(next.refusal);
 
   const { nodes, reasons, withheld } = next;
@@ -79,12 +83,12 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   if (text === latest?.text && carriedOut)
     return { run: { ...found, outcome: 'changed', reasons: carriedOut, revision: latest.revision }, fleet };
   if (text === latest?.text) return { run: { ...found, outcome: 'unchanged', reasons: [] }, fleet };
-  const judged = await judge(store, { cluster, latest, text, look, inventory: template.inventory });
+  const judged = await judgeCandidate(store, { cluster, latest, text, look, inventory: template.inventory });
   if ('refusal' in judged) return refuse(judged.refusal);
   // List added nodes last: there may be hundreds of them, and only the first 30 changes are displayed.
   const changes = [...judged.updates, ...reasons];
   return {
-    run: { ...found, outcome: 'changed', reasons: changes.length > 0 ? changes : [onlyText] },
+    run: { ...found, outcome: 'changed', reasons: changes.length > 0 ? changes : [textOnlyChangeReason] },
     accept: {
       text,
       judged: {
@@ -98,7 +102,7 @@ export async function propose(ports: InventoryPorts, order: InventoryOrder): Pro
   };
 }
 
-const onlyText = 'rewrite the declaration: only its text changes, all settings stay the same';
+const textOnlyChangeReason = 'rewrite the declaration: only its text changes, all settings stay the same';
 
 /**
  * Refuses a scheduled run if the cluster has no declaration. Only a run that an operator starts may create a cluster, or recreate a
@@ -115,7 +119,7 @@ function refuseScheduledCreation({ cluster, by }: InventoryOrder): InventoryRefu
 }
 
 /** Refuses to overwrite a declaration that a person has applied since the template was set. */
-function changedByHand({ replaces }: StoredTemplate, latest: StoredDeclaration): InventoryRefusal | undefined {
+function refuseIfEditedByHand({ replaces }: StoredTemplate, latest: StoredDeclaration): InventoryRefusal | undefined {
   const { revision, by, text } = latest;
   if (isGenerated(text) || revision <= replaces) return undefined;
   return {
@@ -156,7 +160,7 @@ interface ObservedCluster {
 
 /** Observes the cluster when first needed, and only once: with many nodes an observation is expensive. */
 function observeLazily(
-  look: Look,
+  look: ClusterObserver,
   cluster: string,
   latest: StoredDeclaration | undefined,
 ): () => Promise<ObservedCluster> {
@@ -164,7 +168,7 @@ function observeLazily(
   const first = async (): Promise<ObservedCluster> => {
     if (latest === undefined) throw new TypeError(`${cluster} has no declaration to look at`);
     const declaration = declarationOf(cluster, latest);
-    return { declaration, revision: latest.revision, observation: withStandingMembers(await look(declaration)) };
+    return { declaration, revision: latest.revision, observation: withUnrecordedMembers(await look(declaration)) };
   };
   return () => (seen ??= first());
 }
@@ -203,7 +207,7 @@ const controlPlanesIn = (nodes: FleetFacts['nodes']): string =>
  * Detects whether the latest revision has already removed exactly the approved workers. That happens if an earlier attempt of this run
  * stored the revision and then failed. Returns one description per removal in that case, and undefined otherwise.
  */
-async function approvedBefore(
+async function alreadyAppliedRemovals(
   { declarations }: InventoryPorts['store'],
   { cluster, approved, by = 'a person' }: InventoryOrder,
   latest: StoredDeclaration | undefined,
@@ -220,7 +224,7 @@ async function approvedBefore(
 }
 
 /** @throws CkeError ApprovalRefused when the pending removals differ from the approved removals */
-function withApproval(facts: FleetFacts, approved: string | undefined): NextNodes {
+function nextNodesWithApproval(facts: FleetFacts, approved: string | undefined): NextNodes {
   const next = nextNodes(facts);
   if (approved === undefined || next.outcome === 'refused') return next;
   const waiting = next.withheld && shortHashOf(next.withheld.nodes.join());
@@ -242,13 +246,13 @@ interface Candidate {
   inventory: InventorySettings;
 }
 
-async function judge(
+async function judgeCandidate(
   store: InventoryPorts['store'],
   { cluster, latest, text, look, inventory }: Candidate,
 ): Promise<{ declaration: Declaration; updates: string[] } | { refusal: InventoryRefusal }> {
-  const declaration = judgedText({ cluster, latest, text });
+  const declaration = judgeGeneratedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
-  const accepted = latest && declaredBy(cluster, latest);
+  const accepted = latest && declarationWithoutTrust(cluster, latest);
   const refusal = hostKeysMissing({ accepted, wished: declaration, inventory });
   if (refusal !== undefined) return { refusal };
   const ports = {
@@ -263,7 +267,7 @@ async function judge(
   return { refusal: { message: 'a safety rule refuses the change', got, want, fix } };
 }
 
-function judgedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
+function judgeGeneratedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
   try {
     return judgeEdit(next);
   } catch (error) {

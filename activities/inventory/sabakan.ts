@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
 import { machineStates, type Machine } from '../../cluster/inventory/machine.ts';
-import { fetchAnswer } from './fetch-answer.ts';
-import { parseAnswer, unusable } from './parse-answer.ts';
+import { fetchInventory } from './fetch-answer.ts';
+import { parseInventoryResponse, invalidInventoryError } from './parse-answer.ts';
 
 const query = `query ckeSearch($having: MachineParams, $notHaving: MachineParams) {
   searchMachines(having: $having, notHaving: $notHaving) {
@@ -12,7 +12,7 @@ const query = `query ckeSearch($having: MachineParams, $notHaving: MachineParams
 }`;
 
 /** As in CKE: boot servers are not used for Kubernetes, and retired machines count as gone. */
-const usualVariables = { having: null, notHaving: { roles: ['boot'], states: ['RETIRED'] } };
+const defaultQueryVariables = { having: null, notHaving: { roles: ['boot'], states: ['RETIRED'] } };
 
 const answerSchema = z.object({
   errors: z.array(z.object({ message: z.string() })).nullish(),
@@ -45,10 +45,13 @@ type SabakanMachine = NonNullable<z.output<typeof answerSchema>['data']>['search
  * @throws CkeError InventoryFailed
  */
 export async function sabakanMachines(sabakan: NonNullable<InventorySettings['sabakan']>): Promise<Machine[]> {
-  const { url, variables = usualVariables } = sabakan;
+  const { url, variables = defaultQueryVariables } = sabakan;
   const address = `${url.replace(/\/(graphql)?\/?$/, '')}/graphql`;
-  const { errors, data } = parseAnswer(await fetchAnswer(address, { query: { query, variables } }), answerSchema);
-  if (!data) throw unusable(errors?.[0]?.message ?? 'neither data nor errors');
+  const { errors, data } = parseInventoryResponse(
+    await fetchInventory(address, { query: { query, variables } }),
+    answerSchema,
+  );
+  if (!data) throw invalidInventoryError(errors?.[0]?.message ?? 'neither data nor errors');
   return data.searchMachines.flatMap(machineOf);
 }
 

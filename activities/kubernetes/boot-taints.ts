@@ -18,7 +18,7 @@ const attempts = 10;
  */
 export async function taintBootedNodeAt(server: ApiServer, { node, taints, bootId }: BootTaints): Promise<void> {
   for (let attempt = 1; ; attempt++) {
-    const live = await readCore(server, 'nodes', { name: node }).catch(unlessMissing);
+    const live = await readCore(server, 'nodes', { name: node }).catch(ignoreNotFound);
     if (live === undefined || live.status?.nodeInfo?.bootID === bootId) return;
     const resourceVersion = live.metadata?.resourceVersion;
     const body = { metadata: { resourceVersion }, spec: { taints: withTaints(live.spec?.taints ?? [], taints) } };
@@ -38,6 +38,6 @@ export function withTaints(live: NodeTaint[], taints: Taint[]): NodeTaint[] {
   return [...live.filter((one) => !isDeclared(one)), ...declared];
 }
 
-function unlessMissing(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (!isMissing(error)) throw error;
 }

@@ -13,7 +13,7 @@ export type ConfigMap = AsJson<V1ConfigMap>;
 export type NodeTaint = AsJson<V1Taint>;
 
 /** The object types of the core API group, keyed by resource name. */
-interface Core {
+interface CoreResourceTypes {
   configmaps: ConfigMap;
   events: Event;
   namespaces: AsJson<V1Namespace>;
@@ -44,24 +44,33 @@ interface Page<T> {
   metadata?: { continue?: string };
 }
 
-export const corePath = (plural: keyof Core, place: Partial<ObjectName> = {}): string =>
+export const corePath = (plural: keyof CoreResourceTypes, place: Partial<ObjectName> = {}): string =>
   pathOf({ apiVersion: 'v1', plural, ...place });
 
-export async function listCore<K extends keyof Core>(
+export async function listCore<K extends keyof CoreResourceTypes>(
   { send }: Server,
   plural: K,
   { namespace, ...query }: Selection = {},
-): Promise<Page<Core[K]>> {
+): Promise<Page<CoreResourceTypes[K]>> {
   const path = corePath(plural, namespace === undefined ? {} : { namespace });
-  return (await send({ method: 'GET', path, query: { ...query } })) as Page<Core[K]>;
+  return (await send({ method: 'GET', path, query: { ...query } })) as Page<CoreResourceTypes[K]>;
 }
 
-export async function readCore<K extends keyof Core>({ send }: Server, plural: K, place: ObjectName): Promise<Core[K]> {
-  return (await send({ method: 'GET', path: corePath(plural, place) })) as Core[K];
+export async function readCore<K extends keyof CoreResourceTypes>(
+  { send }: Server,
+  plural: K,
+  place: ObjectName,
+): Promise<CoreResourceTypes[K]> {
+  return (await send({ method: 'GET', path: corePath(plural, place) })) as CoreResourceTypes[K];
 }
 
 /** Sends a JSON merge patch: `null` removes a field, and a list replaces the existing list. */
-export async function patchCore({ send }: Server, plural: keyof Core, place: ObjectName, body: object): Promise<void> {
+export async function patchCore(
+  { send }: Server,
+  plural: keyof CoreResourceTypes,
+  place: ObjectName,
+  body: object,
+): Promise<void> {
   const query = { fieldManager };
   await send({ method: 'PATCH', path: corePath(plural, place), query, contentType: mergePatch, body });
 }

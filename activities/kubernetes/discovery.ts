@@ -60,12 +60,12 @@ export function pathOf({ apiVersion, plural, namespace, name }: PathParts): stri
 }
 
 /** The fields that identify an object. */
-export type Named = Pick<KubernetesObject, 'apiVersion' | 'kind' | 'metadata'>;
+export type ObjectIdentity = Pick<KubernetesObject, 'apiVersion' | 'kind' | 'metadata'>;
 
 /** Returns an object's API path, or undefined if its kind is unknown. A namespaced object without a namespace is placed in `default`. */
-export async function placeOf(
+export async function resolveObjectPath(
   discover: Discovery,
-  { apiVersion, kind, metadata }: Named,
+  { apiVersion, kind, metadata }: ObjectIdentity,
 ): Promise<{ path: string; namespace?: string } | undefined> {
   const found = await discover(apiVersion, kind);
   if (found === undefined) return undefined;

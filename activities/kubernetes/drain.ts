@@ -13,7 +13,7 @@ export interface RefusedEviction {
 }
 
 /** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
-const roundMilliseconds = 20_000;
+const evictionPassMilliseconds = 20_000;
 
 /** Time limit for the dry run. The dry run and the following pass must end before the activity times out after two minutes (E-04). */
 const dryRunMilliseconds = 60_000;
@@ -59,7 +59,7 @@ export async function evictPodsAt(
   await setUnschedulable(server, node, true);
   const pods = (await podsToEvictAt(server, node)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   if (protection === undefined) return evictEach(server, pods, 'now');
-  const guarded = await guardedPods(server, { node, pods, protection });
+  const guarded = await protectedPods(server, { node, pods, protection });
   const staying = [
     ...guarded.jobs.map((pod) => ({ pod: podKey(pod), because: 'a protected Job runs in it' })),
     ...(await evictEach(server, guarded.others, 'as a trial')),
@@ -75,7 +75,7 @@ export async function evictPodsAt(
  * Returns the running pods of protected Jobs, and all other pods in protected namespaces. An absent selector matches all Jobs or all
  * namespaces.
  */
-async function guardedPods(
+async function protectedPods(
   server: ApiServer,
   { node, pods, protection }: { node: string; pods: Pod[]; protection: Protection },
 ): Promise<{ jobs: Pod[]; others: Pod[] }> {
@@ -97,7 +97,7 @@ async function guardedPods(
 }
 
 async function evictEach(server: ApiServer, pods: Pod[], how: 'now' | 'as a trial'): Promise<RefusedEviction[]> {
-  const deadline = Date.now() + (how === 'now' ? roundMilliseconds : dryRunMilliseconds);
+  const deadline = Date.now() + (how === 'now' ? evictionPassMilliseconds : dryRunMilliseconds);
   const refused: RefusedEviction[] = [];
   for (const pod of pods) {
     const isLate = Date.now() > deadline;

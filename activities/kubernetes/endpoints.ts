@@ -6,7 +6,7 @@ import type { AsJson } from './core.ts';
 import { applyAt, readAt } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
-const none: Endpoints = { ready: [], notReady: [] };
+const noEndpoints: Endpoints = { ready: [], notReady: [] };
 
 /** Sets the Endpoints and the EndpointSlice of the Service default/kubernetes. The slice is written first, because kube-proxy reads it. */
 export async function setApiEndpointsAt(server: ApiServer, endpoints: Endpoints): Promise<void> {
@@ -21,9 +21,9 @@ export async function setApiEndpointsAt(server: ApiServer, endpoints: Endpoints)
 export async function apiEndpointsAt(server: ApiServer): Promise<Endpoints> {
   const [slice, endpoints] = await Promise.all([
     sliceAt(server, apiEndpointSlice),
-    readAt(server, apiEndpointsObject(none)),
+    readAt(server, apiEndpointsObject(noEndpoints)),
   ]);
-  return agreement(slice, endpoints ? ofEndpoints(endpoints) : none);
+  return mergeEndpoints(slice, endpoints ? fromEndpointsObject(endpoints) : noEndpoints);
 }
 
 /** Sets the addresses behind the Service kube-system/cke-etcd. */
@@ -37,11 +37,11 @@ export function etcdEndpointsAt(server: ApiServer): Promise<Endpoints> {
 }
 
 async function sliceAt(server: ApiServer, sliceOf: typeof etcdEndpointSlice): Promise<Endpoints> {
-  const slice = await readAt(server, sliceOf(none));
-  return slice ? ofSlice(slice as AsJson<V1EndpointSlice>) : none;
+  const slice = await readAt(server, sliceOf(noEndpoints));
+  return slice ? fromEndpointSlice(slice as AsJson<V1EndpointSlice>) : noEndpoints;
 }
 
-function agreement(slice: Endpoints, older: Endpoints): Endpoints {
+function mergeEndpoints(slice: Endpoints, older: Endpoints): Endpoints {
   const ready = slice.ready.filter((address) => older.ready.includes(address)).sort();
   const all = new Set([...slice.ready, ...slice.notReady, ...older.ready, ...older.notReady]);
   const notReady = [...all].filter((address) => !ready.includes(address)).sort();
@@ -49,7 +49,7 @@ function agreement(slice: Endpoints, older: Endpoints): Endpoints {
   return endpointsIn({ ready, notReady, draining: slice.draining ?? [] });
 }
 
-function ofSlice({ endpoints }: AsJson<V1EndpointSlice>): Endpoints {
+function fromEndpointSlice({ endpoints }: AsJson<V1EndpointSlice>): Endpoints {
   const list = endpoints ?? [];
   const addresses = (some: typeof list) => some.flatMap((one) => one.addresses);
   return endpointsIn({
@@ -59,7 +59,7 @@ function ofSlice({ endpoints }: AsJson<V1EndpointSlice>): Endpoints {
   });
 }
 
-function ofEndpoints({ subsets }: AsJson<V1Endpoints>): Endpoints {
+function fromEndpointsObject({ subsets }: AsJson<V1Endpoints>): Endpoints {
   const list = subsets ?? [];
   return {
     ready: list.flatMap(({ addresses }) => (addresses ?? []).map(({ ip }) => ip)),

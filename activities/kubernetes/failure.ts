@@ -34,7 +34,7 @@ export function isMissing(error: unknown): boolean {
 }
 
 /** Whether the API server does not serve the requested path at all. This happens if the CRD of a declared kind is missing. */
-export const isWithoutPath = (error: unknown): boolean =>
+export const isPathNotServed = (error: unknown): boolean =>
   error instanceof ApiRefusal && error.code === 404 && typeof statusOf(error.body) === 'string';
 
 function statusMessage(body: string): string {

@@ -1,8 +1,8 @@
 import type { V1ContainerState, V1ContainerStatus } from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
-import type { IdlePod } from '../../cluster/resources/built-in/dns-health.ts';
+import type { UnreadyPod } from '../../cluster/resources/built-in/dns-health.ts';
 import type { AsJson, Event, Pod } from './core.ts';
-import { idleCaches, idlePod, mostTelling, refusedPod } from './idle-pods.ts';
+import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './idle-pods.ts';
 
 const created = '2026-01-01T00:00:00Z';
 const stopped = '2026-01-01T01:00:00Z';
@@ -42,7 +42,13 @@ test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, s
   ['is not ready', { running: {} }, {}, 'running', 'its container runs and is not ready'],
 ])('an unready pod reports the state and reason of a container that %s', (_, now, before, state, because) => {
   const since = new Date(stopped).toISOString();
-  expect(idlePod(podWith(now, before))).toEqual({ name: 'cluster-dns-1', node: 'worker-1', since, state, because });
+  expect(explainUnreadyPod(podWith(now, before))).toEqual({
+    name: 'cluster-dns-1',
+    node: 'worker-1',
+    since,
+    state,
+    because,
+  });
 });
 
 test('an unscheduled pod reports the scheduler’s reason', () => {
@@ -51,7 +57,7 @@ test('an unscheduled pod reports the scheduler’s reason', () => {
     metadata: { name: 'cluster-dns-1', creationTimestamp: created },
     status: { conditions: [{ type: 'PodScheduled', status: 'False', message }] },
   };
-  expect(idlePod(pod)).toEqual({
+  expect(explainUnreadyPod(pod)).toEqual({
     name: 'cluster-dns-1',
     since: new Date(created).toISOString(),
     state: 'unscheduled',
@@ -60,16 +66,16 @@ test('an unscheduled pod reports the scheduler’s reason', () => {
 });
 
 test('among several unready pods, the reason is taken from the newest scheduled pod', () => {
-  const pod = (name: string, minute: number, state: IdlePod['state']): IdlePod => ({
+  const pod = (name: string, minute: number, state: UnreadyPod['state']): UnreadyPod => ({
     name,
     since: `2026-01-01T00:0${minute}:00Z`,
     state,
     because: '',
   });
   const unscheduled = pod('c', 3, 'unscheduled');
-  expect(mostTelling([pod('a', 1, 'crashing'), pod('b', 2, 'creating'), unscheduled])?.name).toBe('b');
-  expect(mostTelling([unscheduled])?.name).toBe('c');
-  expect(mostTelling([])).toBeUndefined();
+  expect(mostRelevantPod([pod('a', 1, 'crashing'), pod('b', 2, 'creating'), unscheduled])?.name).toBe('b');
+  expect(mostRelevantPod([unscheduled])?.name).toBe('c');
+  expect(mostRelevantPod([])).toBeUndefined();
 });
 
 describe('finding DNS cache pods that should be ready but are not', () => {
@@ -79,7 +85,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     status: { conditions: [{ type: 'Ready', status }] },
   });
   const namesOf = (pods: Pod[], readyNodes: string[]) =>
-    idleCaches(pods, readyNodes)?.map(({ metadata }) => metadata?.name);
+    unreadyCachePods(pods, readyNodes)?.map(({ metadata }) => metadata?.name);
   const serving = cache('a', 'cp-1', 'True');
   const idle = cache('b', 'worker-1', 'False');
 
@@ -103,10 +109,10 @@ test('a pod whose creation is refused counts as missing since the first refusal,
   const events = [event('cluster-dns-5d9', 4, 'quota'), event('cluster-dns-5d9', 2, 'webhook'), event('web', 1, 'x')];
   const now = new Date('2026-01-01T01:00:00Z');
   const missing = { name: 'cluster-dns', state: 'missing' };
-  expect(refusedPod('cluster-dns', events, now)).toEqual({
+  expect(missingPodFromEvents('cluster-dns', events, now)).toEqual({
     ...missing,
     since: '2026-01-01T00:02:00.000Z',
     because: 'quota',
   });
-  expect(refusedPod('cluster-dns', [], now)).toMatchObject({ ...missing, since: now.toISOString() });
+  expect(missingPodFromEvents('cluster-dns', [], now)).toMatchObject({ ...missing, since: now.toISOString() });
 });

@@ -1,5 +1,5 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node';
-import type { DnsHealth, IdlePod } from '../../cluster/resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod } from '../../cluster/resources/built-in/dns-health.ts';
 import { dnsNames } from '../../cluster/resources/built-in/labels.ts';
 import { listCore, type AsJson, type Event, type Pod } from './core.ts';
 import type { ApiServer } from './servers.ts';
@@ -14,12 +14,12 @@ interface DnsState {
 }
 
 /** If DNS pods are not ready, adds the reason to `health`. Sends no requests if DNS is healthy. */
-export async function explained(server: ApiServer, { health, readyNodes }: DnsState): Promise<DnsHealth> {
+export async function explainDnsHealth(server: ApiServer, { health, readyNodes }: DnsState): Promise<DnsHealth> {
   const { cluster, nodes } = health;
   const areCached = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
   const [ofCluster, ofNodes] = await Promise.all([
-    cluster.ready > 0 ? undefined : idleAt(server, dnsNames.app, (pods) => pods),
-    areCached ? undefined : idleAt(server, dnsNames.cache, (pods) => idleCaches(pods, readyNodes)),
+    cluster.ready > 0 ? undefined : findUnreadyPod(server, dnsNames.app, (pods) => pods),
+    areCached ? undefined : findUnreadyPod(server, dnsNames.cache, (pods) => unreadyCachePods(pods, readyNodes)),
   ]);
   return {
     cluster: { ...cluster, ...(ofCluster && { idle: ofCluster }) },
@@ -30,16 +30,16 @@ export async function explained(server: ApiServer, { health, readyNodes }: DnsSt
 /**
  * Returns the pod that best explains why `app` is not ready. `idle` selects the candidates, or returns undefined if there is no problem.
  */
-async function idleAt(
+async function findUnreadyPod(
   server: ApiServer,
   app: string,
   idle: (pods: Pod[]) => Pod[] | undefined,
-): Promise<IdlePod | undefined> {
+): Promise<UnreadyPod | undefined> {
   const labelSelector = `cke.cybozu.com/appname=${app}`;
   const { items } = await listCore(server, 'pods', { namespace, labelSelector });
   const found = idle(items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined));
   if (found === undefined) return undefined;
-  const telling = mostTelling(found.map(idlePod));
+  const telling = mostRelevantPod(found.map(explainUnreadyPod));
   if (telling === undefined) return missingPod(server, app);
   if (telling.state !== 'creating') return telling;
   return { ...telling, because: (await lastWarning(server, telling.name)) ?? telling.because };
@@ -49,7 +49,7 @@ async function idleAt(
  * Returns the DNS cache pods that are unscheduled, or that are on a Ready node with no ready cache pod. Returns undefined if every Ready
  * node has a ready cache pod. During a rolling update a node has two cache pods, and one ready pod is enough.
  */
-export function idleCaches(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
+export function unreadyCachePods(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
   const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
   const without = new Set(readyNodes.filter((node) => !served.has(node)));
   if (without.size === 0) return undefined;
@@ -63,12 +63,12 @@ const isReady = ({ status }: Pod): boolean =>
  * Explains why a pod was never created, e.g. because of a webhook or a quota. Only the workload's events show the reason, and they expire
  * after an hour.
  */
-async function missingPod(server: ApiServer, app: string): Promise<IdlePod> {
+async function missingPod(server: ApiServer, app: string): Promise<UnreadyPod> {
   const { items } = await listCore(server, 'events', { namespace, fieldSelector: 'reason=FailedCreate,type=Warning' });
-  return refusedPod(app, items, new Date());
+  return missingPodFromEvents(app, items, new Date());
 }
 
-export function refusedPod(app: string, events: readonly Event[], now: Date): IdlePod {
+export function missingPodFromEvents(app: string, events: readonly Event[], now: Date): UnreadyPod {
   const ofApp = events.filter(({ involvedObject: { name = '' } }) => name === app || name.startsWith(`${app}-`));
   const [first] = ofApp.flatMap(({ metadata }) => metadata.creationTimestamp ?? []).toSorted();
   return {
@@ -80,7 +80,7 @@ export function refusedPod(app: string, events: readonly Event[], now: Date): Id
 }
 
 /** Returns the pod that most recently became unready. Prefers scheduled pods, because an unscheduled pod may just lack a free node. */
-export function mostTelling(pods: readonly IdlePod[]): IdlePod | undefined {
+export function mostRelevantPod(pods: readonly UnreadyPod[]): UnreadyPod | undefined {
   const placed = pods.filter(({ state }) => state !== 'unscheduled');
   return (placed.length > 0 ? placed : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
@@ -98,7 +98,7 @@ function latest(events: readonly Event[]): Event | undefined {
 }
 
 /** Reads from a pod's status why the pod is not ready. */
-export function idlePod({ metadata, spec, status }: Pod): IdlePod {
+export function explainUnreadyPod({ metadata, spec, status }: Pod): UnreadyPod {
   const condition = (type: string) => status?.conditions?.find((one) => one.type === type);
   const since = condition('Ready')?.lastTransitionTime ?? metadata?.creationTimestamp;
   const pod = {
@@ -112,7 +112,7 @@ export function idlePod({ metadata, spec, status }: Pod): IdlePod {
   return { ...pod, ...containerTrouble(container) };
 }
 
-function containerTrouble(container: AsJson<V1ContainerStatus> | undefined): Pick<IdlePod, 'state' | 'because'> {
+function containerTrouble(container: AsJson<V1ContainerStatus> | undefined): Pick<UnreadyPod, 'state' | 'because'> {
   const { waiting, running, terminated } = container?.state ?? {};
   if (running !== undefined) return { state: 'running', because: 'its container runs and is not ready' };
   const reason = waiting?.reason ?? '';

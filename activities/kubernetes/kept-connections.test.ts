@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../test/fixtures/etcd-certificates.ts';
-import { answerTo, keepConnections } from './kept-connections.ts';
+import { sendIdempotentRequest, createKeepAliveAgent } from './kept-connections.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-kept-'));
-const agent = keepConnections({ rejectUnauthorized: false });
+const agent = createKeepAliveAgent({ rejectUnauthorized: false });
 /** How many requests came over each connection. */
 const heard = new Map<unknown, number>();
 let server: Server;
@@ -35,7 +35,9 @@ afterAll(() => {
 
 async function send(path: string): Promise<string> {
   const { port } = server.address() as AddressInfo;
-  return text(await answerTo(`https://127.0.0.1:${port}${path}`, { agent, method: 'POST' }, Buffer.from('{}')));
+  return text(
+    await sendIdempotentRequest(`https://127.0.0.1:${port}${path}`, { agent, method: 'POST' }, Buffer.from('{}')),
+  );
 }
 
 test('a request still succeeds if the server closes the connection just as it is reused', async () => {

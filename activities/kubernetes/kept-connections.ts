@@ -8,14 +8,18 @@ import { Agent, request, type AgentOptions, type RequestOptions } from 'node:htt
 const idleMilliseconds = 85_000;
 
 /** Creates an HTTPS agent that keeps its connections to API servers open for reuse. */
-export const keepConnections = (options: AgentOptions): Agent =>
+export const createKeepAliveAgent = (options: AgentOptions): Agent =>
   new Agent({ keepAlive: true, keepAliveMsecs: 10_000, timeout: idleMilliseconds, ...options });
 
 /**
  * Sends a request to an API server, and returns the response as soon as its headers arrive. The request must be idempotent, because it is
  * sent again if the server closes an idle connection just as we reuse it.
  */
-export function answerTo(url: URL | string, options: RequestOptions, content?: Buffer): Promise<IncomingMessage> {
+export function sendIdempotentRequest(
+  url: URL | string,
+  options: RequestOptions,
+  content?: Buffer,
+): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     let answer: IncomingMessage | undefined;
     const outgoing = request(url, options, (response) => {
@@ -24,12 +28,12 @@ export function answerTo(url: URL | string, options: RequestOptions, content?: B
     });
     outgoing.on('error', (error) => {
       if (answer !== undefined) answer.destroy(error);
-      else if (wasClosed(outgoing, error)) resolve(answerTo(url, options, content));
+      else if (isStaleSocketError(outgoing, error)) resolve(sendIdempotentRequest(url, options, content));
       else reject(error);
     });
     outgoing.end(content);
   });
 }
 
-const wasClosed = ({ reusedSocket }: ClientRequest, { code }: NodeJS.ErrnoException): boolean =>
+const isStaleSocketError = ({ reusedSocket }: ClientRequest, { code }: NodeJS.ErrnoException): boolean =>
   reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE');

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { answerTo } from './kept-connections.ts';
+import { sendIdempotentRequest } from './kept-connections.ts';
 
 /** The hash of the KMS key id that an API server reports. `hash` is empty until the KMS plugin has answered the API server once. */
 export type KmsKeyId = { state: 'known'; hash: string } | { state: 'unknown'; because: string };
@@ -26,7 +26,7 @@ export function kmsKeyIdAt({ address, credentials, agent }: MetricsTarget): Prom
   return new Promise((resolve) => {
     const failed = ({ message: because }: Pick<Error, 'message'>) => resolve({ state: 'unknown', because });
     const signal = AbortSignal.timeout(deadlineMilliseconds);
-    answerTo(url, { agent, ca, cert, key, signal }).then((response) => {
+    sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
       if (response.statusCode !== 200) {
         response.resume();
         failed({ message: `/metrics answers ${response.statusCode}` });

@@ -4,7 +4,7 @@ import type { Health, KubernetesNode, KubernetesObservation, OwnedAttributes } f
 import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import { builtInObjects } from '../../cluster/resources/built-in/built-in-objects.ts';
 import { dnsHealth } from '../../cluster/resources/built-in/dns-health.ts';
-import { builtIn } from '../../cluster/resources/built-in/labels.ts';
+import { builtInLabels } from '../../cluster/resources/built-in/labels.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { ClientCredentials } from '../credentials.ts';
@@ -21,16 +21,16 @@ import {
   type RefusedEviction,
 } from './drain.ts';
 import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
-import { keepConnections } from './kept-connections.ts';
+import { createKeepAliveAgent } from './kept-connections.ts';
 import { kmsKeyIdAt, type KmsKeyId } from './kms-key-id.ts';
 import { updateNodeAt, type NodeUpdate } from './node-attributes.ts';
 import { nodesAt } from './nodes.ts';
-import { explained } from './idle-pods.ts';
-import { applyAt, labelledAt, outdated } from './objects.ts';
+import { explainDnsHealth } from './idle-pods.ts';
+import { applyAt, listLabelledAt, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
-import { listAllAt, type ListedResources } from './listed-resources.ts';
+import { listResourcesAt, type ListedResources } from './listed-resources.ts';
 import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from './resources.ts';
-import { rewriteAt } from './secrets.ts';
+import { rewriteSecretAt } from './secrets.ts';
 import {
   answerRequestAt,
   approvedRequestsAt,
@@ -118,7 +118,7 @@ export interface Kubernetes {
 /** Creates the adapter, which keeps its connections to API servers open. */
 export function createKubernetes(): Kubernetes {
   const pool = createServerPool();
-  const probes = keepConnections({ maxFreeSockets: 64 });
+  const probes = createKeepAliveAgent({ maxFreeSockets: 64 });
   return {
     probe: ({ address, credentials }) => probeApiServer({ address, credentials, agent: probes }),
     kmsKeyId: (asked) => kmsKeyIdAt({ ...asked, agent: probes }),
@@ -131,7 +131,7 @@ export function createKubernetes(): Kubernetes {
             lookAtNodes,
             apiEndpointsAt(server),
             etcdEndpointsAt(server),
-            lookAtBuiltIns(server, declaration, lookAtNodes),
+            observeBuiltIns(server, declaration, lookAtNodes),
             approvedRequestsAt(server),
             Promise.all(podsOn.map(async (node) => [node, await podsToEvictAt(server, node)] as const)),
           ]);
@@ -153,12 +153,12 @@ export function createKubernetes(): Kubernetes {
     },
     builtInObjects: ({ declaration, ...servers }) =>
       pool.read({ ...servers, cluster: declaration.name }, 'looking up the upstream DNS servers', (server) =>
-        builtInAt(server, declaration),
+        desiredBuiltInsAt(server, declaration),
       ),
     apply: ({ object, ...servers }) =>
       pool.call(servers, `applying ${objectKey(object)}`, (server) => applyAt(server, object)),
     listResources: ({ kinds, ...servers }) =>
-      pool.read(servers, 'looking at resources', (server) => listAllAt(server, kinds)),
+      pool.read(servers, 'looking at resources', (server) => listResourcesAt(server, kinds)),
     applyResource: ({ object, ...servers }) =>
       pool.call(servers, `applying ${objectKey(object)}`, (server) => applyResourceAt(server, object)),
     deleteResource: ({ key, apiVersion, namespace, ...servers }) =>
@@ -204,7 +204,9 @@ export function createKubernetes(): Kubernetes {
     deleteNode: ({ node, ...servers }) =>
       pool.call(servers, `deleting the Node object of ${node}`, (server) => deleteNodeAt(server, node)),
     rewriteSecret: ({ namespace, name, ...servers }) =>
-      pool.call(servers, `rewriting Secret ${namespace}/${name}`, (server) => rewriteAt(server, { namespace, name })),
+      pool.call(servers, `rewriting Secret ${namespace}/${name}`, (server) =>
+        rewriteSecretAt(server, { namespace, name }),
+      ),
     updateNodeAttributes: ({ addresses, credentials, ...update }) =>
       pool.call(
         { cluster: update.declaration.name, addresses, credentials },
@@ -214,18 +216,18 @@ export function createKubernetes(): Kubernetes {
   };
 }
 
-async function builtInAt(server: ApiServer, declaration: Declaration): Promise<KubernetesObject[]> {
+async function desiredBuiltInsAt(server: ApiServer, declaration: Declaration): Promise<KubernetesObject[]> {
   return builtInObjects({ declaration, upstreams: await upstreamsAt(server, declaration) });
 }
 
 /** Returns the outdated built-in objects and the health of the DNS pods. Both results come from the same list calls. */
-async function lookAtBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
-  const wanted = await builtInAt(server, declaration);
-  const live = await labelledAt(server, wanted, builtIn);
+async function observeBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
+  const wanted = await desiredBuiltInsAt(server, declaration);
+  const live = await listLabelledAt(server, wanted, builtInLabels);
   const ready = new Set((await nodes).filter((node) => node.ready === 'true').map(({ name }) => name));
   const readyNodes = declaration.nodes.flatMap(({ name }) => (ready.has(name) ? [name] : []));
   return {
-    outdatedObjects: outdated(wanted, live),
-    dns: await explained(server, { health: dnsHealth(live), readyNodes }),
+    outdatedObjects: findOutdatedObjects(wanted, live),
+    dns: await explainDnsHealth(server, { health: dnsHealth(live), readyNodes }),
   };
 }

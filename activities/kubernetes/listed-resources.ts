@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { isApplied } from '../../cluster/resources/object-drift.ts';
+import { isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
 import { resourceLabel, resourceLabelValue } from '../../cluster/resources/user/definition.ts';
 import type { LiveResource } from '../../cluster/resources/user/findings.ts';
 import { groupOf, keyOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
@@ -11,7 +11,7 @@ import { classifyKubernetesError, isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Returns an Accept header that requests only the metadata of objects, so that the data of a Secret is never read. */
-export const metadataOf = (what: 'PartialObjectMetadata' | 'PartialObjectMetadataList') =>
+export const metadataOnlyAccept = (what: 'PartialObjectMetadata' | 'PartialObjectMetadataList') =>
   `application/json;as=${what};g=meta.k8s.io;v=v1`;
 
 const pageSize = '1000';
@@ -47,7 +47,7 @@ type Metadata = z.infer<typeof objectSchema>['metadata'];
  * becomes that field's manager, so the field drops out of our set.
  */
 export function ownershipOf({ managedFields = [] }: Pick<Metadata, 'managedFields'>): LiveResource {
-  const ours = managedFields.find(isApplied);
+  const ours = managedFields.find(isOurApplyEntry);
   const others = managedFields.filter((one) => one !== ours && one.subresource === undefined && one.time !== undefined);
   const [last] = others.toSorted((a, b) => ((a.time ?? '') > (b.time ?? '') ? -1 : 1));
   const fields = createHash('sha256')
@@ -64,7 +64,7 @@ export interface ListedResources {
 }
 
 /** Lists all user-defined objects of these kinds, with one list call per kind. */
-export async function listAllAt(
+export async function listResourcesAt(
   server: ApiServer,
   kinds: readonly Pick<KubernetesObject, 'apiVersion' | 'kind'>[],
 ): Promise<ListedResources> {
@@ -99,8 +99,8 @@ async function listAt(
         method: 'GET',
         path,
         query: { ...selection, ...(next && { continue: next }) },
-        accept: metadataOf('PartialObjectMetadataList'),
-      }).catch(orNothing),
+        accept: metadataOnlyAccept('PartialObjectMetadataList'),
+      }).catch(emptyListIfNotFound),
     );
     for (const { metadata } of page.items) {
       const { name, namespace } = metadata;
@@ -113,7 +113,7 @@ async function listAt(
 }
 
 /** Turns a 404 into an empty list. A 404 means that the kind was removed after discovery. */
-function orNothing(error: unknown): unknown {
+function emptyListIfNotFound(error: unknown): unknown {
   if (isMissing(error)) return { items: [] };
   throw error;
 }

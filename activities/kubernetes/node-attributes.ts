@@ -1,6 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { attributeChanges, type AttributeChanges } from '../../cluster/node-attributes/attribute-changes.ts';
-import { ownedTogether } from '../../cluster/node-attributes/owned-keys.ts';
+import { mergeOwnedAttributes } from '../../cluster/node-attributes/owned-keys.ts';
 import type { OwnedAttributes } from '../../cluster/observation.ts';
 import { patchCore, readCore } from './core.ts';
 import { classifyKubernetesError } from './failure.ts';
@@ -31,7 +31,7 @@ export async function updateNodeAt(
     const live = await readCore(server, 'nodes', { name: node.name });
     const changes = attributeChanges({ declaration, node, live: nodeOf(live), owned });
     if (changes === undefined) return owned;
-    await claim(ownedTogether(owned, changes.owned));
+    await claim(mergeOwnedAttributes(owned, changes.owned));
     try {
       await patchCore(server, 'nodes', { name: node.name }, patchOf(changes, live.metadata?.resourceVersion));
       return changes.owned;

@@ -1,7 +1,7 @@
 import { fieldManager, objectDrift } from '../../cluster/resources/object-drift.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { mergePatch } from './core.ts';
-import { type Named, pathOf, placeOf } from './discovery.ts';
+import { type ObjectIdentity, pathOf, resolveObjectPath } from './discovery.ts';
 import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -19,7 +19,7 @@ export async function mergeAt(server: ApiServer, object: KubernetesObject): Prom
 }
 
 /** The live object, or undefined when there is none. */
-export async function readAt(server: ApiServer, object: Named): Promise<unknown> {
+export async function readAt(server: ApiServer, object: ObjectIdentity): Promise<unknown> {
   try {
     return await server.send({ method: 'GET', path: await pathAt(server, object) });
   } catch (error) {
@@ -29,8 +29,8 @@ export async function readAt(server: ApiServer, object: Named): Promise<unknown>
 }
 
 /** If the API server does not know the kind, throws a plain Error. The server pool then tries another API server, which may know it. */
-async function pathAt({ discover }: ApiServer, object: Named): Promise<string> {
-  const place = await placeOf(discover, object);
+async function pathAt({ discover }: ApiServer, object: ObjectIdentity): Promise<string> {
+  const place = await resolveObjectPath(discover, object);
   return place?.path ?? unknownKind(object);
 }
 
@@ -42,7 +42,7 @@ function unknownKind({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' |
 export type LiveObjects = ReadonlyMap<string, unknown>;
 
 /** Lists the live objects that have `labels` and are of a kind in `wanted`. Sends one request per kind and namespace. */
-export async function labelledAt(
+export async function listLabelledAt(
   server: ApiServer,
   wanted: readonly KubernetesObject[],
   labels: Readonly<Record<string, string>>,
@@ -65,7 +65,10 @@ async function listAt(
 }
 
 /** Returns the wanted objects that are missing or differ from their live object, each with the reason. */
-export function outdated(wanted: readonly KubernetesObject[], live: LiveObjects): { key: string; because: string }[] {
+export function findOutdatedObjects(
+  wanted: readonly KubernetesObject[],
+  live: LiveObjects,
+): { key: string; because: string }[] {
   return wanted.flatMap((object) => {
     const key = objectKey(object);
     const because = objectDrift(object, live.get(key));

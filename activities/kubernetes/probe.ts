@@ -2,7 +2,7 @@ import type { Agent } from 'node:https';
 import { endpoint, ports, readyPath } from '../../cluster/components/endpoint.ts';
 import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { answerTo } from './kept-connections.ts';
+import { sendIdempotentRequest } from './kept-connections.ts';
 
 /** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */
 const deadlineMilliseconds = 1_500;
@@ -19,23 +19,23 @@ interface ProbeInput {
  * disabled. An API server that is not ready may be waiting for its KMS plugin, so the probe then checks the plugin as well.
  */
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
-  const answer = await ask(probe, readyPath);
+  const answer = await probePath(probe, readyPath);
   if (answer.state === 'silent') return answer.health;
   const hasPlugin = answer.status !== 200 && answer.body.includes('kms-providers excluded');
-  const waiting = hasPlugin ? whyWaiting(await ask(probe, '/readyz/kms-providers')) : undefined;
+  const waiting = hasPlugin ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers')) : undefined;
   if (waiting === undefined) return healthOfAnswer(answer.status, answer.body);
   return { state: 'unhealthy', because: `it waits for its KMS plugin: ${waiting}` };
 }
 
 type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'silent'; health: Health };
 
-function ask({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
+function probePath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
   const url = `https://${endpoint(address, ports.apiServer)}${path}`;
   return new Promise((resolve) => {
     const silent = (error: Error) => resolve({ state: 'silent', health: healthOfError(error) });
     const signal = AbortSignal.timeout(deadlineMilliseconds);
     const { ca, certificate: cert, privateKey: key } = credentials;
-    answerTo(url, { agent, ca, cert, key, signal }).then((response) => {
+    sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
       let body = '';
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => {
@@ -51,7 +51,7 @@ function ask({ address, credentials, agent }: ProbeInput, path: string): Promise
  * Returns why the KMS plugin is not ready, or undefined if it is ready. Uses Vault's own message (`* Vault is sealed`) if there is one. A
  * timeout is also blamed on Vault, because the plugin retries Vault for some time before it answers.
  */
-function whyWaiting(answer: ProbeResult): string | undefined {
+function whyKmsPluginNotReady(answer: ProbeResult): string | undefined {
   if (answer.state === 'silent') return pluginTimedOut;
   if (answer.status !== 500) return undefined;
   const lines = answer.body.split('\n').map((line) => line.trim());

@@ -57,7 +57,7 @@ const commonName = '550403';
 const organization = '55040a';
 const requestedExtensions = '2a864886f70d01090e';
 const subjectAltName = '551d11';
-const details: Readonly<Record<string, SubjectDetail>> = {
+const subjectDetailsByOid: Readonly<Record<string, SubjectDetail>> = {
   '550406': 'country',
   '550407': 'locality',
   '550408': 'province',
@@ -81,7 +81,7 @@ function subjectIn(name: Buffer): Subject {
     commonName: valuesOf(commonName).at(-1) ?? '',
     organizations: valuesOf(organization),
     details: Object.fromEntries(
-      Object.entries(details)
+      Object.entries(subjectDetailsByOid)
         .map(([type, detail]) => [detail, valuesOf(type)] as const)
         .filter(([, values]) => values.length > 0),
     ),
@@ -89,7 +89,7 @@ function subjectIn(name: Buffer): Subject {
 }
 
 /** The DER tag of each kind of subjectAltName. */
-const kinds = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
+const altNameTags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
 function namesIn(attributes: Buffer): Names {
   const extensions = valuesIn(elementsIn(attributes), requestedExtensions).flatMap((set) => elementsIn(set.content));
@@ -102,12 +102,12 @@ function namesIn(attributes: Buffer): Names {
   const of = (kind: number) => all.filter(({ tag }) => tag === kind).map(({ content }) => content);
   const textsOf = (kind: number) => [...new Set(of(kind).map((content) => content.toString('latin1')))];
   return {
-    dnsNames: textsOf(kinds.dns),
-    ipAddresses: of(kinds.ip).map((content) =>
+    dnsNames: textsOf(altNameTags.dns),
+    ipAddresses: of(altNameTags.ip).map((content) =>
       addressText(content.length === 4 ? 4 : 6, BigInt(`0x${content.toString('hex')}`)),
     ),
-    emailAddresses: textsOf(kinds.email),
-    uris: textsOf(kinds.uri),
+    emailAddresses: textsOf(altNameTags.email),
+    uris: textsOf(altNameTags.uri),
   };
 }
 

@@ -21,7 +21,7 @@ interface EvictionInput extends Drain {
 }
 
 /** Runs one pass of a drain: records the drain, cordons the node, and tries once to evict each pod. Returns the refused evictions. */
-export async function evictOnRecord(round: EvictionInput): Promise<RefusedEviction[]> {
+export async function runRecordedDrainPass(round: EvictionInput): Promise<RefusedEviction[]> {
   const { servers, node, purpose, records, kubernetes, protection } = round;
   const { cluster } = servers;
   const { drain: known } = await records.ofNode(cluster, node);
@@ -42,7 +42,7 @@ interface UncordonInput extends Drain {
 }
 
 /** Ends a recorded drain. Uncordons the node, unless a person had cordoned it before the drain. */
-export async function uncordonOnRecord({
+export async function endRecordedDrain({
   servers,
   node,
   epoch,

@@ -1,7 +1,7 @@
 import type { Agent } from 'node:https';
-import { collect } from '../collect.ts';
+import { readStreamWithLimit } from '../collect.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { answerTo, keepConnections } from './kept-connections.ts';
+import { sendIdempotentRequest, createKeepAliveAgent } from './kept-connections.ts';
 
 export interface ApiRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -37,8 +37,8 @@ const mostBytes = 256 * 1024 * 1024;
 const tooLong = () => new Error(`the answer exceeds ${mostBytes} bytes`);
 
 /** Creates a client for one API server. The client reuses connections, sets a deadline for each request, and follows no redirects. */
-export function requestsTo(baseUrl: string, { ca, certificate, privateKey }: ClientCredentials): SendRequest {
-  const agent = keepConnections({ ca, cert: certificate, key: privateKey, minVersion: 'TLSv1.2', maxSockets: 16 });
+export function createRequestSender(baseUrl: string, { ca, certificate, privateKey }: ClientCredentials): SendRequest {
+  const agent = createKeepAliveAgent({ ca, cert: certificate, key: privateKey, minVersion: 'TLSv1.2', maxSockets: 16 });
   return async (request) => {
     const { status, text } = await exchange(agent, baseUrl, request);
     if (status >= 300) throw new ApiRefusal(status, text);
@@ -61,7 +61,7 @@ async function exchange(
     ...(content && { 'Content-Type': contentType, 'Content-Length': content.length }),
   };
   const signal = AbortSignal.timeout(deadlineMilliseconds);
-  const response = await answerTo(url, { agent, method, headers, signal }, content);
-  const bytes = await collect(response, { mostBytes, tooLong });
+  const response = await sendIdempotentRequest(url, { agent, method, headers, signal }, content);
+  const bytes = await readStreamWithLimit(response, { mostBytes, tooLong });
   return { status: response.statusCode ?? 0, text: bytes.toString() };
 }

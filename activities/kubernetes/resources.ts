@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { fieldManager, isApplied } from '../../cluster/resources/object-drift.ts';
-import { labelled } from '../../cluster/resources/user/definition.ts';
+import { fieldManager, isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
+import { withResourceLabel } from '../../cluster/resources/user/definition.ts';
 import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import { pathOf, placeOf } from './discovery.ts';
-import { classifyKubernetesError, isMissing, isWithoutPath } from './failure.ts';
-import { metadataOf, objectSchema, ownershipOf } from './listed-resources.ts';
+import { pathOf, resolveObjectPath } from './discovery.ts';
+import { classifyKubernetesError, isMissing, isPathNotServed } from './failure.ts';
+import { metadataOnlyAccept, objectSchema, ownershipOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
 /** How long to wait for a new CRD to be established. */
@@ -21,7 +21,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
   const { apiVersion, kind } = object;
   const unknown = { outcome: 'refused', because: `the cluster does not know ${kind} of ${apiVersion}` } as const;
   try {
-    const place = await placeOf(server.locate, object);
+    const place = await resolveObjectPath(server.locate, object);
     if (place === undefined) return unknown;
     const { path, ...within } = place;
     const { metadata: live } = objectSchema.parse(
@@ -29,15 +29,15 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
         method: 'PATCH',
         path,
         query: { fieldManager, force: 'true', fieldValidation: 'Strict' },
-        accept: metadataOf('PartialObjectMetadata'),
+        accept: metadataOnlyAccept('PartialObjectMetadata'),
         contentType: 'application/apply-patch+yaml',
-        body: labelled(object),
+        body: withResourceLabel(object),
       }),
     );
     if (kind === 'CustomResourceDefinition') await untilEstablished(server, object);
     return { outcome: 'applied', fields: ownershipOf(live).fields, ...within };
   } catch (error) {
-    return isWithoutPath(error) ? unknown : refusalOf(error);
+    return isPathNotServed(error) ? unknown : refusalOf(error);
   }
 }
 
@@ -89,12 +89,12 @@ export async function deleteResourceAt(
     // If no apply was ever confirmed, the object has no recorded namespace, so the namespace of its definition is used.
     const within = namespace ?? nameOf(key).namespace;
     const object = { apiVersion, kind, metadata: { name, ...(within !== undefined && { namespace: within }) } };
-    const at = (await placeOf(server.locate, object))?.path;
+    const at = (await resolveObjectPath(server.locate, object))?.path;
     if (at === undefined) return deleted;
     const { metadata } = objectSchema.parse(
-      await server.send({ method: 'GET', path: at, accept: metadataOf('PartialObjectMetadata') }),
+      await server.send({ method: 'GET', path: at, accept: metadataOnlyAccept('PartialObjectMetadata') }),
     );
-    const isOurs = metadata.managedFields?.some(isApplied);
+    const isOurs = metadata.managedFields?.some(isOurApplyEntry);
     if (!isOurs || metadata.deletionTimestamp !== undefined) return deleted;
     const body = {
       apiVersion: 'v1',

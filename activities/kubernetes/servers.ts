@@ -4,7 +4,7 @@ import type { ClientCredentials } from '../credentials.ts';
 import { classifyKubernetesError, kubernetesError, type KubernetesFailure } from './failure.ts';
 import { discoveryOf, withMappings, type Discovery } from './discovery.ts';
 import { hedge } from './hedge.ts';
-import { requestsTo, type SendRequest } from './request.ts';
+import { createRequestSender, type SendRequest } from './request.ts';
 
 /** The API servers to use, and the client certificate for them. The caller should omit servers that it knows to be unhealthy. */
 export interface ApiServers {
@@ -96,6 +96,6 @@ export function createServerPool(): ServerPool {
 type ApiClient = Omit<ApiServer, 'locate'>;
 
 function connect(address: string, credentials: ClientCredentials): ApiClient {
-  const send = requestsTo(`https://${endpoint(address, ports.apiServer)}`, credentials);
+  const send = createRequestSender(`https://${endpoint(address, ports.apiServer)}`, credentials);
   return { address, send, discover: discoveryOf(send) };
 }

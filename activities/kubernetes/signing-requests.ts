@@ -42,7 +42,7 @@ export function awaitsCertificate({ spec, status }: RequestObject): boolean {
   );
 }
 
-const table = 'application/json;as=Table;g=meta.k8s.io;v=v1';
+const tableAccept = 'application/json;as=Table;g=meta.k8s.io;v=v1';
 const pageSize = '1000';
 
 const tableSchema = z.object({
@@ -62,7 +62,7 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
   do {
     const query = { includeObject: 'None', limit: pageSize, ...(next && { continue: next }) };
     // A 404 means that the API server does not serve certificates.k8s.io, so there is nothing to sign.
-    const answer = await send({ method: 'GET', path: requestsPath, query, accept: table }).catch(undefinedIfMissing);
+    const answer = await send({ method: 'GET', path: requestsPath, query, accept: tableAccept }).catch(ignoreNotFound);
     const page = tableSchema.parse(answer ?? {});
     const columns = page.columnDefinitions.map(({ name }) => name);
     for (const { cells } of page.rows ?? []) {
@@ -91,7 +91,7 @@ type ParsedRequest =
 /** Reads and parses a request. Returns undefined if the request is gone or no longer awaits a certificate. */
 export async function openRequestAt({ send }: ApiServer, name: string): Promise<OpenRequest | undefined> {
   const answer = await send({ method: 'GET', path: `${requestsPath}/${encodeURIComponent(name)}` }).catch(
-    undefinedIfMissing,
+    ignoreNotFound,
   );
   if (answer === undefined) return undefined;
   const object = requestSchema.parse(answer);
@@ -123,7 +123,7 @@ export async function answerRequestAt(
   const status =
     'certificate' in answer
       ? { certificate: Buffer.from(answer.certificate).toString('base64') }
-      : { conditions: [...conditions, failure(answer.failed)] };
+      : { conditions: [...conditions, failedCondition(answer.failed)] };
   await send({
     method: 'PATCH',
     path: `${requestsPath}/${encodeURIComponent(name)}/status`,
@@ -133,7 +133,7 @@ export async function answerRequestAt(
 }
 
 /** The condition `Failed`, with the reason that Kubernetes' own signer gives. */
-const failure = (message: string) => ({
+const failedCondition = (message: string) => ({
   type: 'Failed',
   status: 'True',
   reason: 'SignerValidationFailure',
@@ -141,7 +141,7 @@ const failure = (message: string) => ({
   lastUpdateTime: new Date().toISOString().replace(/\.\d+/, ''),
 });
 
-function undefinedIfMissing(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (isMissing(error)) return undefined;
   throw error;
 }

@@ -6,10 +6,10 @@ import { mergeAt, readAt } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
 /** The ConfigMap from which pods read the API servers' CA. The controller-manager maintains it in each namespace. */
-const publishedCa = 'kube-root-ca.crt';
+const rootCaConfigMapName = 'kube-root-ca.crt';
 
 /** Seconds until a changed ConfigMap reaches every running pod that mounts it. */
-const mountSeconds = 120;
+const configMapSyncSeconds = 120;
 
 const pageSize = '500';
 
@@ -22,7 +22,7 @@ export function certificatesIn(pem: string): string[] {
 /** Lists the namespaces whose kube-root-ca.crt does not yet hold exactly the CAs of `bundle`. */
 export async function namespacesWithout(server: ApiServer, bundle: string): Promise<string[]> {
   const wanted = certificatesIn(bundle).join();
-  const maps = await publishedMaps(server);
+  const maps = await listRootCaConfigMaps(server);
   const { items } = await listCore(server, 'namespaces');
   const terminating = new Set(items.filter(({ status }) => status?.phase === 'Terminating').map(nameOf));
   const upToDate = new Set(
@@ -34,8 +34,8 @@ export async function namespacesWithout(server: ApiServer, bundle: string): Prom
 const nameOf = ({ metadata }: { metadata?: { name?: string } }): string => metadata?.name ?? '';
 const namespaceOf = ({ metadata }: { metadata?: { namespace?: string } }): string => metadata?.namespace ?? '';
 
-async function publishedMaps(server: ApiServer): Promise<ConfigMap[]> {
-  const { items } = await listCore(server, 'configmaps', { fieldSelector: `metadata.name=${publishedCa}` });
+async function listRootCaConfigMaps(server: ApiServer): Promise<ConfigMap[]> {
+  const { items } = await listCore(server, 'configmaps', { fieldSelector: `metadata.name=${rootCaConfigMapName}` });
   return items;
 }
 
@@ -55,7 +55,7 @@ export interface Workload {
 
 /** Pods that mount the CA and started before the current CA was published. Most clients read the CA only when they start. */
 export async function stalePods(server: ApiServer): Promise<StalePod[]> {
-  const published = new Map((await publishedMaps(server)).map((map) => [namespaceOf(map), publishedAt(map)]));
+  const published = new Map((await listRootCaConfigMaps(server)).map((map) => [namespaceOf(map), publishedAt(map)]));
   const stale: StalePod[] = [];
   let next: string | undefined;
   do {
@@ -78,14 +78,14 @@ function publishedAt({ metadata }: ConfigMap): number {
 
 function isStale({ metadata, spec, status }: Pod, published: number): boolean {
   const mounts = (spec?.volumes ?? []).some(({ projected }) =>
-    projected?.sources?.some(({ configMap }) => configMap?.name === publishedCa),
+    projected?.sources?.some(({ configMap }) => configMap?.name === rootCaConfigMapName),
   );
   const ended = status?.phase === 'Succeeded' || status?.phase === 'Failed';
   const created = new Date(metadata?.creationTimestamp ?? 0).getTime();
   if (!mounts || ended || created > published) return false;
   return (status?.containerStatuses ?? []).some(({ state }) => {
     const began = state?.running?.startedAt;
-    return began !== undefined && new Date(began).getTime() < published + mountSeconds * 1000;
+    return began !== undefined && new Date(began).getTime() < published + configMapSyncSeconds * 1000;
   });
 }
 

@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import { extract, pack } from 'tar-stream';
 import { z } from 'zod';
 import { dockerRefused, type Engine } from './engine.ts';
-import { destroyable } from './json-lines.ts';
+import { asReadable } from './json-lines.ts';
 import { fileContainerName } from './our-names.ts';
 import { packTar, type TarEntry } from './tar.ts';
 
@@ -71,7 +71,7 @@ export async function readLargeFile(engine: Engine, { from, to, milliseconds }: 
     doing: `read ${from}`,
     milliseconds,
     use: async (docker, signal) => {
-      const stream = destroyable(await fileContainer(docker).getArchive({ path: from, abortSignal: signal }));
+      const stream = asReadable(await fileContainer(docker).getArchive({ path: from, abortSignal: signal }));
       try {
         for await (const entry of stream.pipe(extract()))
           await pipeline(entry, createWriteStream(to, { mode: 0o600 }), { signal });
@@ -117,7 +117,7 @@ async function withArchive<T>(
     doing,
     repeat: 'when the channel broke',
     use: async (docker, abortSignal) => {
-      const stream = destroyable(await fileContainer(docker).getArchive({ path, abortSignal }));
+      const stream = asReadable(await fileContainer(docker).getArchive({ path, abortSignal }));
       try {
         return await read(stream);
       } finally {

@@ -1,16 +1,19 @@
 import type { Client, ClientChannel } from 'ssh2';
-import { within } from './deadlines.ts';
+import { awaitWithTimeout } from './deadlines.ts';
 import type { Deadlines } from './deadlines.ts';
 import { asError } from './dial.ts';
 
 /** A function that requests a channel from ssh2. */
-export type Ask = (client: Client, done: (error: Error | undefined, channel: ClientChannel) => void) => unknown;
+export type ChannelRequest = (
+  client: Client,
+  done: (error: Error | undefined, channel: ClientChannel) => void,
+) => unknown;
 
 /**
  * The result of opening a channel. `refused` means that the server rejected the request. `lost` means that the server did not answer, so
  * the connection is dead.
  */
-export type Opened =
+export type OpenChannelResult =
   | { outcome: 'open'; client: Client; channel: ClientChannel }
   | { outcome: 'refused'; client: Client; because: string; by: 'sshd' | 'the port' }
   | { outcome: 'lost'; client: Client; because: string };
@@ -19,11 +22,15 @@ export type Opened =
 const connectFailed = 2;
 
 /** A liveness probe that requests a channel to the directory `/`. sshd always refuses at once, which proves that it still answers. */
-export const askNothing: Ask = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
+export const livenessProbeRequest: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
 /** Opens a channel within `milliseconds`. Never throws. */
-export async function openChannel(client: Client, ask: Ask, milliseconds: number): Promise<Opened> {
-  const answer = new Promise<Opened>((resolve) => {
+export async function openChannel(
+  client: Client,
+  ask: ChannelRequest,
+  milliseconds: number,
+): Promise<OpenChannelResult> {
+  const answer = new Promise<OpenChannelResult>((resolve) => {
     ask(client, (error, channel) => {
       if (error === undefined) resolve({ outcome: 'open', client, channel });
       else if ('reason' in error) {
@@ -33,7 +40,7 @@ export async function openChannel(client: Client, ask: Ask, milliseconds: number
     });
   });
   try {
-    return await within(milliseconds, answer);
+    return await awaitWithTimeout(milliseconds, answer);
   } catch (error) {
     void answer.then((late) => late.outcome === 'open' && late.channel.close()).catch(() => undefined);
     return { outcome: 'lost', client, because: asError(error).message };
@@ -51,5 +58,5 @@ export function execute(client: Client, command: string, deadlines: Deadlines): 
       channel.on('close', () => resolve(text));
     });
   });
-  return within(deadlines.channel, answer);
+  return awaitWithTimeout(deadlines.channel, answer);
 }

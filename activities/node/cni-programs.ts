@@ -1,6 +1,12 @@
 import type Docker from 'dockerode';
 import { cniProgramDirectory } from '../../cluster/components/cni.ts';
-import { awaitContainer, createContainer, lastLines, removeContainer, startContainer } from './container-calls.ts';
+import {
+  awaitContainer,
+  createContainer,
+  tailContainerLog,
+  removeContainer,
+  startContainer,
+} from './container-calls.ts';
 import { rotatedLog } from './container-request.ts';
 import type { Engine } from './engine.ts';
 import { dockerFailed } from './node-errors.ts';
@@ -41,7 +47,7 @@ export async function installCniPrograms(engine: Engine, image: string): Promise
     await startContainer(engine, id);
     const code = await awaitContainer(engine, id, copyMilliseconds);
     if (code === 0) return;
-    const logTail = await lastLines(engine, id, 3);
+    const logTail = await tailContainerLog(engine, id, 3);
     throw dockerFailed(engine.target, 'install CNI programs', `exit code ${code}: ${logTail.join(' | ')}`);
   } finally {
     await removeContainer(engine, id, 'running too');

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
-import { startSshd, type Manner, type TestSshd } from '../../test/fixtures/sshd.ts';
+import { startSshd, type LoginBehaviour, type TestSshd } from '../../test/fixtures/sshd.ts';
 import { defaultDeadlines } from './deadlines.ts';
 import { createNodes, type Nodes } from './nodes.ts';
 import type { NodeTarget } from './target.ts';
@@ -15,7 +15,7 @@ let nodes: Nodes;
 let key: string;
 const privateKey = vi.fn(() => Promise.resolve(key));
 
-async function begin(manner: Manner, deadlines = defaultDeadlines): Promise<void> {
+async function begin(manner: LoginBehaviour, deadlines = defaultDeadlines): Promise<void> {
   sshd = await startSshd(manner);
   key = newKey();
   const pinned = new Map<string, string>();

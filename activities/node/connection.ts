@@ -2,16 +2,16 @@ import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { CkeError } from '../../cluster/errors.ts';
 import { ChannelSocket } from './channel-socket.ts';
-import { askNothing, execute, openChannel } from './channels.ts';
-import type { Ask, Opened } from './channels.ts';
+import { livenessProbeRequest, execute, openChannel } from './channels.ts';
+import type { ChannelRequest, OpenChannelResult } from './channels.ts';
 import { diagnose, diagnosticCommand, dockerSocketPath } from './diagnosis.ts';
 import { asError, openTcp } from './dial.ts';
-import { openWhenGreeted } from './greeting.ts';
-import { checkKey, sshLogin } from './login.ts';
+import { openAndAwaitBanner } from './greeting.ts';
+import { checkForReplacedKey, sshLogin } from './login.ts';
 import type { Login, SshLoginOptions } from './login.ts';
 import type { LoginTicket } from './login-turns.ts';
 import { nodeError, unreachable } from './node-errors.ts';
-import { isRefusal } from './refused-logins.ts';
+import { isLoginRefusal } from './refused-logins.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface NodeConnectionOptions extends SshLoginOptions {
@@ -74,7 +74,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
    */
   const logIn = async (): Promise<Login> => {
     if (!wasUnreachable(failure)) return sshLogin({ ...options, ticket }, stream);
-    const first = await openWhenGreeted(stream, options);
+    const first = await openAndAwaitBanner(stream, options);
     const streams = [first];
     return sshLogin({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
       first.destroy();
@@ -104,15 +104,15 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     );
     // After a recent failure, fail fast. But if the server refused the login, wait for the new attempt: such a server answers quickly, and
     // the cause may have been fixed.
-    const found = await (isRecent(failure) && !isRefusal(failure.error)
+    const found = await (isRecent(failure) && !isLoginRefusal(failure.error)
       ? loginOrFailFast(pendingLogin, failure.error)
       : pendingLogin);
-    checkKey(found, options, () => drop(found));
+    checkForReplacedKey(found, options, () => drop(found));
     return found;
   };
 
   /** Opens a channel. If the connection turns out to be lost, reconnects once. */
-  const channel = async (ask: Ask, wantedBy?: LoginTicket['wantedBy']): Promise<Opened> => {
+  const channel = async (ask: ChannelRequest, wantedBy?: LoginTicket['wantedBy']): Promise<OpenChannelResult> => {
     const current = await connected(wantedBy);
     const first = await openChannel(current.client, ask, deadlines.channel);
     if (first.outcome !== 'lost') return first;
@@ -124,7 +124,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   };
 
   const opened = async (
-    ask: Ask,
+    ask: ChannelRequest,
     wantedBy?: LoginTicket['wantedBy'],
   ): Promise<{ client: Client; stream: Duplex } | { client: Client; refusal: string }> => {
     const result = await channel(ask, wantedBy);
@@ -151,7 +151,11 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     isAnswering: async () => {
       const probed = live;
       if (probed === undefined) return false;
-      const answer = await openChannel(probed.client, askNothing, Math.min(deadlines.channel, answerMilliseconds));
+      const answer = await openChannel(
+        probed.client,
+        livenessProbeRequest,
+        Math.min(deadlines.channel, livenessProbeMilliseconds),
+      );
       if (answer.outcome !== 'lost') return true;
       drop(probed);
       failure = { error: unreachable(target, answer.because), at: Date.now() };
@@ -170,7 +174,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       }
     },
     openDocker: async (wantedBy) => {
-      const ask: Ask = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
+      const ask: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
       const result = await opened(ask, wantedBy);
       if ('stream' in result) return result.stream;
       const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
@@ -200,7 +204,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
 }
 
 /** Timeout of the liveness probe in `isAnswering`. */
-const answerMilliseconds = 2_000;
+const livenessProbeMilliseconds = 2_000;
 
 interface Failure {
   error: unknown;
@@ -212,13 +216,13 @@ interface Failure {
  * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The watch on the
  * node's Docker events retries more often than this, so callers keep failing fast while a watched node is down.
  */
-const failureMilliseconds = 3 * 60_000;
+const failFastWindowMilliseconds = 3 * 60_000;
 
 /** How long a caller waits for the new login before it fails fast. */
 const failFastMilliseconds = 300;
 
 function isRecent(failure: Failure | undefined): failure is Failure {
-  return failure !== undefined && Date.now() - failure.at < failureMilliseconds;
+  return failure !== undefined && Date.now() - failure.at < failFastWindowMilliseconds;
 }
 
 function wasUnreachable(failure: Failure | undefined): boolean {

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { readContainerList } from './container-list.ts';
 import { rotatedLog } from './container-request.ts';
-import { endedSeconds, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
+import { secondsSinceExit, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
 import type { InspectedContainer, ListedContainer } from './docker.ts';
 import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
@@ -19,7 +19,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
   });
   return found.map(({ Id, Names, Image, Labels, State, Status }) => {
     const exitCode = containerExitCode(Status);
-    const ended = endedSeconds(Status);
+    const ended = secondsSinceExit(Status);
     return {
       id: Id,
       name: (Names[0] ?? '').replace(/^\//, ''),
@@ -34,7 +34,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
 }
 
 export async function inspectContainer(engine: Engine, idOrName: string): Promise<InspectedContainer | undefined> {
-  const doing = `inspect container ${short(idOrName)}`;
+  const doing = `inspect container ${shortContainerId(idOrName)}`;
   const answer = await engine.attempt({
     doing,
     repeat: 'when the channel broke',
@@ -93,7 +93,7 @@ export async function createContainer(
 }
 
 export async function startContainer(engine: Engine, id: string): Promise<'started' | 'already-running' | 'gone'> {
-  const doing = `start container ${short(id)}`;
+  const doing = `start container ${shortContainerId(id)}`;
   const answer = await engine.attempt({
     doing,
     use: (docker, abortSignal) => docker.getContainer(id).start({ abortSignal }),
@@ -110,7 +110,7 @@ export async function stopContainer(
   id: string,
   graceSeconds: number,
 ): Promise<'stopped' | 'already-stopped' | 'gone'> {
-  const doing = `stop container ${short(id)}`;
+  const doing = `stop container ${shortContainerId(id)}`;
   const answer = await engine.attempt({
     doing,
     milliseconds: graceSeconds * 1000 + engine.deadlines.call,
@@ -127,7 +127,7 @@ export async function removeContainer(
   id: string,
   which: 'stopped only' | 'running too',
 ): Promise<'removed' | 'being-removed' | 'gone'> {
-  const doing = `remove container ${short(id)}`;
+  const doing = `remove container ${shortContainerId(id)}`;
   const answer = await engine.attempt({
     doing,
     use: (docker, abortSignal) =>
@@ -143,15 +143,15 @@ export async function removeContainer(
 /** Waits until a container exits, and returns its exit code. */
 export async function awaitContainer(engine: Engine, id: string, milliseconds: number): Promise<number> {
   const { StatusCode } = await engine.call<{ StatusCode: number }>({
-    doing: `wait for container ${short(id)}`,
+    doing: `wait for container ${shortContainerId(id)}`,
     milliseconds,
     use: (docker, abortSignal) => docker.getContainer(id).wait({ abortSignal }),
   });
   return StatusCode;
 }
 
-export async function lastLines(engine: Engine, id: string, lines: number): Promise<string[]> {
-  const doing = `read the log of container ${short(id)}`;
+export async function tailContainerLog(engine: Engine, id: string, lines: number): Promise<string[]> {
+  const doing = `read the log of container ${shortContainerId(id)}`;
   const answer = await engine.attempt({
     doing,
     repeat: 'when the channel broke',
@@ -169,6 +169,6 @@ function asBuffer(bytes: Buffer | string | Readable): Buffer {
 }
 
 /** Shortens a container id to 12 characters, as Docker does. Returns a name unchanged. */
-function short(idOrName: string): string {
+function shortContainerId(idOrName: string): string {
   return /^[0-9a-f]{64}$/.test(idOrName) ? idOrName.slice(0, 12) : idOrName;
 }

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
-import { within } from './deadlines.ts';
+import { awaitWithTimeout } from './deadlines.ts';
 import type { Engine } from './engine.ts';
-import { destroyable, readJsonLines } from './json-lines.ts';
+import { asReadable, readJsonLines } from './json-lines.ts';
 import { dockerFailed } from './node-errors.ts';
 import { containerNames } from './our-names.ts';
 
@@ -44,7 +44,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
         filters: { type: ['container'], event: [...actions], container: [...containerNames] },
         abortSignal,
       };
-      const stream = destroyable(await within(engine.deadlines.call, docker.getEvents(options)));
+      const stream = asReadable(await awaitWithTimeout(engine.deadlines.call, docker.getEvents(options)));
       onOpen?.();
       const end = () => stream.destroy();
       abortSignal.addEventListener('abort', end, { once: true });

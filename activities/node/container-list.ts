@@ -1,6 +1,6 @@
 import { get, type Agent, type IncomingMessage } from 'node:http';
 import type Docker from 'dockerode';
-import { collect } from '../collect.ts';
+import { readStreamWithLimit } from '../collect.ts';
 import { containerNames } from './our-names.ts';
 
 /** Size limit of the response. A list of our containers is about 100 KB. */
@@ -20,7 +20,7 @@ export async function readContainerList(agent: Agent, signal: AbortSignal): Prom
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get({ host: 'docker.invalid', path, agent, signal }, resolve).on('error', reject);
   });
-  const text = (await collect(answer, { mostBytes, tooLong })).toString();
+  const text = (await readStreamWithLimit(answer, { mostBytes, tooLong })).toString();
   if (answer.statusCode === 200) return JSON.parse(text) as Docker.ContainerInfo[];
   throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endedSeconds, containerExitCode, upSeconds } from './container-status.ts';
+import { secondsSinceExit, containerExitCode, upSeconds } from './container-status.ts';
 
 test.each([
   ['Up Less than a second', 0, undefined],
@@ -32,5 +32,5 @@ test.each([
   ['Up 3 minutes', undefined],
   ['Created', undefined],
 ])('"%s" means that the container ended %s seconds ago', (status, seconds) => {
-  expect(endedSeconds(status)).toBe(seconds);
+  expect(secondsSinceExit(status)).toBe(seconds);
 });

@@ -37,7 +37,7 @@ function secondsIn(duration: string): number {
 }
 
 /** Parses the seconds since a container exited from a status like `Exited (0) 3 minutes ago`. Returns undefined for any other status. */
-export function endedSeconds(status: string): number | undefined {
+export function secondsSinceExit(status: string): number | undefined {
   const duration = /^Exited \(-?\d+\) (.+) ago$/.exec(status)?.[1];
   return duration === undefined ? undefined : secondsIn(duration);
 }

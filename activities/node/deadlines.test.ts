@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DeadlineExceeded, within } from './deadlines.ts';
+import { DeadlineExceeded, awaitWithTimeout } from './deadlines.ts';
 
 const after = (milliseconds: number) =>
   new Promise<string>((resolve) => setTimeout(() => resolve('answered'), milliseconds));
@@ -10,20 +10,20 @@ function keepBusy(milliseconds: number): void {
 }
 
 test('a call that does not answer in time fails with DeadlineExceeded', async () => {
-  await expect(within(30, new Promise(() => {}))).rejects.toThrow(new DeadlineExceeded(30));
+  await expect(awaitWithTimeout(30, new Promise(() => {}))).rejects.toThrow(new DeadlineExceeded(30));
 });
 
 test('time during which this process was busy does not count toward the deadline', async () => {
-  const answer = within(200, after(300));
+  const answer = awaitWithTimeout(200, after(300));
   keepBusy(600);
   expect(await answer).toBe('answered');
 });
 
 test('time spent in a queue does not count toward the deadline', async () => {
   let isQueued = true;
-  const answer = within(50, after(400), () => isQueued);
+  const answer = awaitWithTimeout(50, after(400), () => isQueued);
   expect(await answer).toBe('answered');
-  const silence = within(50, new Promise(() => {}), () => isQueued);
+  const silence = awaitWithTimeout(50, new Promise(() => {}), () => isQueued);
   isQueued = false;
   await expect(silence).rejects.toThrow('no answer within 0.05 s');
 });

@@ -29,7 +29,7 @@ export const defaultDeadlines: Deadlines = {
   keyCheck: 5 * 60_000,
 };
 
-/** Thrown by `within`. The caller converts it into a more specific error. */
+/** Thrown by `awaitWithTimeout`. The caller converts it into a more specific error. */
 export class DeadlineExceeded extends Error {
   readonly milliseconds: number;
 
@@ -47,7 +47,7 @@ const ticks = 10;
  * The deadline is counted as ten timer ticks. Node.js does not make up missed ticks, so a stall of this process, however long, uses up at
  * most one tick. A tick does not count if `isHeldUp` returns true.
  */
-export function within<T>(
+export function awaitWithTimeout<T>(
   milliseconds: number,
   promise: Promise<T>,
   isHeldUp: () => boolean = () => false,

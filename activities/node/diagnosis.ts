@@ -1,5 +1,5 @@
 import type { CkeError } from '../../cluster/errors.ts';
-import { dockerDenied, dockerFailed, dockerMissing, forwardingOff } from './node-errors.ts';
+import { dockerDenied, dockerFailed, dockerMissing, dockerForwardingOff } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export const dockerSocketPath = '/var/run/docker.sock';
@@ -27,7 +27,7 @@ export function diagnose(target: NodeTarget, output: string, refusal: string): C
         `permission denied on ${dockerSocketPath}; groups of ${target.user}: ${groups.trim()}`,
       );
     case 'usable':
-      return forwardingOff(target);
+      return dockerForwardingOff(target);
     default:
       return dockerFailed(target, 'be reached through SSH', `${refusal}; the diagnostic command could not be run`);
   }

@@ -5,11 +5,17 @@ import type { Duplex } from 'node:stream';
 import { Client } from 'ssh2';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import type { CkeError } from '../../cluster/errors.ts';
-import { DeadlineExceeded, within, type Deadlines } from './deadlines.ts';
+import { DeadlineExceeded, awaitWithTimeout, type Deadlines } from './deadlines.ts';
 import { acceptsHostKey, describePolicy, fingerprintOf, hostKeyAlgorithms } from './host-key.ts';
 import type { HostKeyPolicy } from './host-key.ts';
-import { loginInTurn, type LoginTicket } from './login-turns.ts';
-import { authenticationRefused, hostKeyChanged, turnedAway, unreachable, unusableKey } from './node-errors.ts';
+import { runQueuedLogin, type LoginTicket } from './login-turns.ts';
+import {
+  authenticationRefused,
+  hostKeyChanged,
+  closedBeforeBannerError,
+  unreachable,
+  unusableKey,
+} from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface DialOptions {
@@ -27,7 +33,7 @@ export interface DialOptions {
   ticket: LoginTicket;
 }
 
-export interface Dialled {
+export interface DialResult {
   client: Client;
   /** The server's verified host key, in SSH wire format. */
   hostKey: Buffer;
@@ -43,12 +49,14 @@ const keepalive = ({ keepaliveSeconds = 5 }: NodeTarget) => ({
  * Logs in to a server whose host key matches the policy. If the host key does not match, disconnects before authentication. Throws
  * CkeError NodeUnreachable, NodeAuthentication or NodeHostKeyChanged.
  */
-export async function dial(options: DialOptions): Promise<Dialled> {
+export async function dial(options: DialOptions): Promise<DialResult> {
   const { target, policy } = options;
   const seen: string[] = [];
   for (const algorithms of hostKeyAlgorithms(policy)) {
     const stream = await options.stream();
-    const result = await loginInTurn(options.ticket, (giveWay) => handshake(options, { algorithms, stream, giveWay }));
+    const result = await runQueuedLogin(options.ticket, (giveWay) =>
+      handshake(options, { algorithms, stream, giveWay }),
+    );
     if ('client' in result) return result;
     if (result.other !== undefined) seen.push(result.other);
   }
@@ -56,7 +64,7 @@ export async function dial(options: DialOptions): Promise<Dialled> {
   throw hostKeyChanged(target, { got: seen.join(', ') || 'no host key of the known type', want });
 }
 
-type Handshake = Dialled | { other: string | undefined };
+type Handshake = DialResult | { other: string | undefined };
 
 /** If a server sends nothing for this long, its login gives up its slot in the login queue, so that other logins are not delayed. */
 const silentMilliseconds = 500;
@@ -84,7 +92,8 @@ function handshake(
       sock.destroy();
       if (hostKey !== undefined && !acceptsHostKey(policy, hostKey)) resolve({ other: fingerprintOf(hostKey) });
       else if (/no matching host key/.test(error.message)) resolve({ other: undefined });
-      else if (isTurnedAway(greeting, error)) reject(lastRefusal ?? turnedAway(target, greeting || error.message));
+      else if (isClosedBeforeBanner(greeting, error))
+        reject(lastRefusal ?? closedBeforeBannerError(target, greeting || error.message));
       else reject(loginError(target, error));
     };
     const closed = () => fail(new Error('the connection was closed during the SSH handshake'));
@@ -121,7 +130,7 @@ function handshake(
  * Whether sshd closed the connection before it sent its version banner. sshd does this to addresses that it has penalised, and to every
  * client while too many logins are in progress. sshd's explanation often does not arrive before the connection closes.
  */
-function isTurnedAway(greeting: string, { message }: Error): boolean {
+function isClosedBeforeBanner(greeting: string, { message }: Error): boolean {
   return !greeting.startsWith('SSH-') && /ECONNRESET|EPIPE|lost before handshake|was closed/.test(message);
 }
 
@@ -162,7 +171,7 @@ export async function openTcp(target: NodeTarget, deadlines: Deadlines): Promise
   // ssh2 adds its error listener later. Until then, an unhandled error would crash this process.
   socket.on('error', () => undefined);
   try {
-    await within(deadlines.connect, once(socket, 'connect'));
+    await awaitWithTimeout(deadlines.connect, once(socket, 'connect'));
     return corkEachTick(socket);
   } catch (error) {
     socket.destroy();

@@ -3,7 +3,7 @@ import type { ContainerObservation } from '../../cluster/observation.ts';
 import {
   createContainer,
   inspectContainer,
-  lastLines,
+  tailContainerLog,
   listContainers,
   removeContainer,
   startContainer,
@@ -17,7 +17,7 @@ import type { DockerFacts } from './docker-facts.ts';
 import type { Engine } from './engine.ts';
 import { hasImage, listImages, pullImage, removeImage } from './image-calls.ts';
 import type { NodeImage, PullOptions } from './image-calls.ts';
-import { withLessPatience } from './less-patience.ts';
+import { failFastAfterFailures } from './less-patience.ts';
 
 export type ContainerState = ContainerObservation['state'];
 
@@ -101,13 +101,13 @@ export function createNodeDocker(engine: Engine): NodeDocker {
     return last;
   };
   return {
-    list: withLessPatience(list),
+    list: failFastAfterFailures(list),
     inspect: (idOrName) => inspectContainer(engine, idOrName),
     create: ({ name, spec, labels }) => createContainer(engine, name, containerRequest(spec, labels)),
     start: (id) => startContainer(engine, id),
     stop: (id, graceSeconds) => stopContainer(engine, id, graceSeconds),
     remove: (id) => removeContainer(engine, id, 'stopped only'),
-    logs: (id, lines) => lastLines(engine, id, lines),
+    logs: (id, lines) => tailContainerLog(engine, id, lines),
     hasImage: (image) => hasImage(engine, image),
     pull: (image, options) => pullImage(engine, image, options),
     images: () => listImages(engine),

@@ -3,7 +3,7 @@ import Docker from 'dockerode';
 import { CkeError } from '../../cluster/errors.ts';
 import { ChannelAgent } from './channel-agent.ts';
 import type { NodeConnection } from './connection.ts';
-import { DeadlineExceeded, within } from './deadlines.ts';
+import { DeadlineExceeded, awaitWithTimeout } from './deadlines.ts';
 import type { Deadlines } from './deadlines.ts';
 import { asError } from './dial.ts';
 import { dockerFailed, unreachable } from './node-errors.ts';
@@ -59,14 +59,14 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
     const { channel = 'call' } = call;
     const transport = { docker: clients[channel], agent: agents[channel], connection, deadlines };
     try {
-      return { state: 'answered', value: await once(call, transport) };
+      return { state: 'answered', value: await callOnce(call, transport) };
     } catch (error) {
-      if (call.repeat !== 'when the channel broke' || !isBroken(error))
+      if (call.repeat !== 'when the channel broke' || !isChannelBroken(error))
         return await refusalOrThrow(connection, call, error);
       await sleep(50);
     }
     try {
-      return { state: 'answered', value: await once(call, transport) };
+      return { state: 'answered', value: await callOnce(call, transport) };
     } catch (error) {
       return await refusalOrThrow(connection, call, error);
     }
@@ -113,7 +113,7 @@ interface Transport {
   deadlines: Deadlines;
 }
 
-async function once<T>(
+async function callOnce<T>(
   { use, milliseconds, signal }: Call<T>,
   { docker, agent, connection, deadlines }: Transport,
 ): Promise<T> {
@@ -121,14 +121,14 @@ async function once<T>(
   const own = new AbortController();
   const either = signal === undefined ? own.signal : AbortSignal.any([own.signal, signal]);
   try {
-    return await within(limit, use(docker, either, agent), connection.isQueued);
+    return await awaitWithTimeout(limit, use(docker, either, agent), connection.isQueued);
   } catch (error) {
     own.abort();
     throw error;
   }
 }
 
-function isBroken(error: unknown): boolean {
+function isChannelBroken(error: unknown): boolean {
   if (error instanceof CkeError || error instanceof DeadlineExceeded) return false;
   return statusOf(error) === undefined && /ECONNRESET|EPIPE|socket hang up|aborted/i.test(asError(error).message);
 }
@@ -145,9 +145,9 @@ async function refusalOrThrow<T>(
   if (signal?.aborted === true) throw signal.reason;
   // After a timeout, check whether the whole node is unresponsive or only Docker.
   if (error instanceof DeadlineExceeded && !(await connection.isAnswering())) throw unreachable(target, error.message);
-  if (isBroken(error) && !connection.isOpen())
+  if (isChannelBroken(error) && !connection.isOpen())
     throw unreachable(target, `the connection broke during the request to ${doing}`);
-  throw dockerFailed(target, doing, isBroken(error) ? 'it closed the connection' : asError(error).message);
+  throw dockerFailed(target, doing, isChannelBroken(error) ? 'it closed the connection' : asError(error).message);
 }
 
 /** Returns the HTTP status that docker-modem attaches to an error, or undefined if there was no response. */

@@ -6,20 +6,20 @@ import {
   awaitContainer,
   createContainer,
   inspectContainer,
-  lastLines,
+  tailContainerLog,
   removeContainer,
   startContainer,
 } from './container-calls.ts';
 import type { Engine } from './engine.ts';
 import { dockerFailed } from './node-errors.ts';
 import { fileContainerName } from './our-names.ts';
-import { damagedCode, hostPrefix, publishScript, setRoots } from './publish-script.ts';
+import { damagedExitCode, hostPrefix, publishScript, fileSetRoots } from './publish-script.ts';
 
 export interface FileContainerOptions {
   /** The container's image. We use the rivers image, because it has a POSIX shell and coreutils. */
   image: string;
   cluster: string;
-  /** Extra directories to mount, e.g. etcd's data directory. The directories of the components' files (`setRoots`) are always mounted. */
+  /** Extra directories to mount, e.g. etcd's data directory. The directories of the components' files (`fileSetRoots`) are always mounted. */
   directories: string[];
 }
 
@@ -60,7 +60,7 @@ export function fileContainerRequest({
       RestartPolicy: { Name: 'no' },
       // `z` makes a Docker with `selinux-enabled` relabel our directories, so that the components' containers can read them.
       Binds: [
-        ...[...setRoots, ...directories].map((path) => `${path}:${hostPrefix}${path}:rw,z`),
+        ...[...fileSetRoots, ...directories].map((path) => `${path}:${hostPrefix}${path}:rw,z`),
         `${cniProgramDirectory}:${hostPrefix}${cniProgramDirectory}:ro`,
       ],
     },
@@ -79,7 +79,7 @@ export async function runFileContainer(engine: Engine, id: string): Promise<'sou
   while ((await startContainer(engine, id)) === 'already-running') await awaitContainer(engine, id, runMilliseconds);
   const code = await awaitContainer(engine, id, runMilliseconds);
   if (code === 0) return 'sound';
-  if (code === damagedCode) return 'damaged';
-  const logTail = await lastLines(engine, id, 3);
+  if (code === damagedExitCode) return 'damaged';
+  const logTail = await tailContainerLog(engine, id, 3);
   throw dockerFailed(engine.target, 'publish files', `exit code ${code}: ${logTail.join(' | ')}`);
 }

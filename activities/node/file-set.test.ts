@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
-import { generationOf, type FileSet } from './file-set.ts';
+import { buildGeneration, type FileSet } from './file-set.ts';
 
 const set: FileSet = {
   component: 'kube-apiserver',
@@ -14,7 +14,7 @@ const set: FileSet = {
 };
 
 describe('a generation of a file set', () => {
-  const { name, entries } = generationOf(set);
+  const { name, entries } = buildGeneration(set);
   const home = '/host/etc/kubernetes/.sets/kube-apiserver';
   const textOf = (file: string) => {
     const found = entries.find((entry) => entry.name === `${home}/${name}/${file}`);
@@ -23,7 +23,7 @@ describe('a generation of a file set', () => {
 
   test('is named after its digest, with a new suffix each time', () => {
     expect(name).toMatch(/^\.\.gen-abcdef01-[0-9a-f]{8}$/);
-    expect(generationOf(set).name).not.toBe(name);
+    expect(buildGeneration(set).name).not.toBe(name);
   });
 
   test('ends with the ..pending marker, so that an interrupted upload is never published', () => {
@@ -78,5 +78,5 @@ test.each([
   'relative',
 ])('%j cannot be a file of the set', (path) => {
   const files = [{ path, mode: '0600' as const, bytes: Buffer.from('x') }];
-  expect(() => generationOf({ ...set, files })).toThrow(CkeError);
+  expect(() => buildGeneration({ ...set, files })).toThrow(CkeError);
 });

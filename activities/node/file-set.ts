@@ -56,7 +56,7 @@ export function setDirectory({ root, component }: SetName): string {
  * Builds the archive for a new generation: the set's files, the manifest, and a marker file that requests publication. The marker comes
  * last, so that an interrupted upload publishes nothing. Throws CkeError InvalidRequest for a path outside the set's root.
  */
-export function generationOf(set: FileSet): Generation {
+export function buildGeneration(set: FileSet): Generation {
   const { root, files, manifest, by } = set;
   const home = setDirectory(set);
   const name = `..gen-${manifest.digest.slice(0, 8)}-${randomBytes(4).toString('hex')}`;

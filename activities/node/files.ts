@@ -15,7 +15,7 @@ import { installCniPrograms } from './cni-programs.ts';
 import type { Engine } from './engine.ts';
 import { ensureFileContainer, runFileContainer, type FileContainerOptions } from './file-container.ts';
 import {
-  generationOf,
+  buildGeneration,
   setDirectory,
   writerText,
   type FileSet,
@@ -25,8 +25,8 @@ import {
 } from './file-set.ts';
 import { readDamage, type Damage } from './damage.ts';
 import { dockerFailed } from './node-errors.ts';
-import { hostPrefix, operationsFile, resolversFile, setRoots } from './publish-script.ts';
-import type { Turns } from './turns.ts';
+import { hostPrefix, operationsFile, resolversFile, fileSetRoots } from './publish-script.ts';
+import type { CallQueue } from './turns.ts';
 
 /**
  * Manages files on one node, without installing any tool there. A helper container, the file container, mounts our top-level directories
@@ -74,7 +74,7 @@ export interface NodeFiles {
 /** Time limit for one file transfer, in milliseconds. It allows for a database of several gigabytes on a slow network. */
 const transferMilliseconds = 25 * 60_000;
 
-export function createNodeFiles(engine: Engine, options: FileContainerOptions, turns: Turns): NodeFiles {
+export function createNodeFiles(engine: Engine, options: FileContainerOptions, turns: CallQueue): NodeFiles {
   const { inTurn } = turns;
   const stat = (path: string) => statArchive(engine, hostPrefix + path);
   const operate = async (verb: 'rename' | 'remove-tree' | 'withdraw-sets' | 'check', path = '', other = '') => {
@@ -113,7 +113,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
     },
     placeFile: ({ from, bytes, to }) =>
       inTurn(async () => {
-        demandOneRoot(options, [to]);
+        requireOneRoot(options, [to]);
         await ensureFileContainer(engine, options);
         await writeLargeFile(engine, { from, bytes, to: hostPrefix + to, milliseconds: transferMilliseconds });
       }),
@@ -123,7 +123,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
     readFile: (path) => readArchive(engine, hostPrefix + path),
     renamePath: ({ from, to }) =>
       inTurn(async () => {
-        demandOneRoot(options, [from, to]);
+        requireOneRoot(options, [from, to]);
         await ensureFileContainer(engine, options);
         const [source, destination] = [await stat(from), await stat(to)];
         if (source.state === 'absent') return destination.state === 'absent' ? 'absent' : 'already-renamed';
@@ -133,11 +133,11 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
     removeFileSets: (by) =>
       inTurn(async () => {
         await ensureFileContainer(engine, options);
-        for (const root of setRoots) await operate('withdraw-sets', root, writerText(by));
+        for (const root of fileSetRoots) await operate('withdraw-sets', root, writerText(by));
       }),
     removeTree: (path) =>
       inTurn(async () => {
-        demandOneRoot(options, [path]);
+        requireOneRoot(options, [path]);
         await ensureFileContainer(engine, options);
         if ((await stat(path)).state === 'absent') return 'absent';
         await operate('remove-tree', path);
@@ -149,12 +149,12 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
 interface Installation {
   engine: Engine;
   options: FileContainerOptions;
-  turns: Turns;
+  turns: CallQueue;
 }
 
 /** Uploads a generation and publishes it, together with any other pending generations. Then verifies that this generation is live. */
 async function install({ engine, options, turns }: Installation, set: FileSet): Promise<{ generation: string }> {
-  const { name, entries } = generationOf(set);
+  const { name, entries } = buildGeneration(set);
   const id = await turns.inTurn(async () => {
     const containerId = await ensureFileContainer(engine, options);
     await writeArchive(engine, entries);
@@ -164,7 +164,7 @@ async function install({ engine, options, turns }: Installation, set: FileSet): 
   const run = await turns.shared(publish).catch((error: unknown) => ({ error }));
   const published = await statArchive(engine, `${setDirectory(set)}/..data`);
   if (published.state === 'link' && published.target.endsWith(name)) return { generation: name };
-  await demandNotOutdated(engine, set);
+  await requireNotOutdated(engine, set);
   // Report the script's failure only now, because the script may have failed on another set.
   if (run !== undefined) throw run.error;
   throw dockerFailed(
@@ -175,7 +175,7 @@ async function install({ engine, options, turns }: Installation, set: FileSet): 
 }
 
 /** Throws Fenced if a newer operation has published this set. The files of a newer operation are never replaced (E-02). */
-async function demandNotOutdated(engine: Engine, set: FileSet): Promise<void> {
+async function requireNotOutdated(engine: Engine, set: FileSet): Promise<void> {
   const text = (await readArchive(engine, `${setDirectory(set)}/..data/.epoch`))?.toString().trim() ?? '';
   const [cluster, epoch] = text.split(' ');
   if (cluster !== set.by.cluster || Number(epoch) <= set.by.epoch) return;
@@ -202,9 +202,9 @@ async function readManifest(engine: Engine, set: SetName): Promise<Manifest | un
 }
 
 /** Throws unless all paths are below the same root. We change only our own directories, and never rename across file systems. */
-function demandOneRoot({ directories }: FileContainerOptions, paths: string[]): void {
+function requireOneRoot({ directories }: FileContainerOptions, paths: string[]): void {
   const plain = paths.every((path) => posix.normalize(path) === path && /^[A-Za-z0-9._/-]+$/.test(path));
-  const root = [...setRoots, ...directories].find((one) => paths.every((path) => path.startsWith(`${one}/`)));
+  const root = [...fileSetRoots, ...directories].find((one) => paths.every((path) => path.startsWith(`${one}/`)));
   if (plain && root !== undefined) return;
   throw new CkeError({
     code: 'InvalidRequest',

@@ -1,22 +1,22 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
-import { DeadlineExceeded, within, type Deadlines } from './deadlines.ts';
+import { DeadlineExceeded, awaitWithTimeout, type Deadlines } from './deadlines.ts';
 import { unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 /** Milliseconds to wait for sshd to send its version unprompted. Some proxies wait for the client's version first. */
-const greetingMilliseconds = 1_000;
+const bannerWaitMilliseconds = 1_000;
 
 /**
  * Opens a stream for a login, but returns it only after the server has sent data. A TCP connection alone proves nothing, because a frozen
  * machine still accepts connections. Needs no SSH keys. Throws CkeError NodeUnreachable.
  */
-export async function openWhenGreeted(
+export async function openAndAwaitBanner(
   open: () => Promise<Duplex>,
   { target, deadlines }: { target: NodeTarget; deadlines: Deadlines },
 ): Promise<Duplex> {
   const stream = await open();
-  if (await sendsDataWithin(stream, greetingMilliseconds)) return stream;
+  if (await sendsDataWithin(stream, bannerWaitMilliseconds)) return stream;
   stream.write('SSH-2.0-cke\r\n');
   const answers = await sendsDataWithin(stream, deadlines.handshake);
   stream.destroy();
@@ -30,7 +30,7 @@ export async function openWhenGreeted(
  * then reports the cause.
  */
 function sendsDataWithin(stream: Duplex, milliseconds: number): Promise<boolean> {
-  return within(milliseconds, once(stream, 'readable')).then(
+  return awaitWithTimeout(milliseconds, once(stream, 'readable')).then(
     () => true,
     (error: unknown) => !(error instanceof DeadlineExceeded),
   );

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { CkeError } from '../../cluster/errors.ts';
 import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
-import { destroyable, readJsonLines } from './json-lines.ts';
+import { asReadable, readJsonLines } from './json-lines.ts';
 import { imageMissing, registryRefused } from './node-errors.ts';
 import type { RegistryRefusal } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
@@ -106,7 +106,7 @@ export async function pullImage(
     use: async (docker, abortSignal) => {
       const options = { abortSignal, ...(auth && { authconfig: auth }) };
       const stream = await docker.pull(image, options);
-      await readJsonLines(destroyable(stream), { idle: engine.deadlines.idle, onLine });
+      await readJsonLines(asReadable(stream), { idle: engine.deadlines.idle, onLine });
     },
   });
   if (answer.state === 'refused') failure = answer.refusal.because;

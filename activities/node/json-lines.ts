@@ -26,7 +26,7 @@ export async function readJsonLines(stream: Readable, { idle, onLine }: JsonLine
 }
 
 /** Narrows a dockerode response to `Readable`. dockerode's own type lacks `destroy`, which we need to free the SSH channel. */
-export function destroyable(stream: NodeJS.ReadableStream): Readable {
+export function asReadable(stream: NodeJS.ReadableStream): Readable {
   if (stream instanceof Readable) return stream;
   throw new TypeError('the response is not a stream');
 }

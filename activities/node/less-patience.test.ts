@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { withLessPatience } from './less-patience.ts';
+import { failFastAfterFailures } from './less-patience.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -17,7 +17,7 @@ async function ended(ask: () => Promise<string>): Promise<[string, number]> {
 
 test('after a server has failed twice, callers wait only one second for it, until it answers again', async () => {
   let takes = 5_000;
-  const list = withLessPatience(async () => {
+  const list = failFastAfterFailures(async () => {
     await new Promise((resolve) => setTimeout(resolve, takes));
     if (takes === 5_000) throw new Error('no answer within 5 s');
     return 'a list';

@@ -1,4 +1,4 @@
-import { DeadlineExceeded, within } from './deadlines.ts';
+import { DeadlineExceeded, awaitWithTimeout } from './deadlines.ts';
 
 /**
  * After this many consecutive failures, the next call is expected to fail too. One failure is not enough, because it may only mean that
@@ -6,13 +6,13 @@ import { DeadlineExceeded, within } from './deadlines.ts';
  */
 const failureThreshold = 2;
 
-const patienceMilliseconds = 1_000;
+const shortTimeoutMilliseconds = 1_000;
 
 /**
  * Wraps a request so that a slow node does not delay the other nodes. After two consecutive failures, callers wait at most one second. If
  * no answer arrives in that second, they get the previous error. Any successful answer, even a late one, restores the normal deadline.
  */
-export function withLessPatience<T>(ask: () => Promise<T>): () => Promise<T> {
+export function failFastAfterFailures<T>(ask: () => Promise<T>): () => Promise<T> {
   let failures = 0;
   let last: unknown;
   return async () => {
@@ -26,7 +26,7 @@ export function withLessPatience<T>(ask: () => Promise<T>): () => Promise<T> {
       },
     );
     if (!isExpected) return answer;
-    return within(patienceMilliseconds, answer).catch((error: unknown) => {
+    return awaitWithTimeout(shortTimeoutMilliseconds, answer).catch((error: unknown) => {
       throw error instanceof DeadlineExceeded ? last : error;
     });
   };

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { loginInTurn, type LoginTicket } from './login-turns.ts';
+import { runQueuedLogin, type LoginTicket } from './login-turns.ts';
 
 /** Queues `count` logins. Each login that begins adds a function to `begun`, and lasts until that function is called. */
 function start(count: number, wantedBy: LoginTicket['wantedBy']) {
   const begun: (() => void)[] = [];
   const tickets = Array.from({ length: count }, (): LoginTicket => ({ wantedBy, state: 'not queued' }));
-  const all = tickets.map((ticket) => loginInTurn(ticket, () => new Promise<void>((end) => void begun.push(end))));
+  const all = tickets.map((ticket) => runQueuedLogin(ticket, () => new Promise<void>((end) => void begun.push(end))));
   return { begun, tickets, all };
 }
 
@@ -34,13 +34,13 @@ test('at most 20 logins run at the same time, and logins that a call is waiting 
 test('neither an unresponsive server nor a failed login keeps other logins waiting', async () => {
   const ends: (() => void)[] = [];
   const silent = Array.from({ length: 20 }, () =>
-    loginInTurn({ wantedBy: 'a call', state: 'not queued' }, (giveWay) => {
+    runQueuedLogin({ wantedBy: 'a call', state: 'not queued' }, (giveWay) => {
       giveWay();
       return new Promise<void>((end) => void ends.push(end));
     }),
   );
   const refused = Array.from({ length: 40 }, () =>
-    loginInTurn({ wantedBy: 'a call', state: 'not queued' }, () => Promise.reject(new Error('refused'))),
+    runQueuedLogin({ wantedBy: 'a call', state: 'not queued' }, () => Promise.reject(new Error('refused'))),
   );
   const answers = await Promise.allSettled(refused);
   expect(answers.every(({ status }) => status === 'rejected')).toBe(true);

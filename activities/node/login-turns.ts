@@ -21,7 +21,7 @@ let running = 0;
  * Runs a login when a slot is free. Logins that a call is waiting for go first. A login can call `giveWay` to free its slot early, which
  * is useful when the server is silent, because waiting costs this process no CPU time.
  */
-export async function loginInTurn<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
+export async function runQueuedLogin<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
   ticket.state = 'queued';
   await new Promise<void>((begin) => {
     waiting.push({ ticket, begin });

@@ -103,7 +103,11 @@ export async function sshLogin(
  * Calls `replaced` if the private key has changed since the login. The check runs in the background, at most once per
  * `deadlines.keyCheck`. A failure to read the key is ignored.
  */
-export function checkKey(live: Login, { target, deadlines, privateKey }: SshLoginOptions, replaced: () => void): void {
+export function checkForReplacedKey(
+  live: Login,
+  { target, deadlines, privateKey }: SshLoginOptions,
+  replaced: () => void,
+): void {
   if (Date.now() - live.checkedAt < deadlines.keyCheck) return;
   live.checkedAt = Date.now();
   privateKey(target.cluster, target.address)

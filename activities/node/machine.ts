@@ -5,7 +5,7 @@ import {
   awaitContainer,
   createContainer,
   inspectContainer,
-  lastLines,
+  tailContainerLog,
   removeContainer,
   startContainer,
 } from './container-calls.ts';
@@ -32,7 +32,7 @@ const rebootRequestMilliseconds = 20_000;
  * Creates a `NodeHost` that reboots from a privileged container, because the SSH user may not be root. `image` must contain a shell and
  * chroot, as the rivers image does.
  */
-export function createMachine(connection: NodeConnection, engine: Engine, image: string): NodeHost {
+export function createNodeHost(connection: NodeConnection, engine: Engine, image: string): NodeHost {
   return {
     bootId: async () => (await connection.run('cat /proc/sys/kernel/random/boot_id')).trim(),
     async reboot() {
@@ -41,7 +41,7 @@ export function createMachine(connection: NodeConnection, engine: Engine, image:
       const { id } = await createContainer(engine, containerName, rebootRequest(image));
       await startContainer(engine, id);
       const code = await awaitContainer(engine, id, rebootRequestMilliseconds).catch(successIfCutOff);
-      const output = code === 0 ? [] : await lastLines(engine, id, 3);
+      const output = code === 0 ? [] : await tailContainerLog(engine, id, 3);
       // Removal may fail because Docker is already shutting down. The next call of `reboot` then removes the container.
       await removeContainer(engine, id, 'running too').catch(() => undefined);
       if (code === 0) return;

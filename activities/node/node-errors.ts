@@ -42,7 +42,7 @@ export function unreachable(target: NodeTarget, got: string): CkeError {
  * sshd closes connections immediately. It does so after failed logins from the same address (PerSourcePenalties), or while too many logins
  * are in progress.
  */
-export function turnedAway(target: NodeTarget, got: string): CkeError {
+export function closedBeforeBannerError(target: NodeTarget, got: string): CkeError {
   return nodeError(target, {
     code: 'NodeUnreachable',
     sentence: 'sshd closes the connection before anybody can log in',
@@ -109,7 +109,7 @@ export function dockerDenied(target: NodeTarget, got: string): CkeError {
   });
 }
 
-export function forwardingOff(target: NodeTarget): CkeError {
+export function dockerForwardingOff(target: NodeTarget): CkeError {
   return nodeError(target, {
     code: 'DockerForwardingOff',
     sentence: 'sshd refuses to forward to the Docker socket',

@@ -7,12 +7,12 @@ import { createNodeDocker, type NodeDocker } from './docker.ts';
 import { createEngine, type Engine } from './engine.ts';
 import { createNodeFiles, type NodeFiles } from './files.ts';
 import type { ConnectionPorts } from './login.ts';
-import { createMachine, type NodeHost } from './machine.ts';
+import { createNodeHost, type NodeHost } from './machine.ts';
 import { preflightNode } from './preflight.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { createRefusedLogins } from './refused-logins.ts';
 import { bastionTarget, keyOfTarget, nodeTarget, type NodeTarget } from './target.ts';
-import { createTurns, type Turns } from './turns.ts';
+import { createCallQueue, type CallQueue } from './turns.ts';
 
 /** Access to the nodes of all clusters. Each node has one SSH connection, which this process keeps open and reuses. */
 export interface Nodes {
@@ -47,7 +47,7 @@ interface CachedConnection {
   connection: NodeConnection;
   engine: Engine;
   docker: NodeDocker;
-  turns: Turns;
+  turns: CallQueue;
 }
 
 export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }): Nodes {
@@ -70,7 +70,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     const bastion = bastionOf(target);
     const connection = createConnection({ ...common, target, ...(bastion && { bastion }) });
     const engine = createEngine(connection, deadlines);
-    return { key, usedAt: Date.now(), connection, engine, docker: createNodeDocker(engine), turns: createTurns() };
+    return { key, usedAt: Date.now(), connection, engine, docker: createNodeDocker(engine), turns: createCallQueue() };
   };
 
   const entryOf = (target: NodeTarget): CachedConnection => {
@@ -104,7 +104,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     },
     machine(declaration, node) {
       const { connection, engine } = entryOf(nodeTarget(declaration, node));
-      return createMachine(connection, engine, declaration.images.rivers);
+      return createNodeHost(connection, engine, declaration.images.rivers);
     },
     openLocalPort: (target, port) => entryOf(target).connection.openLocalPort(port),
     authorizedKeys({ ssh }, target) {

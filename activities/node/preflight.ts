@@ -1,9 +1,15 @@
 import type Docker from 'dockerode';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { demandsOf } from '../../cluster/node-needs/demands.ts';
+import { requirementsOf } from '../../cluster/node-needs/demands.ts';
 import { lackText } from '../../cluster/node-needs/lack.ts';
 import { lacksOf } from '../../cluster/node-needs/lacks.ts';
-import { awaitContainer, createContainer, lastLines, removeContainer, startContainer } from './container-calls.ts';
+import {
+  awaitContainer,
+  createContainer,
+  tailContainerLog,
+  removeContainer,
+  startContainer,
+} from './container-calls.ts';
 import type { NodeDocker } from './docker.ts';
 import type { Engine } from './engine.ts';
 import { factScript, parseFacts } from './preflight-facts.ts';
@@ -39,7 +45,7 @@ export async function preflightNode(
   });
   const running = await runningComponents(docker, declaration.name);
   const seen = { ...parseFacts(lines), docker: { state: 'answers', ...facts } as const, clockOffset, running };
-  return lacksOf(seen, demandsOf(declaration, node)).map(lackText);
+  return lacksOf(seen, requirementsOf(declaration, node)).map(lackText);
 }
 
 /** Names of this cluster's running containers. */
@@ -59,7 +65,7 @@ async function runOnce(engine: Engine, request: Docker.ContainerCreateOptions): 
   try {
     await startContainer(engine, id);
     await awaitContainer(engine, id, engine.deadlines.call);
-    return await lastLines(engine, id, 5_000);
+    return await tailContainerLog(engine, id, 5_000);
   } finally {
     await removeContainer(engine, id, 'running too');
   }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { foundOnNode } from '../../cluster/components/kubelet-config.ts';
+import { detectedResolvConfComment } from '../../cluster/components/kubelet-config.ts';
 import { parseDamage } from './damage.ts';
 import { publishScript } from './publish-script.ts';
 
@@ -59,7 +59,7 @@ describe('finding the file that lists the node’s upstream resolvers', () => {
 
 describe('the kubelet’s configuration, compared with the node’s resolvers,', () => {
   const plain = 'nameserver 10.0.0.2\n';
-  const named = `kind: KubeletConfiguration\nresolvConf: ${resolved} ${foundOnNode}\n`;
+  const named = `kind: KubeletConfiguration\nresolvConf: ${resolved} ${detectedResolvConfComment}\n`;
   const unfit = [{ set: 'kubelet', path: 'kubelet/config.yml', what: 'resolvers' }];
   test.each([
     [

@@ -1,4 +1,4 @@
-import { foundOnNode, kubeletPaths } from '../../cluster/components/kubelet-config.ts';
+import { detectedResolvConfComment, kubeletPaths } from '../../cluster/components/kubelet-config.ts';
 
 /** Where the file container (the helper that installs files on a node) mounts the node's directories. */
 export const hostPrefix = '/host';
@@ -12,7 +12,7 @@ const linkedRoots = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers'];
  */
 export const copiedRoot = '/etc/cni/net.d';
 
-export const setRoots = [...linkedRoots, copiedRoot];
+export const fileSetRoots = [...linkedRoots, copiedRoot];
 
 /** File inside the container that holds the result of the last check, as lines of `set<TAB>path<TAB>kind of damage`. */
 export const damageFile = '/cke/damage';
@@ -24,12 +24,12 @@ export const resolversFile = '/cke/resolvers';
  * File in which systemd-resolved lists the node's DNS servers. On a node with systemd-resolved, /etc/resolv.conf lists only 127.0.0.53,
  * which pods can't reach.
  */
-const resolvedList = '/run/systemd/resolve/resolv.conf';
+const systemdResolvConfPath = '/run/systemd/resolve/resolv.conf';
 
 const kubeletConfiguration = kubeletPaths.configuration.replace('/etc/kubernetes/', '');
 
 /** Exit code of the script when it succeeded, but installed files are damaged. */
-export const damagedCode = 3;
+export const damagedExitCode = 3;
 
 /** File inside the container that lists operations, as lines of `verb<TAB>path<TAB>path`. The script executes them once. */
 export const operationsFile = '/cke/operations';
@@ -62,7 +62,7 @@ fail() { echo "$*"; failed=1; }
 
 # Docker gives containers on the host's network a copy of the node's file at each start.
 resolvers=/etc/resolv.conf
-[ "$(sed -n 's/^nameserver[[:space:]]*\\([^[:space:]]*\\).*/\\1/p' </etc/resolv.conf)" != 127.0.0.53 ] || resolvers=${resolvedList}
+[ "$(sed -n 's/^nameserver[[:space:]]*\\([^[:space:]]*\\).*/\\1/p' </etc/resolv.conf)" != 127.0.0.53 ] || resolvers=${systemdResolvConfPath}
 echo "$resolvers" >${resolversFile}
 
 operate() {
@@ -170,7 +170,7 @@ check() {
 check_resolvers() {
   case "$(grep '^resolvConf:' ${kubeletConfiguration})" in
     '') named=/etc/resolv.conf ;;
-    *'${foundOnNode}') named=${resolvedList} ;;
+    *'${detectedResolvConfComment}') named=${systemdResolvConfPath} ;;
     *) return ;;
   esac
   [ "$named" = "$resolvers" ] || printf 'kubelet\\t${kubeletConfiguration}\\tresolvers\\n'
@@ -180,7 +180,7 @@ if [ -f ${operationsFile} ]; then
   while IFS='\t' read -r verb from to; do operate "$verb" "$from" "$to"; done <${operationsFile}
   rm -f ${operationsFile}
 fi
-for root in ${setRoots.map((root) => hostPrefix + root).join(' ')}; do
+for root in ${fileSetRoots.map((root) => hostPrefix + root).join(' ')}; do
   for set in "$root"/.sets/*; do
     if [ $checking = no ] && [ -f "$set/..pending" ]; then publish "$root" "$set"; fi
   done
@@ -193,6 +193,6 @@ if [ $checking = yes ] || [ -z "$(find ${damageFile} -mmin -10 2>/dev/null)" ]; 
   done >${damageFile}.next
   mv ${damageFile}.next ${damageFile}
 fi
-if [ $failed = 0 ] && [ -s ${damageFile} ]; then exit ${damagedCode}; fi
+if [ $failed = 0 ] && [ -s ${damageFile} ]; then exit ${damagedExitCode}; fi
 exit $failed
 `;

@@ -54,7 +54,7 @@ interface Refusal {
 }
 
 /** Whether the server refused us, or we refused its host key. */
-export function isRefusal(error: unknown): error is CkeError {
+export function isLoginRefusal(error: unknown): error is CkeError {
   return error instanceof CkeError && ['NodeAuthentication', 'NodeHostKeyChanged'].includes(error.complaint.code);
 }
 
@@ -85,7 +85,7 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
       const { target } = attempt;
       if (how === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(userKeyOf(target));
       // If the bastion refused the login, the refusal is recorded for the bastion's address, not for this node.
-      if (how.complaint.node !== target.name || !isRefusal(how)) return;
+      if (how.complaint.node !== target.name || !isLoginRefusal(how)) return;
       const server = servers.get(addressOf(target)) ?? { refusedAt: 0, penalisedUntil: 0, refusals: new Map() };
       servers.set(addressOf(target), server);
       server.refusedAt = now();

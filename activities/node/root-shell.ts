@@ -1,6 +1,6 @@
 import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { createConnection } from './connection.ts';
-import { within } from './deadlines.ts';
+import { awaitWithTimeout } from './deadlines.ts';
 import { asError, openTcp } from './dial.ts';
 import { sshLogin, type SshLoginOptions } from './login.ts';
 import { nodeError, unreachable } from './node-errors.ts';
@@ -9,11 +9,11 @@ import { bastionTarget } from './target.ts';
 /** A root shell on a server. Only `cke-client nodes prepare` needs one. */
 export interface RootShell {
   /** Runs one command line as root, without input. Throws CkeError NodeUnreachable when the connection breaks. */
-  run(command: string): Promise<Ended>;
+  run(command: string): Promise<ShellResult>;
   close(): void;
 }
 
-export interface Ended {
+export interface ShellResult {
   exitCode: number;
   /** Standard output and standard error, interleaved. */
   output: string;
@@ -46,7 +46,7 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
   const shell: RootShell = {
     async run(command) {
       const line = `${become}sh -c ${shellWord(environment + command)}`;
-      const ended = new Promise<Ended>((resolve, reject) => {
+      const ended = new Promise<ShellResult>((resolve, reject) => {
         client.exec(line, (error, channel) => {
           if (error) return reject(error);
           const chunks: Buffer[] = [];
@@ -57,7 +57,7 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
           channel.on('close', () => resolve({ exitCode, output: Buffer.concat(chunks).toString() }));
         });
       });
-      return within(commandMilliseconds, Promise.race([ended, broken])).catch((error: unknown) => {
+      return awaitWithTimeout(commandMilliseconds, Promise.race([ended, broken])).catch((error: unknown) => {
         throw unreachable(target, asError(error).message);
       });
     },

@@ -13,7 +13,7 @@ interface Server {
 }
 
 /** Collects the facts for the preflight check from a server that may not have Docker yet. Throws CkeError when the SSH login fails. */
-export async function serverFacts({ target, shell, docker }: Server): Promise<NodeFacts> {
+export async function collectServerFacts({ target, shell, docker }: Server): Promise<NodeFacts> {
   const { output } = await shell.run(factScript('on the node'));
   const clockOffset = await clockOffsetOf(shell);
   const state = await dockerState(docker, target.user);

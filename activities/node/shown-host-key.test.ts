@@ -3,9 +3,9 @@ import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { afterAll, expect, test } from 'vitest';
 import { Server } from 'ssh2';
-import { newSshKey, publicLineOf } from '../vault/ssh-keys.ts';
+import { newSshKey, authorizedKeyLineOf } from '../vault/ssh-keys.ts';
 import { fingerprintOf } from './host-key.ts';
-import { shownHostKey } from './shown-host-key.ts';
+import { scanHostKey } from './shown-host-key.ts';
 
 const key = newSshKey('test');
 const logins: string[] = [];
@@ -19,8 +19,8 @@ test('a server’s host key is fetched without sending a user name', async () =>
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  const blob = Buffer.from(publicLineOf(key, 'test').split(' ')[1] ?? '', 'base64');
-  expect(await shownHostKey({ address: '127.0.0.1', port })).toBe(fingerprintOf(blob));
+  const blob = Buffer.from(authorizedKeyLineOf(key, 'test').split(' ')[1] ?? '', 'base64');
+  expect(await scanHostKey({ address: '127.0.0.1', port })).toBe(fingerprintOf(blob));
   expect(logins).toEqual([]);
 });
 
@@ -30,5 +30,5 @@ test('no host key is returned when nothing listens on the port', async () => {
   const { port } = closed.address() as AddressInfo;
   closed.close();
   await once(closed, 'close');
-  expect(await shownHostKey({ address: '127.0.0.1', port })).toBeUndefined();
+  expect(await scanHostKey({ address: '127.0.0.1', port })).toBeUndefined();
 });

@@ -8,7 +8,7 @@ const timeoutMilliseconds = 3_000;
  * Returns the fingerprint (`SHA256:…`) of the host key at an address, or undefined if no server answers. Disconnects before
  * authentication, so the server receives no user name and no key.
  */
-export function shownHostKey({ address, port }: { address: string; port: number }): Promise<string | undefined> {
+export function scanHostKey({ address, port }: { address: string; port: number }): Promise<string | undefined> {
   const client = new Client();
   const shown = new Promise<string | undefined>((resolve) => {
     const timer = setTimeout(() => resolve(undefined), timeoutMilliseconds);

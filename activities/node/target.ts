@@ -1,5 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { isLarge } from '../../cluster/shares.ts';
+import { isLargeCluster } from '../../cluster/shares.ts';
 
 /** Where sshd listens and who logs in. */
 export interface SshEndpoint {
@@ -26,7 +26,7 @@ export interface NodeTarget extends SshEndpoint {
  * Keepalive interval for worker nodes of a large cluster. At the default of 5 s, this process would spend half of its time on
  * keepalives for 5,000 nodes.
  */
-const rareKeepaliveSeconds = 20;
+const largeClusterKeepaliveSeconds = 20;
 
 /**
  * Returns a string that identifies a target's connection settings, such as address, user and host key. When the string changes, the
@@ -41,7 +41,7 @@ type WithAccess = Pick<NodeDeclaration, 'name' | 'address' | 'user' | 'ssh' | 'c
 export function nodeTarget({ name: cluster, ssh, nodes }: WithSsh, node: WithAccess): NodeTarget {
   const target: NodeTarget = { cluster, name: node.name, ...endpoint({ ...node, ...node.ssh }) };
   if (ssh.bastion !== undefined) target.bastion = endpoint(ssh.bastion);
-  if (isLarge({ nodes }) && !node.control_plane) target.keepaliveSeconds = rareKeepaliveSeconds;
+  if (isLargeCluster({ nodes }) && !node.control_plane) target.keepaliveSeconds = largeClusterKeepaliveSeconds;
   return target;
 }
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { createTurns } from './turns.ts';
+import { createCallQueue } from './turns.ts';
 
 const tick = () => new Promise((resolve) => setTimeout(resolve, 1));
 
 test('calls run one at a time and in order, even after a failure', async () => {
-  const turns = createTurns();
+  const turns = createCallQueue();
   const seen: string[] = [];
   const call = (name: string) => () =>
     turns.inTurn(async () => {
@@ -19,7 +19,7 @@ test('calls run one at a time and in order, even after a failure', async () => {
 });
 
 test('callers share a queued call until it begins; a later caller gets a new call', async () => {
-  const turns = createTurns();
+  const turns = createCallQueue();
   let runs = 0;
   const run = async () => {
     runs += 1;

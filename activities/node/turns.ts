@@ -1,5 +1,5 @@
 /** Serialises the calls that access one node's files. */
-export interface Turns {
+export interface CallQueue {
   /** Runs the call after all earlier calls have finished. */
   inTurn: <T>(call: () => Promise<T>) => Promise<T>;
   /**
@@ -8,7 +8,7 @@ export interface Turns {
   shared: (call: () => Promise<void>) => Promise<void>;
 }
 
-export function createTurns(): Turns {
+export function createCallQueue(): CallQueue {
   let last: Promise<unknown> = Promise.resolve();
   let next: Promise<void> | undefined;
   const inTurn = <T>(call: () => Promise<T>): Promise<T> => {

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import type { Webhook } from '../../cluster/declaration/maintenance.ts';
-import { visibleText } from '../../cluster/foreign-text.ts';
+import { escapeControlCharacters } from '../../cluster/foreign-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import type { NotifyActivities, TellWebhook } from '../contracts/operations.ts';
+import type { NotifyActivities, WebhookNotification } from '../contracts/operations.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Vault } from '../vault/vault.ts';
-import { post } from './post.ts';
+import { postWebhook } from './post.ts';
 
 interface NotifyPorts {
   declarations: AcceptedDeclarations;
@@ -23,20 +23,26 @@ export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyAc
       if (webhook === undefined) return;
       const secrets = await vault.notificationSecrets({ cluster });
       const { event, title, lines } = story;
-      await post({
+      await postWebhook({
         name,
         url: addressOf(cluster, webhook, secrets),
         ...(secrets['signing_key'] !== undefined && { signingKey: secrets['signing_key'] }),
         id: deliveryId(notification),
         event,
-        body: JSON.stringify({ cluster, event, title: visibleText(title), lines: lines.map(visibleText), at }),
+        body: JSON.stringify({
+          cluster,
+          event,
+          title: escapeControlCharacters(title),
+          lines: lines.map(escapeControlCharacters),
+          at,
+        }),
         now: Date.now(),
       });
     },
   };
 }
 
-function deliveryId({ cluster, webhook, story, at }: TellWebhook): string {
+function deliveryId({ cluster, webhook, story, at }: WebhookNotification): string {
   return createHash('sha256').update(canonicalJson({ cluster, webhook, story, at })).digest('hex').slice(0, 32);
 }
 

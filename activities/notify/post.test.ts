@@ -4,7 +4,7 @@ import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
-import { post, signatureOf, type Delivery } from './post.ts';
+import { postWebhook, signatureOf, type Delivery } from './post.ts';
 
 interface Heard {
   method: string | undefined;
@@ -82,7 +82,7 @@ const complaintOf = (call: Promise<void>) =>
 describe('delivery to a webhook receiver', () => {
   test('the receiver gets a JSON POST with the event, a stable delivery id and a verifiable signature', async () => {
     const { heard, port } = await receiver(ok);
-    await post(delivery(`http://127.0.0.1:${port}/hook`, { signingKey: 'shared' }));
+    await postWebhook(delivery(`http://127.0.0.1:${port}/hook`, { signingKey: 'shared' }));
     const [call] = heard;
     expect(call).toMatchObject({ method: 'POST', body: '{"cluster":"prod"}' });
     expect(call?.headers).toMatchObject({
@@ -96,17 +96,17 @@ describe('delivery to a webhook receiver', () => {
 
   test('no signature is sent without a signing key', async () => {
     const { heard, port } = await receiver(ok);
-    await post(delivery(`http://127.0.0.1:${port}/`));
+    await postWebhook(delivery(`http://127.0.0.1:${port}/`));
     expect(heard[0]?.headers['cke-signature']).toBeUndefined();
   });
 
   test('TLS is verified', async () => {
     const pair = testCertificate('localhost');
     const { heard, port } = await receiver(ok, pair);
-    expect(await complaintOf(post(delivery(`https://localhost:${port}/`)))).toMatch(
+    expect(await complaintOf(postWebhook(delivery(`https://localhost:${port}/`)))).toMatch(
       /retry: .* could not be called: (DEPTH_ZERO_)?SELF_SIGNED/,
     );
-    await post(delivery(`https://localhost:${port}/`, { ca: pair.cert }));
+    await postWebhook(delivery(`https://localhost:${port}/`, { ca: pair.cert }));
     expect(heard).toHaveLength(1);
   });
 });
@@ -124,7 +124,7 @@ describe('a webhook is never called if its URL is', () => {
     ['a URL with credentials', 'https://me:secret@10.0.0.9/', 'credentials'],
     ['a host name without a scheme', 'chat.example', 'not a URL with a host'],
   ])('%s', async (_case, url, because) => {
-    const complaint = await complaintOf(post(delivery(url)));
+    const complaint = await complaintOf(postWebhook(delivery(url)));
     expect(complaint).toContain(because);
     expect(complaint).not.toContain('secret@');
   });
@@ -162,14 +162,14 @@ describe('delivery fails with a clear error when the receiver', () => {
     '%s',
     async (_case, answer, because) => {
       const { heard, port } = await receiver(answer);
-      expect(await complaintOf(post(delivery(`http://127.0.0.1:${port}/hook-with-token`)))).toContain(because);
+      expect(await complaintOf(postWebhook(delivery(`http://127.0.0.1:${port}/hook-with-token`)))).toContain(because);
       expect(heard).toHaveLength(1);
     },
     15_000,
   );
 
   test('is not listening; the error omits the URL, which may contain a token', async () => {
-    const complaint = await complaintOf(post(delivery('http://127.0.0.1:1/hook-with-token')));
+    const complaint = await complaintOf(postWebhook(delivery('http://127.0.0.1:1/hook-with-token')));
     expect(complaint).toContain('ECONNREFUSED');
     expect(complaint).not.toContain('token');
   });

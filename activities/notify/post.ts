@@ -29,7 +29,7 @@ export interface Delivery {
  * `CKE-Signature: t=<unix seconds>,v1=<hex HMAC-SHA256 of "<t>.<body>">`.
  * @throws CkeError NotificationFailed; the message omits the address, which may contain a token
  */
-export async function post(delivery: Delivery): Promise<void> {
+export async function postWebhook(delivery: Delivery): Promise<void> {
   const { name, body, ca } = delivery;
   const { url, lookup } = await webhookTarget(name, delivery.url);
   const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
@@ -43,13 +43,13 @@ export async function post(delivery: Delivery): Promise<void> {
       agent: false,
       ...(ca && { ca }),
     });
-    const fail = (because: string) => reject(failed(name, because));
+    const fail = (because: string) => reject(webhookCallError(name, because));
     call.once('error', (error: NodeJS.ErrnoException) =>
       fail(signal.aborted ? noAnswer : (error.code ?? 'the connection broke')),
     );
     call.once('response', (response) => {
       const { statusCode = 0 } = response;
-      read(response).then(
+      drainResponse(response).then(
         () => (statusCode >= 200 && statusCode < 300 ? resolve() : reject(statusError(name, statusCode))),
         (error: Error) => fail(signal.aborted ? noAnswer : error.message),
       );
@@ -77,7 +77,7 @@ export function signatureOf({ signingKey, at, body }: { signingKey: string; at: 
   return createHmac('sha256', signingKey).update(`${at}.${body}`).digest('hex');
 }
 
-async function read(response: IncomingMessage): Promise<void> {
+async function drainResponse(response: IncomingMessage): Promise<void> {
   let length = 0;
   for await (const chunk of response) {
     length += Buffer.byteLength(chunk as Buffer);
@@ -102,7 +102,7 @@ function statusError(name: string, status: number): CkeError {
   });
 }
 
-function failed(name: string, because: string): CkeError {
+function webhookCallError(name: string, because: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} could not be called: ${because}`,

@@ -20,20 +20,21 @@ export interface WebhookTarget {
  */
 export async function webhookTarget(name: string, text: string): Promise<WebhookTarget> {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || url.hostname === '') throw denied(name, 'the configured address is not a URL with a host');
-  if (url.username !== '' || url.password !== '') throw denied(name, 'its address has credentials in it');
+  if (url === undefined || url.hostname === '')
+    throw deniedTargetError(name, 'the configured address is not a URL with a host');
+  if (url.username !== '' || url.password !== '') throw deniedTargetError(name, 'its address has credentials in it');
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const addresses = isIP(host) ? [{ address: host, family: isIP(host) }] : await addressesOf(name, host);
   const [first] = addresses;
-  if (first === undefined) throw unresolved(name, host);
+  if (first === undefined) throw unresolvedHostError(name, host);
   const ranges = addresses.map(({ address }) => rangeOf(address));
   const bad = ranges.find((range) =>
     ['linkLocal', 'multicast', 'unspecified', 'broadcast', 'metadata'].includes(range),
   );
-  if (bad !== undefined) throw denied(name, `${host} is in the ${bad} address range`);
+  if (bad !== undefined) throw deniedTargetError(name, `${host} is in the ${bad} address range`);
   const isLocal = ranges.every((range) => range === 'loopback');
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isLocal))
-    throw denied(name, `${url.protocol}//${host} is not https`);
+    throw deniedTargetError(name, `${url.protocol}//${host} is not https`);
   return {
     url,
     lookup: (_hostname, options, callback) =>
@@ -50,11 +51,11 @@ function rangeOf(address: string): string {
 
 async function addressesOf(name: string, host: string) {
   return resolve(host, { all: true }).catch(() => {
-    throw unresolved(name, host);
+    throw unresolvedHostError(name, host);
   });
 }
 
-function denied(name: string, got: string): CkeError {
+function deniedTargetError(name: string, got: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} is not called: its target is denied`,
@@ -65,7 +66,7 @@ function denied(name: string, got: string): CkeError {
   });
 }
 
-function unresolved(name: string, host: string): CkeError {
+function unresolvedHostError(name: string, host: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} can't be called: ${host} does not resolve`,

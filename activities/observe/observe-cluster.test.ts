@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { viewCluster } from '../../cluster/view.ts';
-import { observeCluster, type LookOptions } from './observe-cluster.ts';
+import { observeCluster, type ObserveOptions } from './observe-cluster.ts';
 import type { ObservePorts } from './ports.ts';
 
 const ports = {
@@ -11,7 +11,7 @@ const ports = {
   kubernetes: { probe: async () => ({ state: 'unhealthy', because: 'it is not there' }) },
 } as unknown as ObservePorts;
 
-test.each<[version: string, look: LookOptions, told: string | undefined]>([
+test.each<[version: string, look: ObserveOptions, told: string | undefined]>([
   ['1.34.4', { upgrades: 'judged' }, '1'],
   ['1.34.4', {}, undefined],
   ['1.35.12', { upgrades: 'judged' }, undefined],

@@ -3,7 +3,7 @@ import type { Component } from '../../cluster/components/component.ts';
 import { etcdNodes } from '../../cluster/decide/etcd-nodes.ts';
 import { departedNodes } from '../../cluster/declaration/enrolled.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { rulesOf } from '../../cluster/declaration/minors.ts';
+import { kubernetesMinorFacts } from '../../cluster/declaration/minors.ts';
 import type {
   ClusterRecords,
   EtcdObservation,
@@ -13,19 +13,19 @@ import type {
   Observation,
 } from '../../cluster/observation.ts';
 import { knownMembersOf } from '../etcd/observe.ts';
-import { mapLanes } from '../lanes.ts';
+import { mapWithConcurrency } from '../lanes.ts';
 import type { ListedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
 import { nodeTarget } from '../node/target.ts';
 import type { ObservePorts } from './ports.ts';
 import { observeResources } from './observe-resources.ts';
-import { observeNode, provenSeconds, type NodeToObserve } from './observe-node.ts';
-import type { LookAtNode } from './quiet-nodes.ts';
+import { observeNode, assumeHealthySeconds, type NodeToObserve } from './observe-node.ts';
+import type { NodeQueryPolicy } from './quiet-nodes.ts';
 
 /** Maximum number of nodes that are observed concurrently. */
-const lanes = 100;
+const maxConcurrentNodes = 100;
 
-export interface LookOptions {
+export interface ObserveOptions {
   /**
    * Whether to run the periodic check of the installed files on nodes where it is due. Only callers that may repair files should request
    * the check.
@@ -34,7 +34,7 @@ export interface LookOptions {
   /** Whether to read the facts that only upgrades need: the version of etcd's data, and the cgroup version of each node. */
   upgrades?: 'not judged' | 'judged';
   /** Decides for each declared node whether to query it or to reuse an earlier observation. By default all nodes are queried. */
-  lookAtNode?: LookAtNode;
+  lookAtNode?: NodeQueryPolicy;
 }
 
 /**
@@ -44,7 +44,7 @@ export interface LookOptions {
 export async function observeCluster(
   ports: ObservePorts,
   declaration: Declaration,
-  { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_about, ask) => ask() }: LookOptions = {},
+  { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_about, ask) => ask() }: ObserveOptions = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const records = await ports.store.records.all(declaration.name);
@@ -56,14 +56,19 @@ export async function observeCluster(
   const health = healthSource({ ports, declaration, etcd, servers });
   // The cgroup version matters only while the declared Kubernetes version accepts cgroup v1 by default. With a later version there is
   // nothing left to check: a kubelet on a cgroup v1 node runs only if it is already configured to accept v1.
-  const needsCgroupVersion = upgrades === 'judged' && rulesOf(declaration.kubernetes_version).cgroup1 === 'yes';
+  const needsCgroupVersion =
+    upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';
   const ask = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);
   const look = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => ask(node));
   // Await all promises together. Otherwise a rejection, for example when Vault is sealed, could go unhandled and end this process.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
-    mapLanes(declaration.nodes, lanes, async (node) => [node.name, await look(node)] as const),
-    mapLanes(departed, lanes, async (node) => [node.name, { node, seen: await ask(node) }] as const),
+    mapWithConcurrency(declaration.nodes, maxConcurrentNodes, async (node) => [node.name, await look(node)] as const),
+    mapWithConcurrency(
+      departed,
+      maxConcurrentNodes,
+      async (node) => [node.name, { node, seen: await ask(node) }] as const,
+    ),
     etcd,
     kubernetes,
   ]);
@@ -84,13 +89,17 @@ export async function observeCluster(
  */
 export function observeWorkerNodes(
   ports: ObservePorts,
-  { declaration, nodes, lookAtNode }: { declaration: Declaration; nodes: NodeDeclaration[]; lookAtNode: LookAtNode },
+  {
+    declaration,
+    nodes,
+    lookAtNode,
+  }: { declaration: Declaration; nodes: NodeDeclaration[]; lookAtNode: NodeQueryPolicy },
 ): Promise<(readonly [NodeDeclaration, NodeObservation])[]> {
   const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
   const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
   const health = healthSource({ ports, declaration, etcd, servers: new Map() });
   const ask = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
-  return mapLanes(nodes, lanes, async (node) => [
+  return mapWithConcurrency(nodes, maxConcurrentNodes, async (node) => [
     node,
     await lookAtNode({ declaration, node, records }, () => ask(node)),
   ]);
@@ -113,7 +122,7 @@ function nodeObserver(
     });
 }
 
-interface EtcdInput extends Required<Pick<LookOptions, 'upgrades'>> {
+interface EtcdInput extends Required<Pick<ObserveOptions, 'upgrades'>> {
   ports: ObservePorts;
   declaration: Declaration;
   records: ClusterRecords;
@@ -185,7 +194,7 @@ function healthSource({ ports, declaration, etcd, servers }: HealthInput) {
   return async (node: NodeDeclaration, component: Component, container: ListedContainer): Promise<Health> => {
     if (component === 'etcd') return healthOfMember(await etcd, node);
     if (component === 'kube-apiserver') return (await servers.get(node.name)) ?? notAControlPlane;
-    if (container.upSeconds >= provenSeconds) return { state: 'healthy' };
+    if (container.upSeconds >= assumeHealthySeconds) return { state: 'healthy' };
     const { ca } = await ports.credentials.kubernetes(declaration);
     const openLocalPort = (port: number) => ports.nodes.openLocalPort(nodeTarget(declaration, node), port);
     return probeComponent({ declaration, node, component, ca, openLocalPort });

@@ -17,17 +17,17 @@ import { readLabels } from '../labels.ts';
 import type { ListedContainer, NodeDocker } from '../node/docker.ts';
 import type { NodeFiles } from '../node/files.ts';
 import { fileContainerName } from '../node/our-names.ts';
-import { damagedCode } from '../node/publish-script.ts';
+import { damagedExitCode } from '../node/publish-script.ts';
 import { explainDamage } from './damage.ts';
 
 /** A container with less uptime than this is inspected in detail, because it may be in a crash loop. */
-const youngSeconds = 10;
+const recentStartSeconds = 10;
 
 /**
  * Uptime in seconds after which a running component counts as healthy without a probe. From then on, Docker's restart policy and the
  * kubelet supervise the component.
  */
-export const provenSeconds = 60;
+export const assumeHealthySeconds = 60;
 
 const logLines = 8;
 
@@ -123,10 +123,10 @@ async function observeContainer({
     ...(spec !== undefined && { spec }),
     ...(exitCode !== undefined && { exitCode }),
   };
-  if (health.state === 'healthy' && upSeconds >= youngSeconds) return seen;
+  if (health.state === 'healthy' && upSeconds >= recentStartSeconds) return seen;
   const details = await inspectInDetail(docker, id);
   const isCrashLooping =
-    state === 'running' && upSeconds < youngSeconds && (details.restarts ?? 0) >= crashLoopRestarts;
+    state === 'running' && upSeconds < recentStartSeconds && (details.restarts ?? 0) >= crashLoopRestarts;
   return {
     ...seen,
     ...details,
@@ -155,8 +155,8 @@ async function observeFiles(
 ): Promise<Pick<ObservedNode, 'damage'>> {
   const checker = listed.find(({ name }) => name === fileContainerName);
   if (checker?.endedSeconds === undefined) return {};
-  const isDue = fileCheck === 'check when due' && checker.endedSeconds >= checkSeconds(declaration, node);
-  if (!isDue && checker.exitCode !== damagedCode) return {};
+  const isDue = fileCheck === 'check when due' && checker.endedSeconds >= fileCheckIntervalSeconds(declaration, node);
+  if (!isDue && checker.exitCode !== damagedExitCode) return {};
   const ours = files();
   const damage = isDue ? await ours.check() : await ours.damage();
   if (damage.length === 0) return {};
@@ -176,7 +176,7 @@ async function observeFiles(
  * Seconds between two checks of a node's files. The declared interval is shortened by up to a third, based on a hash of the node's name.
  * This keeps nodes that were installed together from being checked at the same time.
  */
-function checkSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): number {
+function fileCheckIntervalSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): number {
   const share = createHash('sha256').update(name).digest().readUInt8(0) / 256;
   return reconcile.file_check_seconds * (1 - share / 3);
 }

@@ -18,4 +18,4 @@ export interface ObservePorts {
 }
 
 /** Observes a cluster once. */
-export type Look = (declaration: Declaration) => Promise<Observation>;
+export type ClusterObserver = (declaration: Declaration) => Promise<Observation>;

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
 import type { NodeObservation } from '../../cluster/observation.ts';
 import { declareFleet } from '../../test/fleet/declare-fleet.ts';
-import { createQuietNodes, digestOfNode, type EventStream } from './quiet-nodes.ts';
+import { createQuietNodeCache, digestOfNode, type EventStream } from './quiet-nodes.ts';
 
 const large = converged(declareFleet(51));
 const unreachable: NodeObservation = { state: 'unreachable', code: 'NodeUnreachable', because: 'it is off' };
@@ -22,7 +22,7 @@ async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60)
   const node = declaration.nodes.find((one) => one.name === name) ?? expect.fail(`there is no ${name}`);
   const about = { declaration, node, records: { ...observation.records } };
   const [clock, watch] = [{ now: 0 }, new AbortController()];
-  const quiet = createQuietNodes(() => clock.now);
+  const quiet = createQuietNodeCache(() => clock.now);
   const onChange = quiet.follow({ cluster: 'fleet', name }, watch.signal);
   onChange(stream);
   await quiet.askAll(about, async () => seen);

@@ -2,15 +2,15 @@ import { hash } from 'node:crypto';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { memoByIdentity } from '../../cluster/memo.ts';
 import type { ClusterRecords, NodeObservation } from '../../cluster/observation.ts';
-import { isLarge } from '../../cluster/shares.ts';
+import { isLargeCluster } from '../../cluster/shares.ts';
 import type { NodeTarget } from '../node/target.ts';
-import { provenSeconds } from './observe-node.ts';
+import { assumeHealthySeconds } from './observe-node.ts';
 
 /** State of the stream on which the watch receives a node's Docker events. */
 export type EventStream = 'open' | 'broken';
 
 /** Returns the observation of a node, either from memory or by calling `ask`. */
-export type LookAtNode = (
+export type NodeQueryPolicy = (
   about: { declaration: Declaration; node: NodeDeclaration; records: ClusterRecords },
   ask: () => Promise<NodeObservation>,
 ) => Promise<NodeObservation>;
@@ -20,7 +20,7 @@ export type LookAtNode = (
  * activity that listens to the Docker events of all nodes. A node is quiet if the watch has received no event from it since its last
  * observation. If the watch does not run in this process, all nodes are queried.
  */
-export interface QuietNodes {
+export interface QuietNodeCache {
   /**
    * Registers a node as watched until `signal` aborts. The watch must call the returned function on each event, and whenever the event
    * stream opens or breaks.
@@ -31,17 +31,17 @@ export interface QuietNodes {
    * may not arrive before the next observation.
    */
   forget: (cluster: string, nodes: readonly string[]) => void;
-  askAll: LookAtNode;
+  askAll: NodeQueryPolicy;
   /**
    * Queries a quiet node only if its cached observation is older than `validSeconds`, or was taken for another revision of the
    * declaration.
    */
-  askChanged: LookAtNode;
+  askChanged: NodeQueryPolicy;
   /**
    * Queries a quiet node only if the digest of its cached observation is not in `digests`. Temporal workers have just computed these
    * digests from fresh observations.
    */
-  askUnconfirmed: (digests: readonly string[]) => LookAtNode;
+  askUnconfirmed: (digests: readonly string[]) => NodeQueryPolicy;
 }
 
 /**
@@ -65,24 +65,25 @@ interface CachedObservation {
 }
 
 /** Creates an empty cache. `now` returns the time in milliseconds. */
-export function createQuietNodes(now = () => performance.now()): QuietNodes {
+export function createQuietNodeCache(now = () => performance.now()): QuietNodeCache {
   const followed = new Map<string, CacheEntry>();
 
-  const askAll: LookAtNode = async ({ declaration, node }, ask) => {
+  const askAll: NodeQueryPolicy = async ({ declaration, node }, ask) => {
     const [entry, at] = [followed.get(keyOf(declaration.name, node.name)), now()];
     const seen = await ask();
     if (entry !== undefined) entry.last = { declaration, seen, before: entry.last?.seen.state, at, verifiedAt: at };
     return seen;
   };
 
-  const lastIfQuiet = (about: Parameters<LookAtNode>[0]): CachedObservation | undefined => {
+  const lastIfQuiet = (about: Parameters<NodeQueryPolicy>[0]): CachedObservation | undefined => {
     const { declaration, node } = about;
     const entry = followed.get(keyOf(declaration.name, node.name));
     if (entry?.last?.declaration !== declaration || mustAlwaysQuery(about)) return undefined;
-    return holdsUntilEvent(entry.last, entry.stream) ? entry.last : undefined;
+    return isValidUntilEvent(entry.last, entry.stream) ? entry.last : undefined;
   };
 
-  const asOfNow = ({ seen, at }: CachedObservation): NodeObservation => olderBy(Math.floor((now() - at) / 1000), seen);
+  const asOfNow = ({ seen, at }: CachedObservation): NodeObservation =>
+    withAddedUptime(Math.floor((now() - at) / 1000), seen);
 
   return {
     follow({ cluster, name }, signal) {
@@ -127,7 +128,7 @@ function withoutTimes(seen: NodeObservation): unknown {
   if (seen.state === 'unreachable') return seen.code;
   const containers = Object.values(seen.containers).map(({ upSeconds, spec: _spec, certificates: _all, ...rest }) => ({
     ...rest,
-    isProven: upSeconds >= provenSeconds,
+    isProven: upSeconds >= assumeHealthySeconds,
   }));
   return { ...seen, containers };
 }
@@ -141,8 +142,8 @@ const keyOf = (cluster: string, node: string): string => `${cluster}/${node}`;
  * of nodes that are being drained or repaired. While any reboot is on record, all nodes are queried, because a reboot may begin only if
  * few enough other nodes are unreachable.
  */
-function mustAlwaysQuery({ declaration, node, records }: Parameters<LookAtNode>[0]): boolean {
-  if (!isLarge(declaration) || node.control_plane) return true;
+function mustAlwaysQuery({ declaration, node, records }: Parameters<NodeQueryPolicy>[0]): boolean {
+  if (!isLargeCluster(declaration) || node.control_plane) return true;
   const { etcd, drains, repairs } = records;
   if (hasReboots(records)) return true;
   const members = etcd.state === 'never' ? undefined : etcd.memberships;
@@ -155,16 +156,16 @@ function mustAlwaysQuery({ declaration, node, records }: Parameters<LookAtNode>[
  * node that was unreachable twice in a row is cached even if its event stream is open. It is not retried until the cache entry expires or
  * all nodes are queried, so that a hanging Docker daemon does not delay repairs on other nodes.
  */
-function holdsUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
+function isValidUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
   if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
   return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
 }
 
 /**
- * Uptime in seconds at which a container's health port is probed for the last time. From `provenSeconds` on, a running container counts as
+ * Uptime in seconds at which a container's health port is probed for the last time. From `assumeHealthySeconds` on, a running container counts as
  * healthy without a probe.
  */
-const lastProbeSeconds = provenSeconds - 10;
+const lastProbeSeconds = assumeHealthySeconds - 10;
 
 /**
  * Seconds for which an observation is reused. The health of a recently started container comes from probes, and a change in health causes
@@ -181,7 +182,7 @@ function validSeconds({ declaration, seen }: CachedObservation): number {
  * Adds `seconds` to the uptime of each container. The uptime must be current, because a kubelet's deadline for registering its Node
  * depends on it.
  */
-function olderBy(seconds: number, seen: NodeObservation): NodeObservation {
+function withAddedUptime(seconds: number, seen: NodeObservation): NodeObservation {
   if (seen.state === 'unreachable') return seen;
   const containers = Object.entries(seen.containers).map(
     ([name, one]) => [name, { ...one, upSeconds: one.upSeconds + seconds }] as const,

@@ -4,7 +4,13 @@ import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { reachability } from '../../cluster/decide/reachability.ts';
 import type { Facts } from '../../cluster/decide/facts.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { authenticationRefused, dockerDenied, dockerMissing, forwardingOff, unreachable } from '../node/node-errors.ts';
+import {
+  authenticationRefused,
+  dockerDenied,
+  dockerMissing,
+  dockerForwardingOff,
+  unreachable,
+} from '../node/node-errors.ts';
 import { bastionTarget, nodeTarget } from '../node/target.ts';
 import { vaultError } from '../vault/failures.ts';
 import { observeNode, type NodeToObserve } from './observe-node.ts';
@@ -33,7 +39,7 @@ async function blockerAfter(error: Error) {
 test.each([
   ['Docker is stopped', dockerMissing(target, 'nothing listens'), 'systemctl enable --now docker'],
   ['the user may not use Docker', dockerDenied(target, 'permission denied'), 'usermod -aG docker cke'],
-  ['sshd has forwarding disabled', forwardingOff(target), '/etc/ssh/sshd_config'],
+  ['sshd has forwarding disabled', dockerForwardingOff(target), '/etc/ssh/sshd_config'],
   ['the key is refused', authenticationRefused(target, 'permission denied'), 'cke-client reconcile'],
   ['Vault is sealed', sealed, 'vault operator unseal'],
   ['the bastion is off', unreachable(bastion, 'EHOSTUNREACH'), 'jump@192.0.2.1'],

@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { networkInterfaces } from 'node:os';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import type { PayloadKeyring } from './keyring.ts';
-import { isPass, isSame } from './pass.ts';
+import { isValidPass, isSameSecret } from './pass.ts';
 
 /** The settings in the `temporal` section that control who may use the codec server. */
 export interface CodecCallers {
@@ -57,14 +57,15 @@ export async function codecRefusal(
   const name = hostOf(host);
   if (!loopback.includes(name) && name !== hostOf(address))
     return `the request names the host ${name}: use 127.0.0.1, or the host in the setting temporal.codec_server`;
-  if (origin !== undefined && !isSiteOf(ui, origin))
+  if (origin !== undefined && !isWebUiOrigin(ui, origin))
     return `pages of ${origin} may not call the codec server: only the Web UI (setting temporal.ui) is allowed`;
   if (request.method === 'OPTIONS') return undefined;
   const { token: given, path } = codecRequest(request);
-  if (given !== undefined && (await isPass(given, 'link', keyring))) return undefined;
-  if (given !== undefined && token !== undefined && isSame(given, token)) return undefined;
+  if (given !== undefined && (await isValidPass(given, 'link', keyring))) return undefined;
+  if (given !== undefined && token !== undefined && isSameSecret(given, token)) return undefined;
   const cookie = cookieOf(request);
-  if (cookie !== undefined && request.method === 'POST' && (await isPass(cookie, 'cookie', keyring))) return undefined;
+  if (cookie !== undefined && request.method === 'POST' && (await isValidPass(cookie, 'cookie', keyring)))
+    return undefined;
   if (login) return `the payloads in Temporal are encrypted. To read them, ${howToLogIn}`;
   if (token !== undefined)
     return `the token is missing or wrong: use the token from the file in the setting temporal.codec_token_file, or ${howToLogIn}`;
@@ -81,7 +82,7 @@ const loopback = ['localhost', '127.0.0.1', '[::1]'];
 const hostOf = (address: string): string => address.replace(/:\d+$/u, '');
 
 /** Whether a page's origin is the Web UI. If the Web UI has a loopback address, all loopback names are accepted. */
-export function isSiteOf(ui: string | undefined, page: string): boolean {
+export function isWebUiOrigin(ui: string | undefined, page: string): boolean {
   if (ui === undefined) return false;
   const { origin, hostname } = new URL(ui);
   const names = loopback.includes(hostname) ? loopback : [hostname];
@@ -116,18 +117,21 @@ export function defaultGateway(routes: string): string | undefined {
 export function readCodecToken(path: string): string {
   const token = textOf(path).trim();
   if (/^[\w-]{16,}$/u.test(token)) return token;
-  throw unusable(path, token === '' ? 'an empty file' : 'a token that is too short or contains invalid characters');
+  throw invalidTokenFileError(
+    path,
+    token === '' ? 'an empty file' : 'a token that is too short or contains invalid characters',
+  );
 }
 
 function textOf(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    throw unusable(path, fileTrouble(error, 'read'));
+    throw invalidTokenFileError(path, describeFileError(error, 'read'));
   }
 }
 
-function unusable(path: string, got: string): CkeError {
+function invalidTokenFileError(path: string, got: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: the file in the setting temporal.codec_token_file contains no valid token`,

@@ -1,12 +1,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Payload, PayloadCodec } from '@temporalio/common';
 import { z } from 'zod';
-import { collect } from '../collect.ts';
+import { readStreamWithLimit } from '../collect.ts';
 import { listenAt } from '../listen.ts';
-import { codecRefusal, codecRequest, cookieName, isSiteOf, type CodecCallers } from './codec-callers.ts';
+import { codecRefusal, codecRequest, cookieName, isWebUiOrigin, type CodecCallers } from './codec-callers.ts';
 import { createPayloadCodec } from './codec.ts';
 import type { PayloadKeyring } from './keyring.ts';
-import { isPass, makePass } from './pass.ts';
+import { isValidPass, makePass } from './pass.ts';
 
 /** Temporal's protocol for codec servers encodes bytes in base64. */
 const bytes = z.base64().transform((text): Uint8Array => Buffer.from(text, 'base64'));
@@ -49,7 +49,7 @@ async function respond(exchange: Exchange): Promise<void> {
   const { keyring, callers, request, response } = exchange;
   const { origin } = request.headers;
   // Refusals get CORS headers, too: otherwise a browser hides the reason for the refusal.
-  if (origin !== undefined && isSiteOf(callers.ui, origin)) setCorsHeaders(response, origin, request);
+  if (origin !== undefined && isWebUiOrigin(callers.ui, origin)) setCorsHeaders(response, origin, request);
   const refusal = await codecRefusal(request, callers, keyring);
   if (refusal !== undefined) return void response.writeHead(403, { 'content-type': 'text/plain' }).end(`${refusal}\n`);
   if (request.method === 'OPTIONS') return void response.writeHead(204).end();
@@ -71,7 +71,7 @@ async function respond(exchange: Exchange): Promise<void> {
  */
 async function logIn({ keyring, callers: { ui }, request, response }: Exchange): Promise<void> {
   const { path, token = '' } = codecRequest(request);
-  if (ui === undefined || path !== '' || !(await isPass(token, 'link', keyring)))
+  if (ui === undefined || path !== '' || !(await isValidPass(token, 'link', keyring)))
     return void response.writeHead(404).end();
   const pass = makePass({ use: 'cookie', until: Date.now() + loginSeconds * 1000 }, await keyring.current());
   // The cookie is limited to these paths, so that other servers on the same host, such as the Web UI's server, don't receive it.
@@ -106,7 +106,7 @@ function setCorsHeaders(response: ServerResponse, origin: string, { headers }: I
 async function bodyOf(request: IncomingMessage): Promise<unknown> {
   const tooLong = () => new Error(`more than ${maxRequestBytes} bytes`);
   try {
-    return JSON.parse((await collect(request, { mostBytes: maxRequestBytes, tooLong })).toString());
+    return JSON.parse((await readStreamWithLimit(request, { mostBytes: maxRequestBytes, tooLong })).toString());
   } catch {
     return undefined;
   }

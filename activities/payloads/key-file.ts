@@ -3,7 +3,7 @@ import { open, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 
 /**
  * The keys that encrypt Temporal payloads. `keys` maps each id to 32 bytes in base64. `current` is the id of the key used for new
@@ -42,14 +42,14 @@ export async function readKeyFile(location: KeyFileLocation): Promise<PayloadKey
   try {
     await using file = await open(path, 'r');
     if (((await file.stat()).mode & 0o177) !== 0)
-      throw unusable(path, 'users other than its owner have access to the file', '0600');
+      throw invalidKeyFileError(path, 'users other than its owner have access to the file', '0600');
     const parsed = payloadKeys.safeParse(JSON.parse(await file.readFile('utf8')));
-    if (!parsed.success) throw unusable(path, 'it does not hold the keys of a namespace');
+    if (!parsed.success) throw invalidKeyFileError(path, 'it does not hold the keys of a namespace');
     return parsed.data;
   } catch (error) {
     if (error instanceof CkeError) throw error;
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw unusable(path, error instanceof SyntaxError ? 'it is damaged' : fileTrouble(error, 'read'));
+    throw invalidKeyFileError(path, error instanceof SyntaxError ? 'it is damaged' : describeFileError(error, 'read'));
   }
 }
 
@@ -67,7 +67,7 @@ export async function clustersWithCredentials(directory: string): Promise<string
   return entries.flatMap((entry) => (entry.isDirectory() ? [entry.name] : [])).sort();
 }
 
-function unusable(path: string, got: string, mode?: string): CkeError {
+function invalidKeyFileError(path: string, got: string, mode?: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: the encryption keys for Temporal payloads cannot be used`,

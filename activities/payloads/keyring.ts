@@ -27,7 +27,7 @@ export interface KeyringPorts {
 /**
  * Milliseconds for which the key file is cached. The cache must expire, because `cke-client init` or a key rotation may replace the file.
  */
-const freshMilliseconds = 30_000;
+const keyCacheMilliseconds = 30_000;
 
 /**
  * Creates a keyring that reads keys from this machine's copy, so that workers and `status` keep working while Vault is sealed. If the copy
@@ -39,7 +39,7 @@ export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.n
 
   const local = (): Promise<PayloadKeys | undefined> => {
     if (cached === undefined || cached.until < now()) {
-      const fresh = { keys: fromFile(), until: now() + freshMilliseconds };
+      const fresh = { keys: fromFile(), until: now() + keyCacheMilliseconds };
       cached = fresh;
       fresh.keys.then(
         (keys) => keys === undefined && cached === fresh && (cached = undefined),
@@ -56,7 +56,7 @@ export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.n
       const keys = await fromVault();
       if (keys === undefined) return undefined;
       await toFile(keys);
-      cached = { keys: Promise.resolve(keys), until: now() + freshMilliseconds };
+      cached = { keys: Promise.resolve(keys), until: now() + keyCacheMilliseconds };
       return keys;
     })().finally(() => (vaultRequest = undefined));
     return vaultRequest;

@@ -23,20 +23,20 @@ export function makePass({ use, until }: Pass, { id, secret }: PayloadKey): stri
   return `${text}.${createHmac('sha256', own).update(text).digest('base64url')}`;
 }
 
-export async function isPass(text: string, use: Pass['use'], keyring: PayloadKeyring): Promise<boolean> {
+export async function isValidPass(text: string, use: Pass['use'], keyring: PayloadKeyring): Promise<boolean> {
   const [until, id = ''] = text.split('.');
   if (!(Number(until) > Date.now())) return false;
   try {
     // After a rotation this worker may not have the new key yet. Looking up the pass's key id refreshes the keys from Vault if the id is
     // unknown.
     await keyring.named(id);
-    return isSame(text, makePass({ use, until: Number(until) }, await keyring.current()));
+    return isSameSecret(text, makePass({ use, until: Number(until) }, await keyring.current()));
   } catch {
     return false;
   }
 }
 
 /** Compares two secrets in constant time. */
-export const isSame = (one: string, other: string): boolean => timingSafeEqual(digest(one), digest(other));
+export const isSameSecret = (one: string, other: string): boolean => timingSafeEqual(digest(one), digest(other));
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

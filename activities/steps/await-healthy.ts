@@ -7,9 +7,9 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { InspectedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
-import { pauseAfter } from './look-again.ts';
+import { pollDelayAfter } from './look-again.ts';
 import type { NodePlace, Places } from './places.ts';
-import { crashLoopError, notRunning, startupOf } from './startup.ts';
+import { crashLoopError, notRunningError, startupOf } from './startup.ts';
 
 /** A component without a health endpoint counts as healthy if its container is running after this many inspections. */
 const inspectionsUntilHealthy = 4;
@@ -46,9 +46,9 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
         const waited = Date.now() - began;
         if (waited > patienceMilliseconds) {
           if (startup === 'starting') return;
-          throw await notRunning(failed, health.because);
+          throw await notRunningError(failed, health.because);
         }
-        await sleep(pauseAfter(waited), undefined, { signal });
+        await sleep(pollDelayAfter(waited), undefined, { signal });
       }
     },
   };
@@ -71,11 +71,11 @@ async function healthOf({ ports, place, mandate, container, looks }: HealthInput
   const credentials = await ports.credentials.kubernetes(declaration);
   if (mandate.component === 'kube-apiserver')
     return ports.kubernetes.probe({ cluster: declaration.name, address: node.address, credentials });
-  if (mandate.component === 'etcd' || mandate.component.endsWith('rivers')) return stillRunning(looks);
+  if (mandate.component === 'etcd' || mandate.component.endsWith('rivers')) return healthByInspectionCount(looks);
   return probeComponent({ declaration, node, component: mandate.component, ca: credentials.ca, openLocalPort });
 }
 
-function stillRunning(looks: number): Health {
+function healthByInspectionCount(looks: number): Health {
   return looks >= inspectionsUntilHealthy
     ? { state: 'healthy' }
     : { state: 'unhealthy', because: 'it has just started' };

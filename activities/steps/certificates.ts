@@ -5,9 +5,9 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { ComponentMandate } from '../contracts/mandates.ts';
 import type { NodeActivities } from '../contracts/steps.ts';
 import type { Fence } from '../fence.ts';
-import { bareSerial, served, servedSerial } from '../served-certificate.ts';
+import { normalizeSerial, reloadableCertificatePorts, servedSerial } from '../served-certificate.ts';
 import type { Store } from '../store/store.ts';
-import { placeName, type Places } from './places.ts';
+import { describeComponentOnNode, type Places } from './places.ts';
 
 const pollMilliseconds = 200;
 
@@ -30,7 +30,7 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       const { files, docker, node, wanted } = await ports.places.at(mandate);
       const manifest = await files.readManifest(await wanted(mandate.component));
       const certificates = manifest?.certificates ?? [];
-      await untilServed({ mandate, address: node.address, certificates });
+      await awaitServedCertificates({ mandate, address: node.address, certificates });
       const container = await docker.inspect(mandate.component);
       // If the container was replaced, there is nothing to record. The new container read the new files at startup, and its label already
       // lists the certificates.
@@ -52,11 +52,11 @@ interface ExpectedCertificates {
   certificates: IssuedCertificate[];
 }
 
-async function untilServed({ mandate, address, certificates }: ExpectedCertificates): Promise<void> {
+async function awaitServedCertificates({ mandate, address, certificates }: ExpectedCertificates): Promise<void> {
   const signal = Context.current().cancellationSignal;
   const deadline = Date.now() + patienceMilliseconds;
-  for (const { kind, port } of served[mandate.component] ?? []) {
-    const wanted = bareSerial(certificates.find((one) => one.kind === kind)?.serial ?? '');
+  for (const { kind, port } of reloadableCertificatePorts[mandate.component] ?? []) {
+    const wanted = normalizeSerial(certificates.find((one) => one.kind === kind)?.serial ?? '');
     for (;;) {
       const seen = await servedSerial({ address, port }).catch((error: unknown) => handshakeError(error));
       if (seen === wanted) break;
@@ -72,7 +72,7 @@ const handshakeError = (error: unknown): string =>
 function notReloaded(mandate: ComponentMandate, got: string, want: string): CkeError {
   return new CkeError({
     code: 'NotHealthy',
-    message: `${placeName(mandate)} does not serve its new certificate`,
+    message: `${describeComponentOnNode(mandate)} does not serve its new certificate`,
     node: mandate.node,
     got,
     want,

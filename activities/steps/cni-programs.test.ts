@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { bringCniPrograms } from './cni-programs.ts';
+import { ensureCniPrograms } from './cni-programs.ts';
 
 const bridge = `  kubelet:
     cni_conf_file: {name: 10-a.conf, content: '{"name": "a", "type": "bridge", "ipam": {"type": "host-local"}}'}`;
@@ -37,7 +37,7 @@ async function doneTo({ options = '', programs, registry }: Node): Promise<strin
   };
   const fence = { mayAct: async () => undefined };
   const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'cp-1' };
-  await bringCniPrograms({ place, fence, mandate } as never);
+  await ensureCniPrograms({ place, fence, mandate } as never);
   return done;
 }
 

@@ -15,7 +15,7 @@ interface CniInstallInput {
  * named in the node's declared CNI configuration are required too. If the configuration names no program, a failed image pull is ignored,
  * because network add-ons install their own programs.
  */
-export async function bringCniPrograms({ place, fence, mandate }: CniInstallInput): Promise<void> {
+export async function ensureCniPrograms({ place, fence, mandate }: CniInstallInput): Promise<void> {
   const { declaration, node, docker, files } = place;
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
@@ -26,7 +26,7 @@ export async function bringCniPrograms({ place, fence, mandate }: CniInstallInpu
     await fence.mayAct(mandate);
     await files.prepare();
   }
-  const missing = await missingOf(place, ['loopback', ...declared]);
+  const missing = await missingCniPrograms(place, ['loopback', ...declared]);
   if (missing.length === 0) return;
   await fence.mayAct(mandate);
   try {
@@ -40,7 +40,7 @@ export async function bringCniPrograms({ place, fence, mandate }: CniInstallInpu
   await files.installCniPrograms(image);
 }
 
-async function missingOf({ files }: NodePlace, programs: string[]): Promise<string[]> {
+async function missingCniPrograms({ files }: NodePlace, programs: string[]): Promise<string[]> {
   const states = await Promise.all(programs.map((program) => files.stat(`${cniProgramDirectory}/${program}`)));
   return programs.filter((_, index) => states[index]?.state === 'absent');
 }

@@ -7,8 +7,8 @@ import type { Fence } from '../fence.ts';
 import { containerLabels, readLabels } from '../labels.ts';
 import { filesDigest } from '../render-files.ts';
 import type { InspectedContainer } from '../node/docker.ts';
-import { bringCniPrograms } from './cni-programs.ts';
-import { dropNeedlessImage, previousImage } from './old-images.ts';
+import { ensureCniPrograms } from './cni-programs.ts';
+import { removeObsoleteImage, previousImage } from './old-images.ts';
 import type { NodePlace, Places } from './places.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
@@ -33,14 +33,14 @@ export function containerActivities({ places, fence }: ContainerPorts): Containe
     async startContainer(mandate) {
       const { docker } = await places.at(mandate);
       await fence.mayAct(mandate);
-      if ((await docker.start(mandate.containerId)) === 'gone') throw gone(mandate);
+      if ((await docker.start(mandate.containerId)) === 'gone') throw containerGoneError(mandate);
     },
 
     async stopContainer(mandate) {
       const { docker } = await places.anywhere(mandate);
       const found = await docker.inspect(mandate.containerId);
       if (found === undefined) return;
-      demandOlder(mandate, found);
+      requireOwnedAndNotNewer(mandate, found);
       await stopAndRemove({ docker, fence, mandate, containerId: found.id, seconds: 30 });
     },
   };
@@ -60,13 +60,13 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
   const { docker } = place;
   const spec = await place.wanted(mandate.component);
   const existing = await docker.inspect(mandate.component);
-  if (existing !== undefined && existing.id !== mandate.containerId && isWanted(spec, existing)) {
+  if (existing !== undefined && existing.id !== mandate.containerId && matchesSpec(spec, existing)) {
     await fence.mayAct(mandate);
     await docker.start(existing.id);
     return;
   }
-  await bringImage({ place, fence, mandate });
-  if (mandate.component === 'kubelet') await bringCniPrograms({ place, fence, mandate });
+  await pullImageIfMissing({ place, fence, mandate });
+  if (mandate.component === 'kubelet') await ensureCniPrograms({ place, fence, mandate });
   if (existing !== undefined) await removeOldContainer({ place, fence, mandate, spec, existing });
   await fence.mayAct(mandate);
   const manifest = await place.files.readManifest(spec);
@@ -81,14 +81,14 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
   if (outcome === 'exists') throw newerOperationError(mandate);
   await fence.mayAct(mandate);
   await docker.start(id);
-  await dropNeedlessImage({ docker, fence, mandate, standing: existing });
+  await removeObsoleteImage({ docker, fence, mandate, standing: existing });
 }
 
 /**
  * Pulls the component's image if the node lacks it. Called before the old container is stopped, so the component keeps running during the
  * pull.
  */
-export async function bringImage({ place, fence, mandate }: Replacement): Promise<void> {
+export async function pullImageIfMissing({ place, fence, mandate }: Replacement): Promise<void> {
   const { image } = (await place.wanted(mandate.component)).container;
   if (await place.docker.hasImage(image)) return;
   await fence.mayAct(mandate);
@@ -99,18 +99,18 @@ async function removeOldContainer(
   input: Replacement & { spec: ComponentSpec; existing: InspectedContainer },
 ): Promise<void> {
   const { place, fence, mandate, spec, existing } = input;
-  demandOlder(mandate, existing);
+  requireOwnedAndNotNewer(mandate, existing);
   const { stop_seconds: seconds } = spec.container;
   await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
 }
 
 /** Whether a container was created from exactly this spec. */
-export function isWanted(spec: ComponentSpec, { labels }: InspectedContainer): boolean {
+export function matchesSpec(spec: ComponentSpec, { labels }: InspectedContainer): boolean {
   return explainDrift(spec, readLabels(labels).spec) === undefined;
 }
 
 /** Throws if the container was created by a newer operation or does not belong to this cluster. This enforces rule E-02 on the node. */
-export function demandOlder(mandate: ComponentMandate, { labels }: InspectedContainer): void {
+export function requireOwnedAndNotNewer(mandate: ComponentMandate, { labels }: InspectedContainer): void {
   const { epoch, cluster } = readLabels(labels);
   if (cluster !== mandate.cluster) throw foreignContainerError(mandate, cluster);
   if (epoch > mandate.epoch) throw newerOperationError(mandate);
@@ -151,7 +151,7 @@ function foreignContainerError({ node, component, cluster }: ComponentMandate, f
   });
 }
 
-export function gone({ node, component }: Pick<ComponentMandate, 'node' | 'component'>): CkeError {
+export function containerGoneError({ node, component }: Pick<ComponentMandate, 'node' | 'component'>): CkeError {
   return new CkeError({
     code: 'StalePlan',
     message: `the container of ${component} on ${node} is gone: the node will be observed again`,

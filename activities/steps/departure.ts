@@ -1,17 +1,17 @@
-import { enrolled } from '../../cluster/declaration/enrolled.ts';
+import { toEnrolledNode } from '../../cluster/declaration/enrolled.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { DepartureActivities, NodeActivities } from '../contracts/steps.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import { evictOnRecord } from '../kubernetes/recorded-drain.ts';
+import { runRecordedDrainPass } from '../kubernetes/recorded-drain.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { readLabels } from '../labels.ts';
 import { fileContainerName } from '../node/our-names.ts';
 import type { Store } from '../store/store.ts';
 import type { BarePlace, Places } from './places.ts';
-import { demandRebootCommand } from './reboots.ts';
+import { requireRebootCommand } from './reboots.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 interface DeparturePorts {
@@ -29,20 +29,20 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
     async enrolNode(mandate) {
       const { node } = await places.at(mandate);
       await fence.mayAct(mandate);
-      await store.records.enrolNode(mandate.cluster, mandate.node, enrolled(node), mandate);
+      await store.records.enrolNode(mandate.cluster, mandate.node, toEnrolledNode(node), mandate);
     },
 
     async evictPods(mandate) {
       const { node, epoch } = mandate;
       const place = await (mandate.before === 'departure' ? places.departed(mandate) : places.at(mandate));
-      if (mandate.before === 'reboot') await demandRebootCommand(ports, mandate, place);
+      if (mandate.before === 'reboot') await requireRebootCommand(ports, mandate, place);
       const servers = await serversOf(ports.credentials, place.declaration);
       const mayAct = () => fence.mayAct(mandate);
       const { before } = mandate;
       const machine = before === 'reboot' || before === 'repair';
       const protection = machine && { protection: place.declaration[before] ?? {} };
       const drain = { servers, node, purpose: before, epoch, records: store.records, kubernetes, mayAct };
-      await evictOnRecord({ ...drain, ...protection });
+      await runRecordedDrainPass({ ...drain, ...protection });
     },
 
     async removeContainer(mandate) {
@@ -61,8 +61,8 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async removeFiles(mandate) {
       const place = await places.departed(mandate);
-      await demandNoMember(ports, mandate);
-      if ((await filesOf(place)) === 'none of ours') return;
+      await requireNoMember(ports, mandate);
+      if ((await fileOwnershipOf(place)) === 'none of ours') return;
       await fence.mayAct(mandate);
       await place.files.removeFileSets(mandate);
     },
@@ -77,7 +77,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async forgetNode(mandate) {
       await places.departed(mandate);
-      await demandNoMember(ports, mandate);
+      await requireNoMember(ports, mandate);
       await fence.mayAct(mandate);
       await store.records.removeNode(mandate.cluster, mandate.node, mandate);
     },
@@ -88,7 +88,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
  * Whether the node may hold files of this cluster that must be removed. The node holds none if another cluster has taken over the machine.
  * It also holds none if it was never prepared: it has neither the helper container for file access nor that container's image (rivers).
  */
-export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
+export async function fileOwnershipOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);
   if (container !== undefined)
     return readLabels(container.labels).cluster === declaration.name ? 'ours' : 'none of ours';
@@ -96,7 +96,7 @@ export async function filesOf({ docker, declaration }: BarePlace): Promise<'ours
 }
 
 /** W-08: refuses to clean a node whose etcd membership is still recorded, because the member or its data may still exist. */
-async function demandNoMember({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
+async function requireNoMember({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
   const { record } = await store.records.getEtcdRecord(cluster);
   if (record.state === 'never' || record.memberships[node] === undefined) return;
   throw new CkeError({

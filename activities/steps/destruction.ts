@@ -1,8 +1,8 @@
 import { etcdDataDirectory } from '../../cluster/components/etcd.ts';
-import { condemned, fateOf } from '../../cluster/destruction.ts';
+import { nodesToClean, destructionStateOf } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { demand } from '../../cluster/etcd/demand.ts';
-import { mayGiveUp, trashName } from '../../cluster/etcd/directory.ts';
+import { requireAllowed } from '../../cluster/etcd/demand.ts';
+import { mayWipeForDestruction, trashName } from '../../cluster/etcd/directory.ts';
 import type { EtcdRecord, Membership } from '../../cluster/observation.ts';
 import type { DestructionActivities } from '../contracts/campaigns.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
@@ -10,7 +10,7 @@ import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import { readLabels } from '../labels.ts';
 import type { Store } from '../store/store.ts';
-import { filesOf } from './departure.ts';
+import { fileOwnershipOf } from './departure.ts';
 import type { BarePlace, Places } from './places.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
@@ -45,7 +45,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
         epoch,
         revision,
         data: order.data,
-        ...condemned(declaration, await store.records.all(cluster), order.left),
+        ...nodesToClean(declaration, await store.records.all(cluster), order.left),
       };
     },
 
@@ -53,7 +53,10 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const { docker } = await places.departed(mandate);
       const container = await docker.inspect('etcd');
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
-      demand(mayGiveUp({ cluster: await clusterFate(ports, mandate) }), `stop etcd on ${mandate.node}`);
+      requireAllowed(
+        mayWipeForDestruction({ cluster: await clusterFate(ports, mandate) }),
+        `stop etcd on ${mandate.node}`,
+      );
       await stopAndRemove({ docker, fence, mandate, containerId: container.id, seconds: stopSeconds });
     },
 
@@ -61,7 +64,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const place = await places.departed(mandate);
       const membership = await membershipIfAny(ports, mandate);
       if (membership === undefined) return;
-      if ((await filesOf(place)) === 'ours') await disposeOfData(ports, { mandate, place, membership });
+      if ((await fileOwnershipOf(place)) === 'ours') await disposeOfData(ports, { mandate, place, membership });
       await dropMembership(ports, mandate);
     },
 
@@ -107,8 +110,8 @@ async function disposeOfData(ports: DestructionPorts, { mandate, place, membersh
   const { node, data, epoch } = mandate;
   const container = await docker.inspect('etcd');
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';
-  demand(
-    mayGiveUp({ cluster: await clusterFate(ports, mandate), container: state }),
+  requireAllowed(
+    mayWipeForDestruction({ cluster: await clusterFate(ports, mandate), container: state }),
     `give up the etcd data of ${node}`,
   );
   const from = etcdDataDirectory(declaration, membership.directory);
@@ -156,7 +159,7 @@ async function clusterFate(
   { store }: DestructionPorts,
   { cluster, epoch }: NodeMandate,
 ): Promise<'given up' | 'wanted'> {
-  return fateOf(await store.destructions.get(cluster), epoch);
+  return destructionStateOf(await store.destructions.get(cluster), epoch);
 }
 
 function notClean({ node }: NodeMandate, names: string[]): CkeError {

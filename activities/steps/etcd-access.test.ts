@@ -6,8 +6,8 @@ import { mayRemoveFailedVoter } from '../../cluster/etcd/removal.ts';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { mayRestartVoter } from '../../cluster/etcd/restart.ts';
 import { refused, refusedForNow, type Verdict } from '../../cluster/etcd/verdict.ts';
-import { createSteadiness } from '../etcd/steadiness.ts';
-import { onceTimeAllows } from './etcd-access.ts';
+import { createSyncTracker } from '../etcd/steadiness.ts';
+import { pollUntilAllowed } from './etcd-access.ts';
 
 const mayAdd = (etcd: ObservedEtcd) =>
   mayAddLearner({ etcd, peerUrl: 'https://10.0.0.9:2380', wantedSize: 4, stableSeconds: stableSeconds(etcd) });
@@ -24,8 +24,8 @@ const mayRemove = (etcd: ObservedEtcd) =>
 /** Simulates a worker that starts at second 0 and checks the rule `may` at once. Returns the seconds waited and the verdict. */
 async function asked(may: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
   let now = 0;
-  const steadiness = createSteadiness(() => now * 1000);
-  const seen = await onceTimeAllows({
+  const steadiness = createSyncTracker(() => now * 1000);
+  const seen = await pollUntilAllowed({
     observe: async () => steadiness.note('demo', etcdAt(now)) as ObservedEtcd,
     may,
     pause: async (seconds) => {

@@ -27,7 +27,7 @@ export interface EtcdPorts {
 }
 
 /** Returns the nodes and credentials needed to connect to a cluster's etcd. Members on former control planes are included. */
-export async function access(
+export async function etcdAccessOf(
   { credentials, store }: Pick<EtcdPorts, 'credentials' | 'store'>,
   declaration: Declaration,
 ) {
@@ -41,11 +41,11 @@ export async function access(
 }
 
 /** Observes etcd once. @throws CkeError EtcdUnavailable */
-export async function observedEtcd(
+export async function observeEtcdOrThrow(
   ports: Pick<EtcdPorts, 'credentials' | 'store' | 'etcd'>,
   declaration: Declaration,
 ): Promise<ObservedEtcd> {
-  const etcd = await ports.etcd.observe(await access(ports, declaration));
+  const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
   if (etcd.state === 'observed') return etcd;
   throw new CkeError({
     code: 'EtcdUnavailable',
@@ -68,7 +68,7 @@ interface WaitInput {
  * The plan allowed the change a moment ago, but waiting may still be necessary. A member may have been slow since then. Or this worker may
  * have just started, and not know yet how long the members have been stable (I-04, I-07, I-09).
  */
-export async function onceTimeAllows({ observe, may, pause }: WaitInput): Promise<ObservedEtcd> {
+export async function pollUntilAllowed({ observe, may, pause }: WaitInput): Promise<ObservedEtcd> {
   const begun = performance.now();
   for (let look = 1; ; look += 1) {
     const etcd = await observe();
@@ -86,7 +86,7 @@ interface SteadyEtcdInput extends Pick<WaitInput, 'may'> {
   declaration: Declaration;
 }
 
-/** Runs `onceTimeAllows` against the cluster's etcd. @throws CkeError EtcdUnavailable */
-export function steadyEtcd({ ports, declaration, may }: SteadyEtcdInput): Promise<ObservedEtcd> {
-  return onceTimeAllows({ observe: () => observedEtcd(ports, declaration), may, pause: ports.pause });
+/** Runs `pollUntilAllowed` against the cluster's etcd. @throws CkeError EtcdUnavailable */
+export function observeEtcdUntilAllowed({ ports, declaration, may }: SteadyEtcdInput): Promise<ObservedEtcd> {
+  return pollUntilAllowed({ observe: () => observeEtcdOrThrow(ports, declaration), may, pause: ports.pause });
 }

@@ -6,7 +6,7 @@ import { dropDownload } from '../backups/snapshot-file.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 import { awaitAllSynced } from './etcd-sync.ts';
-import { founding } from './membership/first-membership.ts';
+import { newBootstrapRecord } from './membership/first-membership.ts';
 
 export interface BootstrapPorts extends EtcdPorts {
   /** Records how Secrets will be encrypted, unless that is recorded already. */
@@ -22,7 +22,7 @@ export async function recordBootstrap(ports: BootstrapPorts, mandate: Mandate): 
   const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
   if (record.state !== 'never') return;
   const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-  const initial: EtcdRecord = { state: 'started', ...founding(declaration) };
+  const initial: EtcdRecord = { state: 'started', ...newBootstrapRecord(declaration) };
   await fence.mayAct(mandate);
   await ports.recordEncryption(declaration);
   await store.records.putEtcdRecord(mandate.cluster, initial, { version, epoch: mandate.epoch });
@@ -32,7 +32,7 @@ export async function createDataDirectory({ places, store, fence }: EtcdPorts, m
   const { declaration, files } = await places.at(mandate);
   const { record } = await store.records.getEtcdRecord(mandate.cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[mandate.node];
-  if (membership?.state !== 'first-start') throw staleBootstrap(mandate.node);
+  if (membership?.state !== 'first-start') throw staleMembershipError(mandate.node);
   await fence.mayAct(mandate);
   await files.makeDirectories([{ path: etcdDataDirectory(declaration, membership.directory), mode: '0700' }]);
 }
@@ -59,7 +59,7 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
 }
 
 /** The error when the recorded membership has changed since the step was planned. */
-export function staleBootstrap(node: string): CkeError {
+export function staleMembershipError(node: string): CkeError {
   return new CkeError({
     code: 'StalePlan',
     message: `${node} has no etcd member waiting to be started`,

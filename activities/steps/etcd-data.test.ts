@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
-import { demandReadableData } from './etcd-data.ts';
+import { requireReadableData } from './etcd-data.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 import { restartMember } from './etcd-restart.ts';
 
@@ -23,7 +23,7 @@ test.each<[question: string, runs: string, data: string | undefined, says: strin
   ['it does not report its data version', 'v3.7.4', undefined, 'the member does not report its data version'],
   ['this is an upgrade, which needs no check', 'v3.6.15', undefined, undefined],
 ])('may a member be replaced by etcd 3.6 when %s?', async (_question, runs, data, says) => {
-  const asked = demandReadableData(portsOf(data), declaration, { node: 'cp-1', image: etcd(runs) });
+  const asked = requireReadableData(portsOf(data), declaration, { node: 'cp-1', image: etcd(runs) });
   if (says === undefined) await expect(asked).resolves.toBeUndefined();
   else await expect(asked).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk', got: says } });
 });

@@ -3,7 +3,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { versionOfImage } from '../../cluster/declaration/image-reference.ts';
 import { minorOf, parseVersion } from '../../cluster/declaration/versions.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { access, type EtcdPorts } from './etcd-access.ts';
+import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
 
 interface RunningMember {
   node: string;
@@ -17,14 +17,14 @@ interface RunningMember {
  * somebody may have cancelled the downgrade in etcd since then.
  * @throws CkeError QuorumAtRisk
  */
-export async function demandReadableData(
+export async function requireReadableData(
   ports: Pick<EtcdPorts, 'credentials' | 'store' | 'etcd'>,
   declaration: Declaration,
   { node, image }: RunningMember,
 ): Promise<void> {
   const wanted = versionOfImage(declaration.images.etcd);
   if (wanted === undefined || !isOlderMinor(wanted, versionOfImage(image))) return;
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const seen = await ports.etcd.withDataVersions(reach, await ports.etcd.observe(reach));
   const member = seen.state === 'observed' ? seen.members.find((one) => one.node === node) : undefined;
   const data = parseVersion(member?.dataVersion ?? '');

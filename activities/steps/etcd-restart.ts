@@ -1,5 +1,5 @@
 import { etcdDataDirectory, isSettledSpec } from '../../cluster/components/etcd.ts';
-import { madeImage } from '../../cluster/components/made-image.ts';
+import { imageFromSpecLabel } from '../../cluster/components/made-image.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { mayRestartMember } from '../../cluster/decide/etcd-maintenance.ts';
@@ -10,26 +10,26 @@ import { nextLeader } from '../../cluster/etcd/restart.ts';
 import type { EtcdObservation, Membership } from '../../cluster/observation.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import { readLabels } from '../labels.ts';
-import { bringImage, gone, isWanted, replaceContainer } from './containers.ts';
-import { access, steadyEtcd, type EtcdPorts } from './etcd-access.ts';
-import { staleBootstrap } from './etcd-bootstrap.ts';
-import { demandReadableData } from './etcd-data.ts';
+import { pullImageIfMissing, containerGoneError, matchesSpec, replaceContainer } from './containers.ts';
+import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from './etcd-access.ts';
+import { staleMembershipError } from './etcd-bootstrap.ts';
+import { requireReadableData } from './etcd-data.ts';
 import type { BarePlace } from './places.ts';
 
 /** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
 export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const seen = await ports.etcd.observe(reach);
-  const to = seen.state === 'observed' ? successorOf(declaration, seen, mandate.node) : undefined;
-  if (to !== undefined) await handOver(ports, mandate, { reach, to });
+  const to = seen.state === 'observed' ? leaderTransfereeOf(declaration, seen, mandate.node) : undefined;
+  if (to !== undefined) await moveLeaderTo(ports, mandate, { reach, to });
 }
 
 /**
  * Returns the id of the member that should take over as leader. Returns undefined if the member on the node `leading` is not the leader,
  * or if no other member is in sync.
  */
-function successorOf(declaration: Declaration, seen: ObservedEtcd, leading: string): string | undefined {
+function leaderTransfereeOf(declaration: Declaration, seen: ObservedEtcd, leading: string): string | undefined {
   const leader = leaderOf(seen);
   if (leader?.node !== leading) return undefined;
   // Prefer members that stay in the cluster. A member that is about to be removed would have to transfer leadership again.
@@ -38,12 +38,12 @@ function successorOf(declaration: Declaration, seen: ObservedEtcd, leading: stri
 }
 
 interface LeaderTransfer {
-  reach: Awaited<ReturnType<typeof access>>;
+  reach: Awaited<ReturnType<typeof etcdAccessOf>>;
   /** Member id of the new leader. */
   to: string;
 }
 
-async function handOver(
+async function moveLeaderTo(
   { fence, etcd }: EtcdPorts,
   mandate: NodeMandate,
   { reach, to }: LeaderTransfer,
@@ -63,15 +63,17 @@ export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { c
   const container = await place.docker.inspect('etcd');
   const membership = await activeMembership(ports, mandate);
   const spec = membership.state === 'settled' ? 'settled' : 'first';
-  await demandStartable(mandate, { place, membership, spec });
+  await requireStartable(mandate, { place, membership, spec });
   // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
-  await bringImage({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await pullImageIfMissing({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
   const replaced =
-    container !== undefined && container.id !== mandate.containerId && isWanted(await place.wanted('etcd'), container);
+    container !== undefined &&
+    container.id !== mandate.containerId &&
+    matchesSpec(await place.wanted('etcd'), container);
   if (container?.state === 'running' && !replaced) {
-    const image = madeImage(readLabels(container.labels).spec);
-    await demandReadableData(ports, place.declaration, { node: mandate.node, image });
-    await demandRestartable(ports, mandate, place.declaration);
+    const image = imageFromSpecLabel(readLabels(container.labels).spec);
+    await requireReadableData(ports, place.declaration, { node: mandate.node, image });
+    await requireRestartable(ports, mandate, place.declaration);
   }
   await replaceContainer({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
@@ -81,11 +83,12 @@ export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { con
   const place = await ports.places.anywhere(mandate);
   const membership = await activeMembership(ports, mandate);
   const container = await place.docker.inspect(mandate.containerId);
-  if (container === undefined) throw gone({ ...mandate, component: 'etcd' });
+  if (container === undefined) throw containerGoneError({ ...mandate, component: 'etcd' });
   const spec = isSettledSpec(readLabels(container.labels).spec ?? '') ? 'settled' : 'first';
-  await demandStartable(mandate, { place, membership, spec });
+  await requireStartable(mandate, { place, membership, spec });
   await ports.fence.mayAct(mandate);
-  if ((await place.docker.start(mandate.containerId)) === 'gone') throw gone({ ...mandate, component: 'etcd' });
+  if ((await place.docker.start(mandate.containerId)) === 'gone')
+    throw containerGoneError({ ...mandate, component: 'etcd' });
 }
 
 interface StartCheck {
@@ -95,16 +98,16 @@ interface StartCheck {
 }
 
 /** Throws unless the member's data directory and spec allow a safe start (W-05, W-06). Called right before the start. */
-async function demandStartable({ node }: NodeMandate, { place, membership, spec }: StartCheck): Promise<void> {
+async function requireStartable({ node }: NodeMandate, { place, membership, spec }: StartCheck): Promise<void> {
   const directory = etcdDataDirectory(place.declaration, membership.directory);
   const verdict = mayStartVoter({ directory: await place.files.directoryState(directory), spec });
-  if (verdict.kind !== 'allowed') throw atRisk(node, `${verdict.because} (${directory})`);
+  if (verdict.kind !== 'allowed') throw restartRefusedError(node, `${verdict.because} (${directory})`);
 }
 
 async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMandate): Promise<Membership> {
   const { record } = await store.records.getEtcdRecord(cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[node];
-  if (membership === undefined || membership.state === 'removed') throw staleBootstrap(node);
+  if (membership === undefined || membership.state === 'removed') throw staleMembershipError(node);
   return membership;
 }
 
@@ -112,22 +115,22 @@ async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMan
  * Waits until the other members can keep the quorum without this member. If this member has become the leader again by then, transfers
  * leadership and repeats the check.
  */
-async function demandRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
+async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);
   const look = async () => {
-    const seen = await steadyEtcd({ ports, declaration, may });
+    const seen = await observeEtcdUntilAllowed({ ports, declaration, may });
     const verdict = may(seen);
-    if (verdict.kind !== 'allowed') throw atRisk(mandate.node, verdict.because);
-    return successorOf(declaration, seen, mandate.node);
+    if (verdict.kind !== 'allowed') throw restartRefusedError(mandate.node, verdict.because);
+    return leaderTransfereeOf(declaration, seen, mandate.node);
   };
   const to = await look();
   if (to === undefined) return;
-  await handOver(ports, mandate, { reach: await access(ports, declaration), to });
+  await moveLeaderTo(ports, mandate, { reach: await etcdAccessOf(ports, declaration), to });
   if ((await look()) !== undefined)
-    throw atRisk(mandate.node, 'it is the leader again, although leadership was moved to another member');
+    throw restartRefusedError(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }
 
-function atRisk(node: string, because: string): CkeError {
+function restartRefusedError(node: string, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
     message: `the etcd member on ${node} is not restarted: ${because}`,

@@ -6,9 +6,9 @@ import type { EtcdRestore } from '../../cluster/observation.ts';
 import { openSnapshotFile, type SnapshotFile } from '../backups/snapshot-file.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { NodePlace } from './places.ts';
-import { demandOlder, isWanted } from './containers.ts';
+import { requireOwnedAndNotNewer, matchesSpec } from './containers.ts';
 import type { EtcdPorts } from './etcd-access.ts';
-import { staleBootstrap } from './etcd-bootstrap.ts';
+import { staleMembershipError } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 /** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
@@ -19,8 +19,8 @@ export async function stopForRestore({ places, store, fence }: EtcdPorts, mandat
     const existing = await place.docker.inspect(component);
     if (existing === undefined) continue;
     const wanted = await place.wanted(component);
-    if (component === 'etcd' && isWanted(wanted, existing)) continue;
-    demandOlder({ ...mandate, component }, existing);
+    if (component === 'etcd' && matchesSpec(wanted, existing)) continue;
+    requireOwnedAndNotNewer({ ...mandate, component }, existing);
     const { stop_seconds: seconds } = wanted.container;
     await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
   }
@@ -36,7 +36,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
   const { declaration, node, files } = place;
   const { restore, records } = await restoreOf(store, mandate);
   const membership = etcdMembershipOf({ declaration, observation: { records }, node });
-  if (membership?.start !== 'first') throw staleBootstrap(mandate.node);
+  if (membership?.start !== 'first') throw staleMembershipError(mandate.node);
   const directory = etcdDataDirectory(declaration, membership.directory);
   const { volume, snapshot: copy, unfinished } = restorePaths(declaration, membership.directory);
   if ((await files.directoryState(directory)) === 'intact') {
@@ -50,7 +50,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
   await files.makeDirectories([{ path: volume, mode: '0700' }]);
   await files.removeTree(unfinished);
   await files.placeFile({ from: snapshot.path, bytes: snapshot.bytes, to: copy });
-  await unpack(ports, place, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
+  await runEtcdutlRestore(ports, place, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
   await fence.mayAct(mandate);
   await files.renamePath({ from: unfinished, to: directory });
   if ((await files.directoryState(directory)) !== 'intact') throw emptyAfterRestore(mandate.node, directory);
@@ -61,7 +61,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
 async function restoreOf(store: EtcdPorts['store'], { cluster, node }: NodeMandate) {
   const records = await store.records.all(cluster);
   const { etcd } = records;
-  if (etcd.state !== 'started' || etcd.restore === undefined) throw staleBootstrap(node);
+  if (etcd.state !== 'started' || etcd.restore === undefined) throw staleMembershipError(node);
   return { restore: etcd.restore, records };
 }
 
@@ -87,7 +87,7 @@ interface UnpackInput {
   spec: ReturnType<typeof etcdRestoreSpec>;
 }
 
-async function unpack(ports: EtcdPorts, place: NodePlace, { mandate, spec }: UnpackInput): Promise<void> {
+async function runEtcdutlRestore(ports: EtcdPorts, place: NodePlace, { mandate, spec }: UnpackInput): Promise<void> {
   const { docker, pull } = place;
   if (!(await docker.hasImage(spec.image))) await pull(spec.image);
   await ports.fence.mayAct(mandate);

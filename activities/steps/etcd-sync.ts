@@ -3,8 +3,8 @@ import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
-import { access, type EtcdPorts } from './etcd-access.ts';
-import { pauseAfter } from './look-again.ts';
+import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
+import { pollDelayAfter } from './look-again.ts';
 import { crashLoopError, startupOf } from './startup.ts';
 
 const patienceMilliseconds = 45_000;
@@ -17,17 +17,17 @@ const patienceMilliseconds = 45_000;
 export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promise<EtcdMember[]> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const masters = controlPlanes(declaration);
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const began = Date.now();
   for (;;) {
     const seen = await ports.etcd.observe(reach);
     const synced = syncedMembers(seen);
     if (synced.length === masters.length) return synced;
-    await Promise.all(masters.map(({ name }) => demandAlive(ports, { ...mandate, node: name })));
+    await Promise.all(masters.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
     const waited = Date.now() - began;
     if (waited > patienceMilliseconds)
       throw notSynced(masters.map(({ name }) => name).join(', '), seen, masters.length);
-    await sleep(pauseAfter(waited));
+    await sleep(pollDelayAfter(waited));
   }
 }
 
@@ -37,17 +37,17 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
  */
 export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const began = Date.now();
   while (Date.now() - began < patienceMilliseconds) {
     const seen = await ports.etcd.observe(reach);
     if (syncedMembers(seen).some(({ node }) => node === mandate.node)) return;
-    await demandAlive(ports, mandate);
-    await sleep(pauseAfter(Date.now() - began));
+    await requireNoCrashLoop(ports, mandate);
+    await sleep(pollDelayAfter(Date.now() - began));
   }
 }
 
-async function demandAlive({ places }: EtcdPorts, mandate: NodeMandate): Promise<void> {
+async function requireNoCrashLoop({ places }: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { docker } = await places.ofMember(mandate);
   const container = await docker.inspect('etcd');
   if (startupOf(container) === 'keeps crashing')

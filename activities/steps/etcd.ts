@@ -1,5 +1,5 @@
 import type { EtcdActivities } from '../contracts/steps.ts';
-import { access } from './etcd-access.ts';
+import { etcdAccessOf } from './etcd-access.ts';
 import { concludeBootstrap, createDataDirectory, recordBootstrap, type BootstrapPorts } from './etcd-bootstrap.ts';
 import { restoreDirectory, stopForRestore } from './etcd-restore.ts';
 import { moveLeaderAway, restartMember, startMember } from './etcd-restart.ts';
@@ -21,7 +21,7 @@ export function etcdActivities(ports: BootstrapPorts): Omit<EtcdActivities, keyo
     async enableEtcdAuthentication(mandate) {
       const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
       await ports.fence.mayAct(mandate);
-      await ports.etcd.enableAuthentication(await access(ports, declaration));
+      await ports.etcd.enableAuthentication(await etcdAccessOf(ports, declaration));
     },
   };
 }

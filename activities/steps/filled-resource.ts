@@ -6,15 +6,15 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { isSecret, serviceToCertify } from '../../cluster/resources/user/definition.ts';
-import { trustedNames } from '../../cluster/resources/user/findings.ts';
-import { trusting, wantsAuthority } from '../../cluster/resources/user/trusting.ts';
+import { webhookIssuerNames } from '../../cluster/resources/user/findings.ts';
+import { withCaBundle, wantsCaInjection } from '../../cluster/resources/user/trusting.ts';
 import type { StoredResource } from '../store/resources.ts';
 import type { Vault } from '../vault/vault.ts';
 
 /**
  * A user-defined object, completed with data from Vault. That data may be secret, so the completed object is sent only to the API server.
  */
-export interface Filled extends Pick<AppliedResource, 'trusts' | 'certificate'> {
+export interface FilledResource extends Pick<AppliedResource, 'trusts' | 'certificate'> {
   object: KubernetesObject;
 }
 
@@ -28,34 +28,37 @@ interface FillContext {
  * the CA bundle if it requests the bundle.
  * @throws CkeError with one of the Vault codes; VaultFailed means that the failure concerns only this object
  */
-export async function filledIn(source: FillContext, { object, secretVersion = 0 }: StoredResource): Promise<Filled> {
-  if (wantsAuthority(object)) return withAuthority(source, object);
+export async function fillFromVault(
+  source: FillContext,
+  { object, secretVersion = 0 }: StoredResource,
+): Promise<FilledResource> {
+  if (wantsCaInjection(object)) return withAuthority(source, object);
   if (!isSecret(object)) return { object };
   const { vault, declaration } = source;
   const { namespace = 'default', name } = object.metadata;
   const stored = await vault.resourceSecret({ cluster: declaration.name, namespace, name });
   // Applying the Secret without its data would delete the data in the cluster.
-  if ((stored?.version ?? 0) < secretVersion) throw contentLost({ namespace, name, secretVersion });
+  if ((stored?.version ?? 0) < secretVersion) throw secretDataLostError({ namespace, name, secretVersion });
   const full = { ...object, ...(stored && { data: stored.data }) };
   const service = serviceToCertify(object);
   return service === undefined ? { object: full } : withCertificate(source, full, service);
 }
 
-async function withAuthority({ vault, declaration }: FillContext, object: KubernetesObject): Promise<Filled> {
+async function withAuthority({ vault, declaration }: FillContext, object: KubernetesObject): Promise<FilledResource> {
   const issuers = trustedIssuers(declaration.trust, 'kubernetes-webhook');
   const bundle = await vault.authorityBundle({
     cluster: declaration.name,
     authority: 'kubernetes-webhook',
     ...(issuers && { issuers }),
   });
-  return { object: trusting(object, base64(bundle)), trusts: trustedNames(declaration) };
+  return { object: withCaBundle(object, base64(bundle)), trusts: webhookIssuerNames(declaration) };
 }
 
 async function withCertificate(
   { vault, declaration }: FillContext,
   object: KubernetesObject,
   service: { namespace: string; name: string },
-): Promise<Filled> {
+): Promise<FilledResource> {
   const request = certificateRequest({ kind: 'webhook', declaration, service });
   const { certificate, privateKey, issued } = await vault.issue({ cluster: declaration.name, request });
   const data = isObject(object['data']) ? object['data'] : {};
@@ -71,7 +74,7 @@ async function withCertificate(
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-function contentLost(of: { namespace: string; name: string; secretVersion: number }): CkeError {
+function secretDataLostError(of: { namespace: string; name: string; secretVersion: number }): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `Vault lacks version ${of.secretVersion} of the data of Secret ${of.namespace}/${of.name}`,

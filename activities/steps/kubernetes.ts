@@ -8,7 +8,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import { uncordonOnRecord } from '../kubernetes/recorded-drain.ts';
+import { endRecordedDrain } from '../kubernetes/recorded-drain.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import type { Store } from '../store/store.ts';
 
@@ -56,7 +56,7 @@ export function kubernetesActivities(ports: KubernetesPorts): KubernetesActiviti
       const servers = await serversOf(ports.credentials, declaration);
       const { epoch } = mandate;
       const mayAct = () => fence.mayAct(mandate);
-      await uncordonOnRecord({ servers, node, epoch, records: store.records, kubernetes, mayAct });
+      await endRecordedDrain({ servers, node, epoch, records: store.records, kubernetes, mayAct });
     },
 
     async updateNodeAttributes({ node: name, ...mandate }: Mandate & { node: string }) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pauseAfter } from './look-again.ts';
+import { pollDelayAfter } from './look-again.ts';
 
 test.each<[waited: number, pause: number]>([
   [0, 200],
@@ -7,5 +7,5 @@ test.each<[waited: number, pause: number]>([
   [3_000, 600],
   [45_000, 1_000],
 ])('after waiting %i ms, a step checks again in %i ms', (waited, pause) => {
-  expect(pauseAfter(waited)).toBe(pause);
+  expect(pollDelayAfter(waited)).toBe(pause);
 });

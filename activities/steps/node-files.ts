@@ -1,5 +1,5 @@
 import { cniConfiguration } from '../../cluster/components/cni.ts';
-import { type Component, namingOf } from '../../cluster/components/component.ts';
+import { type Component, componentInfo } from '../../cluster/components/component.ts';
 import { componentsOf } from '../../cluster/components/component-spec.ts';
 import { withResolvConf } from '../../cluster/components/kubelet-config.ts';
 import { lifetimesOf, whyRenew, type ReissueOrder } from '../../cluster/certificates/expiry.ts';
@@ -39,7 +39,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
       const known = await place.docker.list();
       const foreignContainers = known.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
       if (foreignContainers.length > 0)
-        throw unfit(
+        throw preflightFailedError(
           mandate.node,
           foreignContainers.map(describeForeignContainer),
           'remove these containers if nobody needs them, or declare another machine',
@@ -48,7 +48,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
       await fence.mayAct(mandate);
       const lacking = await place.preflight();
       if (lacking.length > 0)
-        throw unfit(
+        throw preflightFailedError(
           mandate.node,
           lacking,
           `run these as root on ${mandate.node}, or: cke-client nodes prepare cluster.yaml ${mandate.node}`,
@@ -141,7 +141,7 @@ async function pullMissing({ docker, pull, images, mayPull }: PullInput): Promis
 }
 
 function imagesOf({ images }: Pick<Declaration, 'images'>, components: Component[]): string[] {
-  return [...new Set(components.map((component) => images[namingOf[component].image]))];
+  return [...new Set(components.map((component) => images[componentInfo[component].image]))];
 }
 
 interface FreshnessInput {
@@ -161,7 +161,7 @@ function describeForeignContainer({ name, image, labels }: ListedContainer): str
   return `there is a container ${name} (${image}) of ${cluster === undefined ? 'somebody else' : `cluster ${cluster}`}`;
 }
 
-function unfit(node: string, lacking: string[], fix: string): CkeError {
+function preflightFailedError(node: string, lacking: string[], fix: string): CkeError {
   return new CkeError({
     code: 'PreflightFailed',
     message: [`${node} is not fit for Kubernetes yet:`, ...lacking].join('\n      '),

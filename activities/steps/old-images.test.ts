@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ListedContainer } from '../node/docker.ts';
-import { needlessImage, previousImage } from './old-images.ts';
+import { obsoleteImage, previousImage } from './old-images.ts';
 
 const [v1, v2, v3] = ['quay.io/coreos/etcd:v3.6.14', 'quay.io/coreos/etcd:v3.6.15', 'quay.io/coreos/etcd:v3.6.16'];
 
@@ -49,5 +49,5 @@ test.each([
     undefined,
   ],
 ])('which old image is removed: %s', (_, before, containers, image) => {
-  expect(needlessImage(before, containers)).toBe(image);
+  expect(obsoleteImage(before, containers)).toBe(image);
 });

@@ -20,7 +20,7 @@ export function previousImage(standing: ReplacedContainer | undefined, image: st
  * the third newest. That image is named in the old container's label, so this program is known to have used it, and may remove it.
  * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
-export function needlessImage(
+export function obsoleteImage(
   standing: ReplacedContainer | undefined,
   listed: readonly ListedContainer[],
 ): string | undefined {
@@ -42,10 +42,10 @@ interface ImageCleanup {
  * Removes the unneeded image, if there is one. A failure is ignored: the component is already running, and the image only takes up disk
  * space.
  */
-export async function dropNeedlessImage({ docker, fence, mandate, standing }: ImageCleanup): Promise<void> {
+export async function removeObsoleteImage({ docker, fence, mandate, standing }: ImageCleanup): Promise<void> {
   if (standing === undefined || readLabels(standing.labels).previousImage === undefined) return;
   try {
-    const image = needlessImage(standing, await docker.list());
+    const image = obsoleteImage(standing, await docker.list());
     if (image === undefined) return;
     await fence.mayAct(mandate);
     await docker.removeImage(image);

@@ -1,5 +1,5 @@
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
-import { fateOf } from '../../cluster/destruction.ts';
+import { destructionStateOf } from '../../cluster/destruction.ts';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
 import type { Component } from '../../cluster/components/component.ts';
 import type { ComponentSpec } from '../../cluster/components/spec.ts';
@@ -75,16 +75,17 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     files: nodes.files(declaration, node),
   });
   const isGivenUp = async ({ cluster, epoch }: NodeMandate): Promise<boolean> =>
-    fateOf(await store.destructions.get(cluster), epoch) === 'given up';
+    destructionStateOf(await store.destructions.get(cluster), epoch) === 'given up';
   const departed = async (mandate: NodeMandate): Promise<BarePlace> => {
     const { cluster, revision, node: name } = mandate;
     const { declaration } = await declarations.get(cluster, revision);
     const declared = nodeNamed(declaration, name);
     if (declared !== undefined && (await isGivenUp(mandate))) return bare(declaration, declared);
     const { enrolled: known } = await store.records.ofNode(cluster, name);
-    if (known === undefined) throw stale(name, `${name} is not on record`);
+    if (known === undefined) throw stalePlanError(name, `${name} is not on record`);
     const here = declared ?? nodeAt(declaration, known.address);
-    if (here !== undefined) throw stale(name, `${here.name} (${here.address}) is declared, so it can't be cleaned up`);
+    if (here !== undefined)
+      throw stalePlanError(name, `${here.name} (${here.address}) is declared, so it can't be cleaned up`);
     return bare(declaration, departedNode(name, known));
   };
   const fullPlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
@@ -127,15 +128,15 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
 }
 
 /** Name of a component on a node, for errors. */
-export function placeName({ node, component }: Pick<ComponentMandate, 'node' | 'component'>): string {
+export function describeComponentOnNode({ node, component }: Pick<ComponentMandate, 'node' | 'component'>): string {
   return `${component} on ${node}`;
 }
 
 const notDeclared = (node: string, revision: number): CkeError =>
-  stale(node, `${node} is not in revision ${revision} of the declaration`);
+  stalePlanError(node, `${node} is not in revision ${revision} of the declaration`);
 
-const noMembership = (node: string): CkeError => stale(node, `${node} has no etcd membership on record`);
+const noMembership = (node: string): CkeError => stalePlanError(node, `${node} has no etcd membership on record`);
 
-function stale(node: string, message: string): CkeError {
+function stalePlanError(node: string, message: string): CkeError {
   return new CkeError({ code: 'StalePlan', message, node, remedy: 'never' });
 }

@@ -8,7 +8,7 @@ import type { Postponement } from '../../cluster/observation.ts';
 const [firstDelay, longestDelay, spread] = [300, 1200, 300];
 
 /** Computes when to retry a reboot or repair, for example after its drain was abandoned. */
-export function postponement(before: Postponement | undefined, because: string): Postponement {
+export function nextPostponement(before: Postponement | undefined, because: string): Postponement {
   const times = (before?.times ?? 0) + 1;
   const seconds = Math.min(firstDelay * 2 ** (times - 1), longestDelay) + randomInt(spread);
   return { times, because, until: new Date(Date.now() + seconds * 1000).toISOString() };

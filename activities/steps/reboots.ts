@@ -1,8 +1,8 @@
 import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
-import { visibleLine } from '../../cluster/foreign-text.ts';
+import { escapedLine } from '../../cluster/foreign-text.ts';
 import type { Postponement, RebootRecord } from '../../cluster/observation.ts';
-import { bootLimit } from '../../cluster/reboot.ts';
-import { demandProgram, runCommand } from '../command.ts';
+import { bootTimeoutSeconds } from '../../cluster/reboot.ts';
+import { requireProgram, runCommand } from '../command.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
@@ -11,7 +11,7 @@ import type { NodeMandate } from '../contracts/mandates.ts';
 import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { NodePlace, Places } from './places.ts';
-import { isPostponed, postponement } from './postponement.ts';
+import { isPostponed, nextPostponement } from './postponement.ts';
 
 interface RebootPorts {
   places: Places;
@@ -27,8 +27,8 @@ interface RebootPorts {
 const shutdownSeconds = 120;
 
 /** Seconds to wait for a machine to go down before the reboot is requested again. A power controller may be slow. */
-function goingDownSeconds({ declaration }: NodePlace): number {
-  return declaration.reboot?.reboot_command.length ? bootLimit(declaration) : shutdownSeconds;
+function shutdownWaitSeconds({ declaration }: NodePlace): number {
+  return declaration.reboot?.reboot_command.length ? bootTimeoutSeconds(declaration) : shutdownSeconds;
 }
 
 /**
@@ -46,7 +46,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   /** If an earlier attempt may have requested the reboot before its worker crashed, waits to see whether the machine goes down. */
   const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
-    for (let left = goingDownSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
+    for (let left = shutdownWaitSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
       if (await isDownOrRebooted(place, begun.bootId)) return true;
       if (left <= 0) return false;
       await pause(5);
@@ -73,7 +73,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
         if (await isDownOrRebooted(place, bootId)) return;
         const because =
           error instanceof CkeError ? describeOnOneLine(error.complaint) : 'the command that reboots it failed';
-        await update(mandate, postponed({ ...record, begun }, { because, needs: 'person' }));
+        await update(mandate, postponedRebootRecord({ ...record, begun }, { because, needs: 'person' }));
         // The recorded postponement schedules the next attempt, so Temporal must not retry.
         throw error instanceof CkeError ? new CkeError({ ...error.complaint, remedy: 'never' }) : error;
       }
@@ -85,10 +85,10 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const place = await places.at(mandate);
       await fence.mayAct(mandate);
       const { begun } = record;
-      const limit = bootLimit(place.declaration);
+      const limit = bootTimeoutSeconds(place.declaration);
       if (await hasBooted(place, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
       else if (Date.now() - Date.parse(begun.at) > limit * 1000 && !(await isDownOrRebooted(place, begun.bootId)))
-        await update(mandate, postponed(record, { because: stillUp(limit), needs: 'person' }));
+        await update(mandate, postponedRebootRecord(record, { because: stillUpMessage(limit), needs: 'person' }));
       else await update(mandate, { ...record, begun: { ...begun, askedAt: new Date().toISOString() } });
     },
 
@@ -96,7 +96,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const record = await store.reboots.get(mandate.cluster, mandate.node);
       if (record === undefined || isPostponed(record)) return;
       await fence.mayAct(mandate);
-      await update(mandate, postponed(record, { because }));
+      await update(mandate, postponedRebootRecord(record, { because }));
     },
   };
 }
@@ -105,14 +105,14 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
  * Checks before a drain that the reboot command can be run, because the drain would otherwise be wasted.
  * @throws CkeError if the command can't be run; the reboot is postponed first
  */
-export async function demandRebootCommand(
+export async function requireRebootCommand(
   { fence, store }: Pick<RebootPorts, 'fence' | 'store'>,
   mandate: NodeMandate,
   { declaration: { reboot } }: Pick<NodePlace, 'declaration'>,
 ): Promise<void> {
   if (reboot === undefined || reboot.reboot_command.length === 0) return;
   try {
-    await demandProgram(reboot.reboot_command, { field: 'reboot.reboot_command', machine: mandate.node });
+    await requireProgram(reboot.reboot_command, { field: 'reboot.reboot_command', machine: mandate.node });
   } catch (error) {
     const record = await store.reboots.get(mandate.cluster, mandate.node);
     const because = error instanceof CkeError ? describeOnOneLine(error.complaint) : 'its command can’t be run';
@@ -121,14 +121,15 @@ export async function demandRebootCommand(
       await store.reboots.update(
         mandate.cluster,
         mandate.node,
-        postponed(record, { because, needs: 'person' }),
+        postponedRebootRecord(record, { because, needs: 'person' }),
         mandate,
       );
     throw error;
   }
 }
 
-const stillUp = (seconds: number): string => `the machine was still up ${seconds} s after the reboot was requested`;
+const stillUpMessage = (seconds: number): string =>
+  `the machine was still up ${seconds} s after the reboot was requested`;
 
 const notThere = (): string => 'not there';
 
@@ -142,7 +143,7 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
     await kubernetes.deleteOnDeletePods({ ...(await serversOf(credentials, place.declaration)), node });
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
-    const because = visibleLine(describeOnOneLine(error.complaint));
+    const because = escapedLine(describeOnOneLine(error.complaint));
     console.warn(`${node} reboots without updating its OnDelete DaemonSet pods: ${because}`);
   }
 }
@@ -151,12 +152,12 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
  * Returns the record of a postponed reboot. The record keeps the boot id that the machine had when the reboot was requested. If the boot
  * id differs later, the machine has rebooted after all, and is not rebooted again.
  */
-function postponed(
+function postponedRebootRecord(
   { by, at, begun, postponed: before }: RebootRecord,
   { because, ...needs }: Pick<Postponement, 'because' | 'needs'>,
 ): RebootRecord {
   const told = begun ? { at: begun.at, bootId: begun.bootId } : before?.told;
-  return { by, at, postponed: { ...postponement(before, because), ...needs, ...(told && { told }) } };
+  return { by, at, postponed: { ...nextPostponement(before, because), ...needs, ...(told && { told }) } };
 }
 
 /** Whether the machine is down, or has booted since it had this boot id. */

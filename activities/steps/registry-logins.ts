@@ -15,7 +15,7 @@ export async function pullOptions(
   image: string,
 ): Promise<PullOptions> {
   const registry = loginFor(declaration, image);
-  if (registry === undefined) return { cure: undeclared(declaration.name, registryOf(image)) };
+  if (registry === undefined) return { cure: undeclaredRegistryFix(declaration.name, registryOf(image)) };
   const { credentials_secret: entry } = registry;
   const login = await vault.registryLogin({ cluster: declaration.name, entry });
   return {
@@ -24,5 +24,5 @@ export async function pullOptions(
   };
 }
 
-const undeclared = (cluster: string, host: string): string =>
+const undeclaredRegistryFix = (cluster: string, host: string): string =>
   `store the registry login as USERNAME:PASSWORD in Vault: vault kv patch -mount=${secretsMount(cluster)} registries LOGIN=@FILE (for the first login, use vault kv put), then declare private_registries: [{host: ${host}, credentials_secret: LOGIN}] and run: cke-client apply cluster.yaml`;

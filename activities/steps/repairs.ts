@@ -1,14 +1,14 @@
 import type { RepairOperation } from '../../cluster/declaration/maintenance.ts';
 import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
 import type { Postponement, RepairRecord } from '../../cluster/observation.ts';
-import { afterUnhealthy, machineAddress, operationOf } from '../../cluster/repair.ts';
+import { repairAfterFailedCheck, machineAddress, repairOperationOf } from '../../cluster/repair.ts';
 import { runCommand } from '../command.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { RepairActivities } from '../contracts/steps.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
-import { isPostponed, postponement } from './postponement.ts';
+import { isPostponed, nextPostponement } from './postponement.ts';
 
 interface RepairPorts {
   declarations: AcceptedDeclarations;
@@ -26,7 +26,7 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
     const { declaration } = await declarations.get(cluster, revision);
     const address = machineAddress(declaration, node);
     const record = await store.repairs.get(cluster, address);
-    const operation = record && record.over === undefined && operationOf(declaration, record);
+    const operation = record && record.over === undefined && repairOperationOf(declaration, record);
     return operation ? { address, record, operation } : undefined;
   };
   const change = (mandate: NodeMandate, address: string, next: (record: RepairRecord) => RepairRecord | undefined) =>
@@ -41,11 +41,13 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       const { address, operation } = found;
       await fence.mayAct(mandate);
       const isWell = await isHealthy(operation, address).catch(async (error: unknown) => {
-        await change(mandate, address, (record) => unchecked(record, describeError(error)));
+        await change(mandate, address, (record) => postponeUncheckedRepair(record, describeError(error)));
         throw error;
       });
       if (!isWell) {
-        await change(mandate, address, (record) => afterUnhealthy(checked(record), operation, now()));
+        await change(mandate, address, (record) =>
+          repairAfterFailedCheck(clearOperatorPostponement(record), operation, now()),
+        );
         return;
       }
       const failure = await runSuccessCommand(operation, address).catch(describeError);
@@ -89,12 +91,14 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       const found = await activeRepair(mandate);
       if (found === undefined || isPostponed(found.record)) return;
       await fence.mayAct(mandate);
-      await change(mandate, found.address, (record) => withoutTurn(record, postponement(record.postponed, because)));
+      await change(mandate, found.address, (record) =>
+        requeuedRepairRecord(record, nextPostponement(record.postponed, because)),
+      );
     },
   };
 }
 
-function withoutTurn(record: RepairRecord, postponed: Postponement): RepairRecord {
+function requeuedRepairRecord(record: RepairRecord, postponed: Postponement): RepairRecord {
   const { unhealthyAt: _, ...waiting } = record;
   return { ...waiting, postponed };
 }
@@ -103,13 +107,13 @@ function withoutTurn(record: RepairRecord, postponed: Postponement): RepairRecor
  * Postpones a repair whose health check can't be run, because the machine's health is then unknown. If a repair command has already run,
  * the repair stays at the front of the queue (see `hasTurn`); otherwise other repairs may go first.
  */
-function unchecked(record: RepairRecord, because: string): RepairRecord {
-  const postponed = { ...postponement(record.postponed, because), needs: 'person' as const };
-  return record.command ? { ...record, postponed } : withoutTurn(record, postponed);
+function postponeUncheckedRepair(record: RepairRecord, because: string): RepairRecord {
+  const postponed = { ...nextPostponement(record.postponed, because), needs: 'person' as const };
+  return record.command ? { ...record, postponed } : requeuedRepairRecord(record, postponed);
 }
 
 /** Called once the health check can be run. Drops any postponement that was waiting for an operator. */
-function checked(record: RepairRecord): RepairRecord {
+function clearOperatorPostponement(record: RepairRecord): RepairRecord {
   const { postponed, ...rest } = record;
   return postponed?.needs ? rest : record;
 }

@@ -1,14 +1,14 @@
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { oneMore, type AppliedResource, type ResourceRefusal } from '../../cluster/resources/user/applied.ts';
+import { countAttempt, type AppliedResource, type ResourceRefusal } from '../../cluster/resources/user/applied.ts';
 import { isKept, isSelfDeleting } from '../../cluster/resources/user/definition.ts';
 import type { ResourceOutcome } from '../kubernetes/resources.ts';
-import type { Filled } from './filled-resource.ts';
+import type { FilledResource } from './filled-resource.ts';
 
 /** An attempt to apply an object, and its result. */
-export interface Tried {
+export interface ApplyAttempt {
   outcome: ResourceOutcome;
   /** The object that was applied, or that failed to apply. */
-  filled: Filled;
+  filled: FilledResource;
   revision: string;
 }
 
@@ -16,17 +16,17 @@ export interface Tried {
  * Builds the record that is written before the first attempt to apply an object. The record holds enough to delete the object later, or to
  * know that the object must be kept.
  */
-export function claimOf(object: KubernetesObject): AppliedResource {
+export function recordBeforeAttempt(object: KubernetesObject): AppliedResource {
   return { apiVersion: object.apiVersion, ...(isKept(object) && { kept: true }) };
 }
 
 /** Builds an object's record after an attempt to apply the object. */
 export function recordAfterAttempt(
-  { outcome, filled, revision }: Tried,
+  { outcome, filled, revision }: ApplyAttempt,
   before: AppliedResource | undefined,
 ): AppliedResource {
   const { object, trusts, certificate } = filled;
-  const claim = claimOf(object);
+  const claim = recordBeforeAttempt(object);
   if (outcome.outcome === 'refused')
     return refusedRecord({ ...claim, ...before, ...(claim.kept && { kept: true }) }, outcome.because, revision);
   const { fields, namespace } = outcome;
@@ -37,7 +37,7 @@ export function recordAfterAttempt(
     fields,
     ...(namespace !== undefined && { namespace }),
     ...(isSelfDeleting(object) && { passing: true }),
-    ...(wasPutBack && { contested: oneMore(before.contested, new Date().toISOString()) }),
+    ...(wasPutBack && { contested: countAttempt(before.contested, new Date().toISOString()) }),
     ...(trusts !== undefined && { trusts }),
     ...(certificate && { certificate }),
   };

@@ -11,12 +11,12 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { ResourceOutcome } from '../kubernetes/resources.ts';
 import type { ApiServers } from '../kubernetes/servers.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { mapLanes } from '../lanes.ts';
+import { mapWithConcurrency } from '../lanes.ts';
 import type { StoredResource } from '../store/resources.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import { filledIn, type Filled } from './filled-resource.ts';
-import { claimOf, recordAfterAttempt, refusedRecord, type Tried } from './resource-record.ts';
+import { fillFromVault, type FilledResource } from './filled-resource.ts';
+import { recordBeforeAttempt, recordAfterAttempt, refusedRecord, type ApplyAttempt } from './resource-record.ts';
 
 interface ResourcePorts {
   declarations: AcceptedDeclarations;
@@ -28,7 +28,7 @@ interface ResourcePorts {
 }
 
 /** Maximum number of concurrent requests to the API server. */
-const lanes = 16;
+const maxConcurrentRequests = 16;
 
 /**
  * Activities that apply and delete user-defined objects. Temporal payloads carry only the objects' keys; the definitions are read from the
@@ -48,14 +48,18 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
       const servers = await serversOf(ports.credentials, declaration);
       await fence.mayAct(mandate);
       const fresh = [...definitions].filter(([key]) => !applied.has(key));
-      const claims = fresh.map(([key, { resource }]) => [key, claimOf(resource.object)] as const);
+      const claims = fresh.map(([key, { resource }]) => [key, recordBeforeAttempt(resource.object)] as const);
       if (claims.length > 0) await store.resources.putApplied(cluster, new Map(claims), mandate);
-      for (const group of ranksOf([...definitions.keys()])) {
-        const tried = await mapLanes(group, lanes, async (key): Promise<[ResourceKey, Tried]> => {
-          const { resource, revision } = definitions.get(key) ?? nothingDefined(key);
-          return [key, { revision, ...(await applyOne(ports, resource, { servers, declaration, mandate })) }];
-        });
-        await demandAnAnswer(ports, servers, tried);
+      for (const group of groupByRank([...definitions.keys()])) {
+        const tried = await mapWithConcurrency(
+          group,
+          maxConcurrentRequests,
+          async (key): Promise<[ResourceKey, ApplyAttempt]> => {
+            const { resource, revision } = definitions.get(key) ?? throwNotDefined(key);
+            return [key, { revision, ...(await applyOne(ports, resource, { servers, declaration, mandate })) }];
+          },
+        );
+        await requireApiServerReachable(ports, servers, tried);
         const records = tried.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
         await store.resources.putApplied(cluster, new Map(records), mandate);
       }
@@ -75,7 +79,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
         // Somebody may have defined the object again since the step was planned.
         return record === undefined || defined.has(key) ? [] : [{ key, record }];
       });
-      const outcomes = await mapLanes(toDelete, lanes, async ({ key, record }) => {
+      const outcomes = await mapWithConcurrency(toDelete, maxConcurrentRequests, async ({ key, record }) => {
         if (record.kept) return [key, 'forget'] as const;
         await fence.mayAct(mandate);
         const { apiVersion, namespace } = record;
@@ -102,11 +106,11 @@ async function applyOne(
   { fence, kubernetes, vault }: ResourcePorts,
   resource: StoredResource,
   { servers, declaration, mandate }: ApplyContext,
-): Promise<Omit<Tried, 'revision'>> {
-  let filled: Filled = { object: resource.object };
+): Promise<Omit<ApplyAttempt, 'revision'>> {
+  let filled: FilledResource = { object: resource.object };
   try {
     await fence.mayAct(mandate);
-    filled = await filledIn({ vault, declaration }, resource);
+    filled = await fillFromVault({ vault, declaration }, resource);
     await fence.mayAct(mandate);
     return { filled, outcome: await kubernetes.applyResource({ ...servers, object: filled.object }) };
   } catch (error) {
@@ -134,22 +138,23 @@ const noAnswerPrefix = 'no API server answered';
  * If the API servers answered none of the requests, probes them with a simple list request. If the probe fails too, the activity fails and
  * is retried.
  */
-async function demandAnAnswer(
+async function requireApiServerReachable(
   { kubernetes }: ResourcePorts,
   servers: ApiServers,
-  tried: [ResourceKey, Tried][],
+  tried: [ResourceKey, ApplyAttempt][],
 ): Promise<void> {
-  const isSilent = ({ outcome }: Tried) => outcome.outcome === 'refused' && outcome.because.startsWith(noAnswerPrefix);
+  const isSilent = ({ outcome }: ApplyAttempt) =>
+    outcome.outcome === 'refused' && outcome.because.startsWith(noAnswerPrefix);
   if (tried.every(([, one]) => isSilent(one)))
     await kubernetes.listResources({ ...servers, kinds: [{ apiVersion: 'v1', kind: 'Namespace' }] });
 }
 
-function nothingDefined(key: ResourceKey): never {
+function throwNotDefined(key: ResourceKey): never {
   throw new CkeError({ code: 'NotHealthy', message: `${describeResource(key)} is not defined`, remedy: 'retry' });
 }
 
 /** Groups objects by rank, lowest rank first. The objects of one group are applied concurrently. */
-function ranksOf(keys: ResourceKey[]): ResourceKey[][] {
+function groupByRank(keys: ResourceKey[]): ResourceKey[][] {
   const groups = Map.groupBy(keys, rankOf);
   return [...groups].toSorted(([a], [b]) => a - b).map(([, group]) => group);
 }

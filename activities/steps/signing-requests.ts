@@ -9,7 +9,7 @@ import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { SigningAnswer, OpenRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { mapLanes } from '../lanes.ts';
+import { mapWithConcurrency } from '../lanes.ts';
 import type { Vault } from '../vault/vault.ts';
 
 interface SigningPorts {
@@ -21,7 +21,7 @@ interface SigningPorts {
 }
 
 /** Maximum number of requests that are signed at the same time. */
-const lanes = 8;
+const maxConcurrentSignings = 8;
 
 /**
  * Completes approved CertificateSigningRequests. Each request gets either a certificate, or a Failed condition that names the violated
@@ -38,7 +38,7 @@ export function signingActivities({
     async signRequests({ names, ...mandate }) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
       const servers = await serversOf(credentials, declaration);
-      const failures = await mapLanes(names, lanes, async (name) => {
+      const failures = await mapWithConcurrency(names, maxConcurrentSignings, async (name) => {
         try {
           const open = await kubernetes.openRequest({ ...servers, name });
           if (open === undefined) return [];

@@ -28,7 +28,7 @@ export function crashLoopError(failed: FailedComponent): Promise<CkeError> {
 }
 
 /** The error for a component whose container is not running and was not seen crashing. */
-export function notRunning(failed: FailedComponent, because: string): Promise<CkeError> {
+export function notRunningError(failed: FailedComponent, because: string): Promise<CkeError> {
   const { component, node } = failed;
   return errorWithLogs(failed, {
     code: 'NotHealthy',

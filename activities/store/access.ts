@@ -4,7 +4,7 @@ import type { EtcdGateway } from '../etcd/gateway.ts';
 import { ensureRole, ensureUser, type Grant } from '../etcd/grants.ts';
 import { type PersonRole, personRoles } from '../vault/person-roles.ts';
 import type { StoreConnection } from './connection.ts';
-import { clusterKeys, clusterOfKey, root } from './keys.ts';
+import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
 import { newUser, personOf } from './people.ts';
 
 /** Manages people's permissions in the management etcd. etcd identifies a user by the common name of the client certificate. */
@@ -51,13 +51,13 @@ const workerUser = 'worker';
  * The common name of the manager's own certificate in earlier releases. `setUp` deletes this etcd user, because a copy of that certificate
  * would otherwise keep root access for up to two years.
  */
-const formerManager = 'client';
+const legacyManagerUser = 'client';
 
 /**
  * The worker may write the keys of all clusters, since one worker manages them all. It can't create users, widen roles, switch
  * authentication off or change etcd's members.
  */
-const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: root }];
+const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: rootPrefix }];
 
 /** Whether these roles belong to one of the manager's own users. */
 const isManagerUser = (roles: readonly string[]): boolean =>
@@ -72,9 +72,9 @@ function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
   switch (role) {
     case 'viewer':
     case 'approver':
-      return [{ may: 'Read', prefix: root }];
+      return [{ may: 'Read', prefix: rootPrefix }];
     case 'operator':
-      return [{ may: 'Read', prefix: root }, ...clusters.flatMap(operatorGrants)];
+      return [{ may: 'Read', prefix: rootPrefix }, ...clusters.flatMap(operatorGrants)];
     case 'administrator':
       return [...grantsOf('operator', clusters), ...clusters.map(loginKeysGrant)];
   }
@@ -123,8 +123,8 @@ export function storeAccess(connection: StoreConnection): Access {
           await ensureRole({ auth }, etcdRole(role), grantsOf(role, await clustersOf(role)));
       for (const user of ['root', manager]) await ensureUser({ auth }, user, ['root']);
       await ensureUser({ auth }, workerUser, [etcdRole('worker')]);
-      if (manager !== formerManager && isManagerUser(await rolesOf(formerManager)))
-        await auth((client) => client.userDelete({ name: formerManager }));
+      if (manager !== legacyManagerUser && isManagerUser(await rolesOf(legacyManagerUser)))
+        await auth((client) => client.userDelete({ name: legacyManagerUser }));
     },
     async admit(person, role, clusters) {
       if (!(await hasOurRoles(auth))) return person;

@@ -3,7 +3,7 @@ import type { PendingApproval } from '../../cluster/approval.ts';
 import type { ApprovalReason, ApprovalPolicy } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { fenced, type Epochs } from './epoch.ts';
+import { fencedError, type Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue, readValues } from './value.ts';
 
@@ -44,7 +44,7 @@ export interface ApprovalRecords {
    * answer.
    * @returns the records of all `questions`
    */
-  request(cluster: string, questions: PendingApproval[], asked: AskedBy): Promise<ApprovalRecord[]>;
+  request(cluster: string, questions: PendingApproval[], asked: ApprovalRequestOptions): Promise<ApprovalRecord[]>;
   /** Records a person's answer. @throws CkeError ApprovalRefused, which explains why the answer is not accepted */
   answer(cluster: string, input: AnswerInput): Promise<ApprovalRecord>;
   /** The recorded approval policy; undefined if no policy of this cluster has ever required approval by a second person. */
@@ -55,7 +55,7 @@ export interface ApprovalRecords {
   spend(cluster: string, fingerprints: string[], guard: { epoch: number }): Promise<void>;
 }
 
-export interface AskedBy {
+export interface ApprovalRequestOptions {
   by: string;
   expireAfterHours: number;
   /** Epoch of the operation that requests approval. Absent for workflows that have no epoch, such as a CA rotation. */
@@ -74,7 +74,7 @@ const answerSchema = z.object({
   reason: text.exactOptional(),
 });
 /** Schema fields of a question, shared by approval records and by the operation reports in the history. */
-export const questionShape = {
+export const approvalRequestShape = {
   kind: text,
   target: text,
   from: text,
@@ -87,7 +87,7 @@ export const questionShape = {
   askedBy: text.exactOptional(),
 };
 const recordSchema: z.ZodType<ApprovalRecord> = z.object({
-  ...questionShape,
+  ...approvalRequestShape,
   requestedBy: text,
   requestedAt: z.iso.datetime(),
   expiresAt: z.iso.datetime(),
@@ -124,7 +124,7 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
     });
     if (epoch === undefined) return;
     const current = await epochs.current(cluster);
-    if (!done && current !== epoch) throw fenced(cluster, epoch, current);
+    if (!done && current !== epoch) throw fencedError(cluster, epoch, current);
   };
 
   return {
@@ -148,7 +148,7 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
     },
     async answer(cluster, input) {
       const found = await read(cluster, input.fingerprint);
-      const complaint = whyNoAnswer(found, input, now());
+      const complaint = whyNotAnswerable(found, input, now());
       if (found === undefined || complaint !== undefined)
         throw refused(input, complaint ?? 'no approval was requested');
       const record = withAnswer(found.value, input, now());
@@ -183,7 +183,7 @@ export function isOpen({ expiresAt, spentAt }: ApprovalRecord, now: Date): boole
 export function approvalRecordOf(
   question: PendingApproval,
   found: ApprovalRecord | undefined,
-  { by, expireAfterHours, now }: Omit<AskedBy, 'epoch'> & { now: Date },
+  { by, expireAfterHours, now }: Omit<ApprovalRequestOptions, 'epoch'> & { now: Date },
 ): ApprovalRecord {
   if (found !== undefined && isOpen(found, now)) return found;
   const expiresAt = new Date(now.getTime() + expireAfterHours * hour).toISOString();
@@ -206,7 +206,7 @@ export function asSpent(record: ApprovalRecord, now: Date): ApprovalRecord | und
 }
 
 /** Returns the reason why the question can't be answered, or undefined if it can be answered. Has no side effects. */
-export function whyNoAnswer(
+export function whyNotAnswerable(
   found: { value: ApprovalRecord } | undefined,
   { by }: AnswerInput,
   now: Date,

@@ -1,11 +1,11 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { ClusterTrust } from '../../cluster/certificates/trust.ts';
-import { rulesOf } from '../../cluster/declaration/minors.ts';
+import { kubernetesMinorFacts } from '../../cluster/declaration/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { beingDestroyed, readDestruction } from './destructions.ts';
-import { clusterKeys, clusterOfKey, root } from './keys.ts';
+import { clusterDestroyedError, readDestruction } from './destructions.ts';
+import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
 import { trustSchema } from './trust-schema.ts';
 import { readValue } from './value.ts';
 import type { Stored } from './value.ts';
@@ -77,7 +77,7 @@ export interface Declarations {
   clusters(): Promise<string[]>;
 }
 
-const kept = 50;
+const maxRevisions = 50;
 /** Maximum size of a value in bytes. etcd refuses requests above 1.5 MiB. */
 const maxValueBytes = 1_400_000;
 
@@ -105,7 +105,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
     async put(cluster, text, { by, templateBy, kubernetesVersion, defaults, expectedRevision }) {
       const destruction = await readDestruction(connection, cluster);
       if (destruction !== undefined && destruction.value.finishedAt === undefined)
-        throw beingDestroyed(cluster, destruction.value);
+        throw clusterDestroyedError(cluster, destruction.value);
       const pointer = await latestRevision(connection, cluster);
       const latest = pointer?.value.revision ?? 0;
       const previous = latest > 0 ? await readRevision(connection, cluster, latest) : undefined;
@@ -114,7 +114,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       if (expectedRevision !== undefined && expectedRevision !== current)
         throw conflict(cluster, current, expectedRevision);
       const trust = previous?.trust === undefined ? {} : { trust: previous.trust };
-      const etcd = etcdOf(kubernetesVersion, current > 0 ? previous : undefined);
+      const etcd = etcdTagOf(kubernetesVersion, current > 0 ? previous : undefined);
       const inForce = { kubernetesVersion, etcd, defaults };
       const author = { by, ...(templateBy !== undefined && { templateBy }) };
       const next = { revision: latest + 1, text, ...inForce, ...author, at: now().toISOString(), ...trust };
@@ -146,9 +146,9 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
 }
 
 /** Returns the etcd image tag for a new revision. The tag changes only when the Kubernetes version changes. */
-function etcdOf(kubernetesVersion: string, previous: StoredDeclaration | undefined): string {
+function etcdTagOf(kubernetesVersion: string, previous: StoredDeclaration | undefined): string {
   const inForce = previous?.kubernetesVersion === kubernetesVersion ? previous.etcd : undefined;
-  return inForce ?? rulesOf(kubernetesVersion).etcd;
+  return inForce ?? kubernetesMinorFacts(kubernetesVersion).etcd;
 }
 
 interface Commit {
@@ -178,7 +178,9 @@ async function commitRevision(
         client.put(keys.latestDeclaration).value(JSON.stringify({ revision })),
         client
           .delete()
-          .range(client.range({ start: keys.declarations, end: keys.declaration(Math.max(0, revision + 1 - kept)) })),
+          .range(
+            client.range({ start: keys.declarations, end: keys.declaration(Math.max(0, revision + 1 - maxRevisions)) }),
+          ),
         // Records of the destroyed cluster don't apply to the new one.
         ...(destruction === '0' ? [] : [client.delete().key(keys.destruction), client.delete().prefix(keys.records)]),
       ),
@@ -211,12 +213,12 @@ async function readRevision(
 /** Skips from the first key of one cluster to the first key of the next, so the cost does not depend on how many keys a cluster has. */
 async function listClusters(connection: StoreConnection): Promise<string[]> {
   const clusters: string[] = [];
-  let start = root;
+  let start = rootPrefix;
   for (;;) {
     const { kvs } = await connection.read((client) =>
       client
         .getAll()
-        .inRange({ start, end: after(root) })
+        .inRange({ start, end: prefixRangeEnd(rootPrefix) })
         .sort('Key', 'Ascend')
         .limit(1)
         .exec(),
@@ -225,12 +227,12 @@ async function listClusters(connection: StoreConnection): Promise<string[]> {
     if (cluster === undefined) return clusters;
     const pointer = await latestRevision(connection, cluster);
     if (pointer !== undefined && !pointer.value.destroyed) clusters.push(cluster);
-    start = after(clusterKeys(cluster).prefix);
+    start = prefixRangeEnd(clusterKeys(cluster).prefix);
   }
 }
 
 /** The first key that sorts after all keys with this prefix. The prefix must end in a slash. */
-const after = (prefix: string): string => `${prefix.slice(0, -1)}0`;
+const prefixRangeEnd = (prefix: string): string => `${prefix.slice(0, -1)}0`;
 
 function conflict(cluster: string, found: number, expected: number): CkeError {
   return new CkeError({

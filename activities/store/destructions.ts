@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { DataFate, Destruction, LeftNode } from '../../cluster/destruction.ts';
+import type { EtcdDataPolicy, Destruction, UncleanedNode } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
@@ -15,13 +15,13 @@ export interface Destructions {
    * an earlier destruction could not clean some nodes, the new order lists these nodes so that they are retried.
    * @throws CkeError DeclarationMissing, StoreConflict
    */
-  begin(cluster: string, order: { by: string; data: DataFate }): Promise<Destruction>;
+  begin(cluster: string, order: { by: string; data: EtcdDataPolicy }): Promise<Destruction>;
   /**
    * Marks the destruction as finished. Deletes the declaration, the pause and the unanswered approval requests. Also deletes the cluster's
    * records, unless `left` lists nodes that could not be cleaned.
    * @throws CkeError Fenced when the stored order has another epoch
    */
-  conclude(cluster: string, end: { left: LeftNode[]; epoch: number }): Promise<Destruction>;
+  conclude(cluster: string, end: { left: UncleanedNode[]; epoch: number }): Promise<Destruction>;
 }
 
 const schema = z.object({
@@ -34,11 +34,11 @@ const schema = z.object({
   left: z.array(z.object({ node: z.string(), because: z.string() })).exactOptional(),
 });
 const pointerSchema = z.object({ revision: z.int().positive() });
-const questionSchema = z.object({ answer: z.unknown().optional() });
+const approvalAnswerSchema = z.object({ answer: z.unknown().optional() });
 
 const attempts = 5;
 /** etcd allows at most 128 operations in a transaction. */
-const mostQuestions = 100;
+const maxApprovalDeletes = 100;
 
 export function readDestruction(
   connection: StoreConnection,
@@ -89,7 +89,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
       if (existing?.value.epoch !== epoch) throw superseded(cluster, epoch);
       if (existing.value.finishedAt !== undefined) return existing.value;
       const ended = { ...existing.value, finishedAt: now().toISOString(), left };
-      const questions = await openQuestions(connection, cluster);
+      const questions = await unansweredApprovalKeys(connection, cluster);
       const done = await connection.commit((client) =>
         client
           .if(keys.destruction, 'Mod', '==', existing.version)
@@ -115,19 +115,19 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
  * Returns the keys of the unanswered approval requests. Answered requests are kept for the history. A recreated cluster can't use
  * them: an answer is valid for only one revision of the declaration, and revision numbers are not reused.
  */
-async function openQuestions(connection: StoreConnection, cluster: string): Promise<string[]> {
+async function unansweredApprovalKeys(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());
   const open = kvs.filter(
-    ({ value }) => questionSchema.safeParse(JSON.parse(value.toString())).data?.answer === undefined,
+    ({ value }) => approvalAnswerSchema.safeParse(JSON.parse(value.toString())).data?.answer === undefined,
   );
-  return open.slice(0, mostQuestions).map(({ key }) => key.toString());
+  return open.slice(0, maxApprovalDeletes).map(({ key }) => key.toString());
 }
 
 /**
  * The error for a cluster that is being destroyed or was destroyed. During the destruction, all operations and declarations are refused.
  * Afterwards, only a new declaration is accepted.
  */
-export function beingDestroyed(cluster: string, { by, at, finishedAt }: Destruction): CkeError {
+export function clusterDestroyedError(cluster: string, { by, at, finishedAt }: Destruction): CkeError {
   return new CkeError({
     code: 'ClusterDestroyed',
     message:

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { beingDestroyed, readDestruction } from './destructions.ts';
+import { clusterDestroyedError, readDestruction } from './destructions.ts';
 import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
 import { readValue } from './value.ts';
@@ -39,7 +39,7 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
         );
         if (done) return next;
         const destruction = await readDestruction(connection, cluster);
-        if (destruction !== undefined) throw beingDestroyed(cluster, destruction.value);
+        if (destruction !== undefined) throw clusterDestroyedError(cluster, destruction.value);
       }
       throw new CkeError({
         code: 'StoreConflict',
@@ -51,12 +51,12 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
     current,
     async assertCurrent(cluster, epoch) {
       const found = await current(cluster);
-      if (found !== epoch) throw fenced(cluster, epoch, found);
+      if (found !== epoch) throw fencedError(cluster, epoch, found);
     },
   };
 }
 
-export function fenced(cluster: string, epoch: number, found: number): CkeError {
+export function fencedError(cluster: string, epoch: number, found: number): CkeError {
   return new CkeError({
     code: 'Fenced',
     message: `${cluster}: a newer operation has taken over, so this operation stops`,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { ErrorCode } from '../../cluster/errors.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { questionShape } from './approvals.ts';
+import { approvalRequestShape } from './approvals.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue } from './value.ts';
@@ -24,7 +24,7 @@ export interface History {
   list(cluster: string, limit: number): Promise<HistoryEntry[]>;
 }
 
-const kept = 1_000;
+const maxHistoryEntries = 1_000;
 
 const text = z.string();
 const code = z.custom<ErrorCode>((value) => typeof value === 'string');
@@ -39,7 +39,7 @@ const blockerSchema = z.object({
   others: z.int().exactOptional(),
 });
 const pendingSchema = z.object({
-  ...questionShape,
+  ...approvalRequestShape,
   requestedBy: text.exactOptional(),
   expiresAt: text.exactOptional(),
 });
@@ -97,7 +97,7 @@ function storedForm(entry: HistoryEntry): HistoryEntry {
 
 /** Deletes the oldest entries beyond the limit. */
 async function dropOldest(connection: StoreConnection, prefix: string): Promise<void> {
-  const excess = (await connection.read((client) => client.getAll().prefix(prefix).count())) - kept;
+  const excess = (await connection.read((client) => client.getAll().prefix(prefix).count())) - maxHistoryEntries;
   if (excess <= 0) return;
   const oldest = await connection.read((client) =>
     client

@@ -26,7 +26,7 @@ export interface InventoryRecords {
   recordRun(cluster: string, run: InventoryRun): Promise<void>;
 }
 
-export function withoutTemplate(cluster: string): CkeError {
+export function noInventoryError(cluster: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${cluster} has no inventory`,

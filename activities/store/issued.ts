@@ -20,7 +20,7 @@ export interface IssuedRecord {
 }
 
 /** Records of issued client certificates. Each is kept for a year, which is longer than any certificate is valid. */
-export interface Issued {
+export interface IssuedRecords {
   append(cluster: string, record: IssuedRecord): Promise<void>;
   /** Returns up to `limit` records, newest first. */
   list(cluster: string, limit: number): Promise<IssuedRecord[]>;
@@ -38,7 +38,7 @@ const schema = z.object({
   notAfter: z.string(),
 });
 
-export function storeIssued(connection: StoreConnection): Issued {
+export function storeIssued(connection: StoreConnection): IssuedRecords {
   return {
     async append(cluster, record) {
       const key = clusterKeys(cluster).issued(record.at, record.serial);

@@ -1,11 +1,11 @@
 import { CkeError } from '../../cluster/errors.ts';
 
 /** Prefix of all keys in the management etcd. */
-export const root = 'cke/';
+export const rootPrefix = 'cke/';
 
 /** The etcd keys of one cluster. The keys below `intent/` record what people request, and the worker watches these keys. */
 export function clusterKeys(cluster: string) {
-  const prefix = `${root}${segment(cluster)}/`;
+  const prefix = `${rootPrefix}${segment(cluster)}/`;
   return {
     prefix,
     intent: `${prefix}intent/`,
@@ -53,9 +53,9 @@ export function clusterKeys(cluster: string) {
   };
 }
 
-/** The cluster to which a key belongs; undefined for `root` itself, and for keys outside `root`. */
+/** The cluster to which a key belongs; undefined for `rootPrefix` itself, and for keys outside `rootPrefix`. */
 export const clusterOfKey = (key: string): string | undefined =>
-  key.startsWith(root) ? key.slice(root.length).split('/')[0] || undefined : undefined;
+  key.startsWith(rootPrefix) ? key.slice(rootPrefix.length).split('/')[0] || undefined : undefined;
 
 /** Pads to ten digits, so that keys sort in numeric order. */
 const padded = (number: number): string => String(number).padStart(10, '0');

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { RebootRecord } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
-import { fenced, type Epochs } from './epoch.ts';
+import { fencedError, type Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { storePauses, type Pause } from './pause.ts';
 import { postponementSchema, withoutDelay } from './postponement.ts';
@@ -60,7 +60,7 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
     );
     if (done) return 'written';
     if ((await get(cluster, node)) === undefined) return 'taken back';
-    throw fenced(cluster, epoch, await epochs.current(cluster));
+    throw fencedError(cluster, epoch, await epochs.current(cluster));
   };
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).rebootPause);
   return {

@@ -10,10 +10,10 @@ import type {
   EnrolledNode,
   EtcdRecord,
   OwnedAttributes,
-  TakenUp,
+  ReloadedCertificates,
 } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
-import { fenced, type Epochs } from './epoch.ts';
+import { fencedError, type Epochs } from './epoch.ts';
 import { encryptionSchema } from './encryption.ts';
 import { clusterKeys } from './keys.ts';
 import { leaseSchema } from './leases.ts';
@@ -67,7 +67,7 @@ export interface Records {
   putTakenUp(
     cluster: string,
     target: { node: string; component: Component },
-    taken: TakenUp,
+    taken: ReloadedCertificates,
     guard: { epoch: number },
   ): Promise<void>;
   /** Deletes the record of a drain. @throws CkeError Fenced when the epoch is not the current one */
@@ -118,7 +118,10 @@ const drainSchema = z.object({
   asked: z.number().exactOptional(),
 });
 
-const takenUpSchema = z.object({ containerId: z.string().min(1), certificates: z.array(issuedCertificateSchema) });
+const reloadedCertificatesSchema = z.object({
+  containerId: z.string().min(1),
+  certificates: z.array(issuedCertificateSchema),
+});
 
 type Operations = (client: Etcd3) => (PutBuilder | DeleteBuilder)[];
 
@@ -131,7 +134,7 @@ export function storeRecords(connection: StoreConnection, epochs: Epochs): Recor
     const done = await connection.commit((client) =>
       client.if(clusterKeys(cluster).epoch, 'Value', '==', String(epoch)).then(...operations(client)),
     );
-    if (!done) throw fenced(cluster, epoch, await epochs.current(cluster));
+    if (!done) throw fencedError(cluster, epoch, await epochs.current(cluster));
   };
 
   return {
@@ -198,7 +201,7 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
   const etcd = found.find(({ key }) => key === keys.etcdRecord);
   const rotations = found.find(({ key }) => key === keys.rotations);
   const takenUp = components.map(
-    (component) => [component, byNode((node) => keys.takenUp(component, node), takenUpSchema)] as const,
+    (component) => [component, byNode((node) => keys.takenUp(component, node), reloadedCertificatesSchema)] as const,
   );
   const encryption = found.find(({ key }) => key === keys.encryption);
   const rebootPause = found.find(({ key }) => key === keys.rebootPause);

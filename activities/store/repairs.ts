@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { RepairRecord, RepairWish } from '../../cluster/observation.ts';
+import type { RepairRecord, RepairRequest } from '../../cluster/observation.ts';
 import { isSameRepair } from '../../cluster/repair.ts';
 import type { StoreConnection } from './connection.ts';
 import type { Epochs } from './epoch.ts';
@@ -15,7 +15,7 @@ export interface Repairs {
    * Adds an entry. If the machine already has an unfinished entry, keeps that entry instead, and ends its postponement if it is for the
    * same repair. Returns the stored entry.
    */
-  ask(cluster: string, request: RepairWish): Promise<RepairRecord>;
+  ask(cluster: string, request: RepairRequest): Promise<RepairRecord>;
   /**
    * Adds the repairs that an inventory requests. Skips machines that already have an entry, even a finished one. Adds nothing if the queue
    * would then have more than `most` entries (`constraints.maximum_repair_queue_entries`).
@@ -23,7 +23,7 @@ export interface Repairs {
    */
   askForInventory(
     cluster: string,
-    requests: (RepairWish & { source: 'inventory' })[],
+    requests: (RepairRequest & { source: 'inventory' })[],
     limit: { most: number },
   ): Promise<{ added: string[]; tooMany: number }>;
   /** Cancels an unfinished repair. Returns its entry; undefined if there was none. */
@@ -94,7 +94,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
     }
   };
 
-  const newEntry = (request: RepairWish): RepairRecord => ({ ...request, at: now().toISOString(), step: 0 });
+  const newEntry = (request: RepairRequest): RepairRecord => ({ ...request, at: now().toISOString(), step: 0 });
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).repairPause);
   return {
     get,

@@ -6,8 +6,8 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { issuedCertificateSchema } from '../certificate-schemas.ts';
 import type { StoreConnection } from './connection.ts';
-import { beingDestroyed, readDestruction } from './destructions.ts';
-import { fenced, type Epochs } from './epoch.ts';
+import { clusterDestroyedError, readDestruction } from './destructions.ts';
+import { fencedError, type Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { parseValue, readValues } from './value.ts';
 
@@ -122,7 +122,9 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
         );
         if (done) continue;
         const destruction = await readDestruction(connection, cluster);
-        throw destruction === undefined ? recreatedConflict(cluster) : beingDestroyed(cluster, destruction.value);
+        throw destruction === undefined
+          ? recreatedConflict(cluster)
+          : clusterDestroyedError(cluster, destruction.value);
       }
     },
     async applied(cluster) {
@@ -148,7 +150,7 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
         const done = await connection.commit((client) =>
           client.if(keys.epoch, 'Value', '==', String(epoch)).then(...part.map(toEtcdOperation(client))),
         );
-        if (!done) throw fenced(cluster, epoch, await epochs.current(cluster));
+        if (!done) throw fencedError(cluster, epoch, await epochs.current(cluster));
       }
     },
   };

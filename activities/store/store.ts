@@ -19,7 +19,7 @@ import { storeLeases } from './leases.ts';
 import type { Leases } from './leases.ts';
 import { storeInventory, type InventoryRecords } from './inventory.ts';
 import { storeIssued } from './issued.ts';
-import type { Issued } from './issued.ts';
+import type { IssuedRecords } from './issued.ts';
 import { clusterKeys } from './keys.ts';
 import { storeLoginKeys } from './login-keys.ts';
 import type { LoginKeys } from './login-keys.ts';
@@ -58,7 +58,7 @@ export interface Store {
   backups: BackupRecords;
   inventory: InventoryRecords;
   history: History;
-  issued: Issued;
+  issued: IssuedRecords;
   loginKeys: LoginKeys;
   approvals: ApprovalRecords;
   hostKeys: HostKeys;

@@ -39,12 +39,12 @@ export async function watchIntent(
     const onConnected = (): void => {
       if (interrupted > 0) onChange({ what: 'unknown', because: 'the watch of the management etcd was interrupted' });
     };
-    await followOnce(connection, { prefix: keys.intent, onKey, onConnected, signal });
+    await followWatchStream(connection, { prefix: keys.intent, onKey, onConnected, signal });
     if (!signal.aborted) await sleep(1_000, undefined, { signal }).catch(() => undefined);
   }
 }
 
-interface FollowOnce {
+interface WatchStreamOptions {
   prefix: string;
   onKey: (key: string) => void;
   onConnected: () => void;
@@ -52,9 +52,9 @@ interface FollowOnce {
 }
 
 /** Follows one watch stream on one endpoint, until the stream breaks or `signal` is aborted. */
-async function followOnce(
+async function followWatchStream(
   connection: StoreConnection,
-  { prefix, onKey, onConnected, signal }: FollowOnce,
+  { prefix, onKey, onConnected, signal }: WatchStreamOptions,
 ): Promise<void> {
   const { client, endpoint } = connection.openStreamClient();
   const watcher: Watcher = client.watch().prefix(prefix).watcher();

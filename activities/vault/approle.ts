@@ -7,7 +7,7 @@ import { identityName } from './paths.ts';
 import { clusterPolicy } from './policy.ts';
 import { secretIdSeconds } from './secret-id.ts';
 
-const nothing = z.unknown();
+const ignoredAnswer = z.unknown();
 const roleAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 const secretIdAnswer = z.object({ data: z.object({ secret_id: z.string() }) });
@@ -15,7 +15,7 @@ const secretIdAnswer = z.object({ data: z.object({ secret_id: z.string() }) });
 /** Creates or updates the cluster's policy and AppRole. Returns a description of each change. */
 export async function ensureAppRole(
   call: OperatorCall,
-  { namespace, ...bound }: BoundLogin & { namespace: string },
+  { namespace, ...bound }: LoginNetworks & { namespace: string },
 ): Promise<string[]> {
   const name = identityName(call.cluster);
   return [
@@ -26,14 +26,14 @@ export async function ensureAppRole(
     })),
     ...(await ensureWritten(call, {
       path: `auth/approle/role/${name}`,
-      body: { ...appRole(name), ...boundAppRole(bound) },
+      body: { ...appRole(name), ...appRoleCidrSettings(bound) },
       what: `wrote the AppRole ${name}`,
     })),
   ];
 }
 
 /** The worker's tokens are renewed each hour, and replaced after a day, so that a copied token expires. */
-export const workerToken = {
+export const workerTokenSettings = {
   token_no_default_policy: true,
   token_period: 3600,
   token_explicit_max_ttl: 86_400,
@@ -42,7 +42,7 @@ export const workerToken = {
 /** Settings of the worker's AppRole. The secret-id has a TTL, and the worker replaces the secret-id long before it expires. */
 function appRole(policy: string) {
   return {
-    ...workerToken,
+    ...workerTokenSettings,
     bind_secret_id: true,
     token_policies: [policy],
     token_type: 'service',
@@ -51,24 +51,24 @@ function appRole(policy: string) {
   };
 }
 
-export interface BoundLogin {
+export interface LoginNetworks {
   /** Networks (CIDRs) from which the manager may log in to Vault. An empty list leaves Vault's current setting unchanged. */
   boundCidrs: readonly string[];
 }
 
 /**
  * Removes /32 and /128, as Vault does when it stores a token's bound CIDRs, so that `ensureWritten` sees no difference. A secret-id's
- * bound CIDRs, in contrast, must have a mask (see `boundAppRole`).
+ * bound CIDRs, in contrast, must have a mask (see `appRoleCidrSettings`).
  */
-export function boundTokens({ boundCidrs }: BoundLogin) {
+export function tokenCidrSettings({ boundCidrs }: LoginNetworks) {
   return boundCidrs.length === 0
     ? {}
     : { token_bound_cidrs: boundCidrs.map((cidr) => cidr.replace(/\/(32|128)$/, '')) };
 }
 
-function boundAppRole({ boundCidrs }: BoundLogin) {
+function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
   const whole = boundCidrs.map((cidr) => (cidr.includes('/') ? cidr : `${cidr}/${cidr.includes(':') ? 128 : 32}`));
-  return boundCidrs.length === 0 ? {} : { ...boundTokens({ boundCidrs }), secret_id_bound_cidrs: whole };
+  return boundCidrs.length === 0 ? {} : { ...tokenCidrSettings({ boundCidrs }), secret_id_bound_cidrs: whole };
 }
 
 const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
@@ -80,7 +80,7 @@ const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.s
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {
   const accessor = (await client.read({ path: 'sys/auth', token, shape: methods }))?.data['approle/'].accessor ?? '';
   const path = `sys/locked-users/${accessor}/unlock/${roleId}`;
-  await client.write({ path, token, body: {}, shape: nothing }).catch((error: unknown) => {
+  await client.write({ path, token, body: {}, shape: ignoredAnswer }).catch((error: unknown) => {
     if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') throw error;
   });
 }
@@ -101,7 +101,7 @@ export async function ensureCredentials(
   if (present?.roleId === roleId) {
     // Vault answers 204 without a body for an unknown secret-id.
     const body = { secret_id: present.secretId };
-    const found = await client.write({ path: `${rolePath}/secret-id/lookup`, token, body, shape: nothing });
+    const found = await client.write({ path: `${rolePath}/secret-id/lookup`, token, body, shape: ignoredAnswer });
     if (roleAnswer.safeParse(found).success) return { credentials: present, secretId: 'kept' };
   }
   const answer = await client.write({ path: `${rolePath}/secret-id`, token, body: {}, shape: secretIdAnswer });

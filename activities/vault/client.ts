@@ -5,9 +5,9 @@ import nodeVault from 'node-vault';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import type { VaultSettings } from '../settings.ts';
-import { failureOf, isWithoutActive, mayAskAnother, vaultError } from './failures.ts';
+import { failureOf, hasNoActiveServer, mayTryNextServer, vaultError } from './failures.ts';
 import { createTransport } from './transport.ts';
 
 export interface VaultClientOptions {
@@ -49,7 +49,7 @@ export interface VaultClient {
 }
 
 /** Converts the Vault settings (addresses and certificate files) to client options. */
-export function vaultServers({ addresses, ca_file, cert_file, key_file }: VaultSettings): VaultClientOptions {
+export function vaultClientOptionsOf({ addresses, ca_file, cert_file, key_file }: VaultSettings): VaultClientOptions {
   return { addresses, caFile: ca_file, certFile: cert_file, keyFile: key_file };
 }
 
@@ -62,11 +62,11 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     ...(keyFile !== undefined && { key: readClientFile('key_file', keyFile) }),
   };
   const transport = createTransport({ tls, deadline, connectDeadline: Math.min(3_000, deadline) });
-  const servers = addresses.map((address) => serverAt(demandHttps(address), transport));
+  const servers = addresses.map((address) => serverAt(requireHttps(address), transport));
   let preferred = servers[0];
 
   async function answerOf(method: Method, attempt: Attempt): Promise<unknown> {
-    demandPath(attempt.path);
+    requirePath(attempt.path);
     const end = performance.now() + electionMilliseconds;
     for (;;) {
       const outcome = await tryEachServer(method, attempt);
@@ -97,8 +97,8 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
           return { answer: new NotFoundAnswer({ data: failure.data }) };
         const complaint = vaultError(failure, { address: server.address, path, caFile });
         worstError = worstError?.complaint.code === 'VaultSealed' ? worstError : complaint;
-        if (mayAskAnother(failure, method) === 'no') return { error: worstError, election: false };
-        election ||= servers.length > 1 && isWithoutActive(failure);
+        if (mayTryNextServer(failure, method) === 'no') return { error: worstError, election: false };
+        election ||= servers.length > 1 && hasNoActiveServer(failure);
       }
     }
     return { error: worstError ?? noServers(), election };
@@ -116,7 +116,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     const parsed = shape.safeParse(answer instanceof NotFoundAnswer ? answer.rest : answer);
     if (parsed.success) return parsed.data;
     if (answer instanceof NotFoundAnswer) return undefined;
-    throw unexpected(attempt.path);
+    throw unexpectedAnswerError(attempt.path);
   }
 
   return {
@@ -124,7 +124,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     list: (args) => call('LIST', { ...args, body: undefined }),
     async write(args) {
       const answer = await call('POST', args);
-      if (answer === undefined) throw unexpected(args.path);
+      if (answer === undefined) throw unexpectedAnswerError(args.path);
       return answer;
     },
     async remove(args) {
@@ -184,7 +184,7 @@ function isPermanentRefusal(error: unknown): boolean {
   return (code === 'VaultFailed' || code === 'VaultDenied') && remedy === 'never';
 }
 
-function demandPath(path: string): void {
+function requirePath(path: string): void {
   const clean = /^[a-z0-9_.-]+(\/[a-z0-9_.-]+)*$/.test(path) && !path.split('/').some((part) => /^\.+$/.test(part));
   if (clean) return;
   throw new CkeError({
@@ -196,7 +196,7 @@ function demandPath(path: string): void {
   });
 }
 
-function demandHttps(address: string): string {
+function requireHttps(address: string): string {
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url?.protocol === 'https:' && url.username === '' && url.pathname === '/' && url.search === '') return url.origin;
   throw new CkeError({
@@ -212,7 +212,7 @@ function demandHttps(address: string): string {
 function readAuthority(caFile: string): string {
   try {
     const text = readFileSync(caFile, 'utf8');
-    demandAuthorities(text, Date.now());
+    requireAuthorities(text, Date.now());
     return text;
   } catch (error) {
     throw new CkeError({
@@ -233,7 +233,7 @@ function readClientFile(field: 'cert_file' | 'key_file', path: string): string {
     throw new CkeError({
       code: 'SettingsInvalid',
       message: `${path}: cannot read this file, which is vault.${field} in the settings`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       fix: `correct vault.${field} in the settings, or run as the user who may read the file`,
       remedy: 'never',
     });
@@ -243,7 +243,7 @@ function readClientFile(field: 'cert_file' | 'key_file', path: string): string {
 class NotAnAuthority extends Error {}
 
 /** Validates a CA file. Node.js silently skips the parts that it can't parse, and connections would then fail with a misleading error. */
-function demandAuthorities(text: string, now: number): void {
+function requireAuthorities(text: string, now: number): void {
   const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const whole = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   if (begun.length === 0) throw new NotAnAuthority('there is no certificate in the file');
@@ -273,7 +273,7 @@ function noServers(): CkeError {
   });
 }
 
-function unexpected(path: string): CkeError {
+function unexpectedAnswerError(path: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `Vault's answer for ${path} has an unexpected format`,

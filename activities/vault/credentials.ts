@@ -3,7 +3,7 @@ import { chmod, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 
 /** Credentials of an AppRole login, one pair per cluster. */
 export interface AppRoleCredentials {
@@ -56,7 +56,7 @@ async function readValue({ path, cluster, mode }: { path: string; cluster: strin
     throw unreadable(error, { path, cluster });
   });
   const bits = (await file.stat()).mode & 0o777;
-  if (mode === 'owner-only' && (bits & 0o177) !== 0) throw tooOpen(path, bits);
+  if (mode === 'owner-only' && (bits & 0o177) !== 0) throw insecureFileModeError(path, bits);
   const value = (await file.readFile('utf8')).trim();
   if (!/^[\x21-\x7e]{8,200}$/.test(value)) throw notInitialised(cluster, `${path} does not contain a valid id`);
   return value;
@@ -75,7 +75,7 @@ function unreadable(error: unknown, { path, cluster }: { path: string; cluster: 
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: the credentials of ${cluster} cannot be read`,
-    got: fileTrouble(error, 'read'),
+    got: describeFileError(error, 'read'),
     fix: 'run this program as the owner of the file',
     remedy: 'never',
   });
@@ -91,7 +91,7 @@ function notInitialised(cluster: string, got: string): CkeError {
   });
 }
 
-function tooOpen(path: string, bits: number): CkeError {
+function insecureFileModeError(path: string, bits: number): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: users other than its owner can read this secret`,

@@ -5,7 +5,7 @@ import { kmsEndpoint } from '../../cluster/components/vault-kms.ts';
 import { splitCipher, type Cipher, type LocalProvider } from '../../cluster/encryption/cipher.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { encryptionKeyPath } from './paths.ts';
-import { demandSecret, encryptionSecret, type SecretCall } from './secrets.ts';
+import { requireSecret, encryptionSecret, type SecretCall } from './secrets.ts';
 
 /** Base64 of 32 bytes, as secretbox and aescbc need. */
 const keySchema = z.object({ secret: z.string().min(1) });
@@ -19,7 +19,7 @@ const storedKey = z.object({ data: z.object({ data: keySchema }) });
  * or imported from CKE.
  */
 export async function readFirstCiphers(call: SecretCall): Promise<`${LocalProvider} ${string}`[]> {
-  const { provider, keys } = await demandSecret(call, { name: 'encryption', shape: encryptionSecret });
+  const { provider, keys } = await requireSecret(call, { name: 'encryption', shape: encryptionSecret });
   return keys.map(({ name }) => `${provider} ${name}` as const);
 }
 
@@ -49,7 +49,7 @@ async function readKey({ client, token, cluster }: SecretCall, name: string): Pr
  * ciphers that existed when the cluster was created, followed by `identity`.
  */
 export async function readEncryptionConfiguration(call: SecretCall, ciphers?: readonly Cipher[]): Promise<string> {
-  const first = await demandSecret(call, { name: 'encryption', shape: encryptionSecret });
+  const first = await requireSecret(call, { name: 'encryption', shape: encryptionSecret });
   const providers: Record<string, unknown>[] = [];
   const add = (provider: LocalProvider, name: string, secret: string) => {
     const last = providers.at(-1)?.[provider] as { keys: unknown[] } | undefined;

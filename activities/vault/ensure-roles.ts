@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ensureWritten } from './kms-access.ts';
 import { presentMounts, type OperatorCall } from './mounts.ts';
 import { authorityMount, kubeconfigRolePrefix, signingRolePrefix } from './paths.ts';
-import { kubeconfigSeconds, namesAdministrators, preparedRoles } from './roles.ts';
+import { kubeconfigSeconds, containsAdminGroupName, preparedRoles } from './roles.ts';
 
 const names = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 const limits = z.object({
@@ -46,5 +46,5 @@ export async function dropOtherRoles({ client, token, cluster }: OperatorCall): 
 function workerMayWrite(name: string, { max_ttl, not_after, organization }: z.infer<typeof limits>['data']): boolean {
   if (not_after) return false;
   if (name.startsWith(kubeconfigRolePrefix)) return max_ttl === kubeconfigSeconds;
-  return name.startsWith(signingRolePrefix) && max_ttl === 0 && !organization?.some(namesAdministrators);
+  return name.startsWith(signingRolePrefix) && max_ttl === 0 && !organization?.some(containsAdminGroupName);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failureOf, mayAskAnother, vaultError } from './failures.ts';
+import { failureOf, mayTryNextServer, vaultError } from './failures.ts';
 import { TransportFailure } from './transport.ts';
 
 const where = { address: 'https://vault.example:8200', path: 'cke/demo/secrets/data/ssh' };
@@ -46,5 +46,5 @@ test.each([
   ['POST', refusal(500), 'no'],
   ['GET', refusal(403), 'no'],
 ])('a %s request that fails with %s: may another server be tried? %s', (method, rejection, expected) => {
-  expect(mayAskAnother(failureOf(rejection), method)).toBe(expected);
+  expect(mayTryNextServer(failureOf(rejection), method)).toBe(expected);
 });

@@ -30,14 +30,14 @@ function field(value: unknown, name: string): unknown {
 }
 
 /** Whether the next server may be tried without executing the request twice. */
-export function mayAskAnother(failure: Failure, method: string): 'yes' | 'no' {
+export function mayTryNextServer(failure: Failure, method: string): 'yes' | 'no' {
   if (failure.failed === 'connection')
     return failure.sent === 'no' || method === 'GET' || method === 'LIST' ? 'yes' : 'no';
-  return isWithoutActive(failure) || failure.status === 503 ? 'yes' : 'no';
+  return hasNoActiveServer(failure) || failure.status === 503 ? 'yes' : 'no';
 }
 
 /** Whether a standby found no active server. If so, the request was not carried out. */
-export function isWithoutActive(failure: Failure): boolean {
+export function hasNoActiveServer(failure: Failure): boolean {
   if (failure.failed === 'connection') return false;
   return isRedirect(failure) || failure.words.some((word) => word.includes('active cluster node not found'));
 }
@@ -50,7 +50,7 @@ function isRedirect({ status }: { status: number }): boolean {
   return (status >= 300 && status < 400) || status === 472 || status === 473;
 }
 
-export interface Where {
+export interface VaultRequestTarget {
   /** `https://host:port`. */
   address: string;
   /** API path, without a query. */
@@ -63,16 +63,16 @@ export interface Where {
  * Builds the error that is shown to users. It never contains the token or the request. It quotes Vault's message only for requests that
  * involve PKI roles, because those messages contain no secrets.
  */
-export function vaultError(failure: Failure, where: Where): CkeError {
+export function vaultError(failure: Failure, where: VaultRequestTarget): CkeError {
   return new CkeError(failure.failed === 'connection' ? unreachable(failure.reason, where) : refused(failure, where));
 }
 
 /** Flags with which the vault CLI reaches this server. */
-function flagsFor({ address, caFile }: Where): string {
+function flagsFor({ address, caFile }: VaultRequestTarget): string {
   return `-address=${address}${caFile === undefined ? '' : ` -ca-cert=${caFile}`}`;
 }
 
-function unreachable(reason: string, where: Where): Complaint {
+function unreachable(reason: string, where: VaultRequestTarget): Complaint {
   const known = reasons[reason];
   return {
     code: 'VaultUnreachable',
@@ -107,7 +107,7 @@ const reasons: Record<string, { got: string; fix?: string }> = {
   },
 };
 
-function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: Where): Complaint {
+function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultRequestTarget): Complaint {
   const { status, words } = failure;
   const from = `Vault at ${where.address}`;
   if (status === 503 && words.some((word) => word.includes('sealed'))) {
@@ -134,13 +134,13 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: Where)
     message: isRedirect(failure)
       ? `${from} redirects to another address, which is not followed`
       : `${from} refused ${where.path}`,
-    got: [`HTTP ${status}`, ...publicWords(words, where.path)].join(': '),
+    got: [`HTTP ${status}`, ...quotableMessages(words, where.path)].join(': '),
     ...(isRedirect(failure) ? { fix: 'list every Vault server in vault.addresses' } : {}),
     remedy: status >= 500 || status === 429 || isRedirect(failure) ? 'retry' : 'never',
   };
 }
 
-function publicWords(words: string[], path: string): string[] {
+function quotableMessages(words: string[], path: string): string[] {
   if (!/\/ca-[a-z-]+\/(issuer\/[^/]+\/)?(issue|roles|root|sign)\//.test(path)) return [];
   return words.slice(0, 1).map((word) => word.replaceAll(/[^\x20-\x7e]+/g, ' ').slice(0, 200));
 }

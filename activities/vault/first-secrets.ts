@@ -1,7 +1,7 @@
 import { generateKeyPair, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { z } from 'zod';
-import { type ValueChange, demandVersions, updateValue } from './kv.ts';
+import { type ValueChange, enableCasRequired, updateValue } from './kv.ts';
 import { secretPath } from './paths.ts';
 import type { SecretName } from './paths.ts';
 import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
@@ -35,7 +35,7 @@ export async function ensureGeneratedSecrets(call: SecretCall): Promise<string[]
     shape: encryptionSecret,
     next: async (present) => present ?? newEncryptionSecret(),
   });
-  for (const name of ['service-account', 'encryption'] as const) await demandVersions(secretLocation(call, name));
+  for (const name of ['service-account', 'encryption'] as const) await enableCasRequired(secretLocation(call, name));
   return [
     ...(pair === 'written' ? ['generated the key pair of service accounts'] : []),
     ...(encryption === 'written' ? ['generated the first key for encryption at rest'] : []),
@@ -61,6 +61,6 @@ export async function storeSshKeys(call: SecretCall, keys: Record<string, string
   if (Object.keys(keys).length === 0) return [];
   const next = async (present: Record<string, string> = {}) => ({ ...present, ...keys });
   const done = await updateSecret(call, { name: 'ssh', shape: sshSecret, next, whenDeleted: 'write again' });
-  await demandVersions(secretLocation(call, 'ssh'));
+  await enableCasRequired(secretLocation(call, 'ssh'));
   return done === 'written' ? [`stored the SSH private key for ${Object.keys(keys).join(', ')}`] : [];
 }

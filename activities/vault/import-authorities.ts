@@ -7,10 +7,12 @@ import { authorityMount } from './paths.ts';
 
 const engines = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
 const listed = z.object({ data: z.object({ keys: z.array(z.string()) }) });
-const named = z.object({ data: z.object({ issuer_id: z.string(), issuer_name: z.string(), key_id: z.string() }) });
+const issuerAnswer = z.object({
+  data: z.object({ issuer_id: z.string(), issuer_name: z.string(), key_id: z.string() }),
+});
 const migration = z.object({ data: z.object({ migration_id: z.string() }) });
-const migrated = z.object({ data: z.object({ migration_info: z.object({ status: z.string() }) }) });
-const nothing = z.unknown();
+const migrationStatusAnswer = z.object({ data: z.object({ migration_info: z.object({ status: z.string() }) }) });
+const ignoredAnswer = z.unknown();
 
 /** Seconds to wait for Vault to move a mount. */
 const moveTimeoutSeconds = 60;
@@ -50,7 +52,7 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
   const { data } = await client.write({ path: 'sys/remount', token, body, shape: migration });
   for (let second = 0; second < moveTimeoutSeconds; second += 1) {
     const path = `sys/remount/status/${data.migration_id}`;
-    const status = (await client.read({ path, token, shape: migrated }))?.data.migration_info.status;
+    const status = (await client.read({ path, token, shape: migrationStatusAnswer }))?.data.migration_info.status;
     if (status === 'success') return;
     if (status === 'failure')
       throw moveFailed(body, 'Vault reports that the move failed', 'see the log of Vault, and repeat the command');
@@ -65,14 +67,19 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
  */
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);
-  const issuer = (await client.read({ path: `${mount}/issuer/default`, token, shape: named }))?.data;
+  const issuer = (await client.read({ path: `${mount}/issuer/default`, token, shape: issuerAnswer }))?.data;
   if (issuer === undefined) throw refused(`${mount} has no CA`, 'check that this is the Vault that CKE uses');
   if (issuer.issuer_name !== '') return;
   const roles = await client.list({ path: `${mount}/roles`, token, shape: listed });
   for (const role of roles?.data.keys ?? []) await client.remove({ path: `${mount}/roles/${role}`, token });
-  await client.write({ path: `${mount}/key/${issuer.key_id}`, token, body: { key_name: issuerName }, shape: nothing });
+  await client.write({
+    path: `${mount}/key/${issuer.key_id}`,
+    token,
+    body: { key_name: issuerName },
+    shape: ignoredAnswer,
+  });
   const body = { issuer_name: issuerName };
-  await client.write({ path: `${mount}/issuer/${issuer.issuer_id}`, token, body, shape: nothing });
+  await client.write({ path: `${mount}/issuer/${issuer.issuer_id}`, token, body, shape: ignoredAnswer });
 }
 
 function refused(message: string, fix: string): CkeError {

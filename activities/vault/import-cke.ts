@@ -51,7 +51,7 @@ export async function importFromCke(call: OperatorCall, { serviceAccountKey }: C
 
 async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.infer<typeof encryptionSecret>> {
   const stored = await client.read({ path: `${ckeSecrets}/k8s`, token, shape: texts });
-  const aescbc = parsed(stored?.data['aescbc'] ?? '');
+  const aescbc = tryParseJson(stored?.data['aescbc'] ?? '');
   const keys = encryptionSecret.shape.keys.safeParse(isMapping(aescbc) ? aescbc['keys'] : undefined);
   if (keys.success) return { provider: 'aescbc', keys: keys.data };
   throw refused({
@@ -124,7 +124,7 @@ function pairOf(pem: string): z.infer<typeof serviceAccountSecret> {
   }
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

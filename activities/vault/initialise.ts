@@ -44,14 +44,14 @@ export interface InitialiseOptions extends VaultClientOptions {
   credentials?: AppRoleCredentials | undefined;
 }
 
-export interface Prepared {
+export interface VaultSetupResult {
   /** What was done, as sentences for the operator; empty if nothing was missing. */
   changes: string[];
   /** The keys that encrypt Temporal payloads. */
   payloadKeys: PayloadKeys;
 }
 
-export interface Initialised extends Prepared, AppRoleAccess {}
+export interface AppRoleSetupResult extends VaultSetupResult, AppRoleAccess {}
 
 /**
  * Prepares Vault for one cluster: the AppRole method, six PKI mounts with roots and roles, KV version 2, policy and AppRole
@@ -59,7 +59,7 @@ export interface Initialised extends Prepared, AppRoleAccess {}
  * payloads. Can be interrupted and repeated.
  * @throws CkeError VaultDenied when the token lacks the rights, InvalidRequest for an SSH key that ssh2 cannot use, other Vault… codes
  */
-export async function initialiseCluster(options: InitialiseOptions): Promise<Initialised> {
+export async function initialiseCluster(options: InitialiseOptions): Promise<AppRoleSetupResult> {
   const { call, ...prepared } = await prepareCluster(options);
   try {
     const access = await ensureCredentials(call, options.credentials);
@@ -77,7 +77,7 @@ export async function initialiseCluster(options: InitialiseOptions): Promise<Ini
  */
 export async function initialiseByCertificate(
   options: InitialiseOptions & { caFile: string; certFile: string },
-): Promise<Prepared> {
+): Promise<VaultSetupResult> {
   const { call, changes, payloadKeys } = await prepareCluster(options);
   try {
     const { caFile, certFile, boundCidrs = [] } = options;
@@ -89,7 +89,7 @@ export async function initialiseByCertificate(
 }
 
 /** Prepares everything except the worker's login. */
-async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { call: OperatorCall }> {
+async function prepareCluster(options: InitialiseOptions): Promise<VaultSetupResult & { call: OperatorCall }> {
   const {
     cluster,
     token,
@@ -102,7 +102,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<Prepared & { 
     namespace = 'default',
   } = options;
   const keys = { ...sshPrivateKeysByAddress, ...(sshPrivateKey === undefined ? {} : { default: sshPrivateKey }) };
-  for (const [address, key] of Object.entries(keys)) demandUsableKey(address, key);
+  for (const [address, key] of Object.entries(keys)) requireUsableKey(address, key);
   const lifetimeHours = await declaredLifetime();
   const call = { client: createVaultClient(options), token, cluster };
   try {
@@ -142,7 +142,7 @@ export async function sshKeyState(
   }
 }
 
-function demandUsableKey(address: string, key: string): void {
+function requireUsableKey(address: string, key: string): void {
   const parsed = ssh2.utils.parseKey(key);
   const single = Array.isArray(parsed) ? parsed[0] : parsed;
   if (single !== undefined && !(single instanceof Error) && single.isPrivateKey()) return;

@@ -2,13 +2,13 @@ import { X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import {
-  pluginAuthority,
+  kmsPluginAuthority,
   type CertificateRequest,
   type IssuedCertificate,
 } from '../../cluster/certificates/certificate.ts';
 import { readIssuer } from './authority.ts';
 import type { VaultClient } from './client.ts';
-import { differencesFromRequest, factsOf } from './issued.ts';
+import { differencesFromRequest, issuedCertificateOf } from './issued.ts';
 import type { WithToken } from './login.ts';
 import { authorityMount, kubeconfigRolePrefix } from './paths.ts';
 import { roleName, writeRoleOf } from './roles.ts';
@@ -144,7 +144,7 @@ function pairOf(
   return {
     certificate: [certificate, ...intermediates].map((pem) => `${pem.trim()}\n`).join(''),
     privateKey: `${private_key.trim()}\n`,
-    issued: factsOf(certificate, request),
+    issued: issuedCertificateOf(certificate, request),
   };
 }
 
@@ -159,7 +159,7 @@ function differsFromRequest({ cluster, request }: IssueContext, differences: str
 }
 
 function roleMissing({ cluster, request }: IssueContext, { complaint }: CkeError): CkeError {
-  if (request.authority === pluginAuthority) return new CkeError(kmsNotPrepared(cluster));
+  if (request.authority === kmsPluginAuthority) return new CkeError(kmsNotPrepared(cluster));
   if (complaint.remedy === 'retry') return new CkeError(complaint);
   return new CkeError({
     code: 'VaultFailed',

@@ -65,7 +65,7 @@ export function differencesFromRequest(
 }
 
 /** Public facts about a certificate. The serial number is in Vault's format: lower-case hex pairs with colons. */
-export function factsOf(certificate: string, { kind }: CertificateRequest): IssuedCertificate {
+export function issuedCertificateOf(certificate: string, { kind }: CertificateRequest): IssuedCertificate {
   const leaf = new X509Certificate(certificate);
   return {
     kind,

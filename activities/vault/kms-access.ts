@@ -1,16 +1,16 @@
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { kmsUser } from '../../cluster/certificates/catalogue.ts';
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { transitKeyName } from '../../cluster/components/vault-kms.ts';
 import { readAuthorityBundle } from './authority.ts';
 import { ensureAuthority, type Lifetimes, presentMounts, type OperatorCall } from './mounts.ts';
 import { kmsLoginMount, kmsLoginRolePath, kmsPolicyName, transitKeyPath, transitMount } from './paths.ts';
 import { ruleText } from './policy.ts';
 
-const anything = z.unknown();
+const ignoredAnswer = z.unknown();
 const methods = z.object({ data: z.record(z.string(), z.unknown()) });
-const stored = z.object({ data: z.record(z.string(), z.unknown()) });
+const dataAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
@@ -24,7 +24,11 @@ export async function ensureKmsAccess(
 ): Promise<string[]> {
   return [
     ...(await ensureTransitKey(call)),
-    ...(await ensureAuthority(call, { authority: pluginAuthority, present: await presentMounts(call), ...lifetimes })),
+    ...(await ensureAuthority(call, {
+      authority: kmsPluginAuthority,
+      present: await presentMounts(call),
+      ...lifetimes,
+    })),
     ...(await ensureLogin(call, from)),
   ];
 }
@@ -35,12 +39,12 @@ async function ensureTransitKey(call: OperatorCall): Promise<string[]> {
   const changes: string[] = [];
   if (!(await presentMounts(call)).has(`${mount}/`)) {
     const body = { type: 'transit', description: `cke: wraps the data keys of ${cluster}` };
-    await client.write({ path: `sys/mounts/${mount}`, token, body, shape: anything });
+    await client.write({ path: `sys/mounts/${mount}`, token, body, shape: ignoredAnswer });
     changes.push(`mounted ${mount}`);
   }
   const path = transitKeyPath(cluster);
-  if ((await client.read({ path, token, shape: stored })) === undefined) {
-    await client.write({ path, token, body: { type: 'aes256-gcm96' }, shape: anything });
+  if ((await client.read({ path, token, shape: dataAnswer })) === undefined) {
+    await client.write({ path, token, body: { type: 'aes256-gcm96' }, shape: ignoredAnswer });
     changes.push('created the transit key for Secrets');
   }
   return changes;
@@ -55,7 +59,7 @@ async function ensureLogin(call: OperatorCall, from: readonly string[]): Promise
     body: { policy: pluginPolicy(cluster) },
     what: `wrote the policy ${policy}`,
   });
-  const certificate = await readAuthorityBundle({ ...call, authority: pluginAuthority });
+  const certificate = await readAuthorityBundle({ ...call, authority: kmsPluginAuthority });
   const role = await ensureWritten(call, {
     path: kmsLoginRolePath(cluster),
     body: {
@@ -79,7 +83,7 @@ export async function ensureCertificateMethod(
 ): Promise<string[]> {
   const present = await client.read({ path: 'sys/auth', token, shape: methods });
   if (present?.data[`${mount}/`] !== undefined) return [];
-  await client.write({ path: `sys/auth/${mount}`, token, body: { type: 'cert', description }, shape: anything });
+  await client.write({ path: `sys/auth/${mount}`, token, body: { type: 'cert', description }, shape: ignoredAnswer });
   return [`enabled the login ${mount}`];
 }
 
@@ -108,11 +112,11 @@ export async function ensureWritten(
   { client, token }: OperatorCall,
   { path, body, what }: DesiredEntry,
 ): Promise<string[]> {
-  const present = await client.read({ path, token, shape: stored });
+  const present = await client.read({ path, token, shape: dataAnswer });
   const seen = Object.fromEntries(Object.keys(body).map((key) => [key, comparable(present?.data[key])]));
   const wanted = Object.fromEntries(Object.entries(body).map(([key, value]) => [key, comparable(value)]));
   if (canonicalJson(seen) === canonicalJson(wanted)) return [];
-  await client.write({ path, token, body, shape: anything });
+  await client.write({ path, token, body, shape: ignoredAnswer });
   return [what];
 }
 

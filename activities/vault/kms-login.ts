@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { listIssuers, readIssuer } from './authority.ts';
 import { kmsLoginRolePath } from './paths.ts';
@@ -31,7 +31,7 @@ export async function loginDrift(call: SecretCall, issuers?: readonly string[]):
       : [`does not trust ${lacking.length === 1 ? 'the CA' : 'the CAs'} ${lacking.join(', ')} yet`]),
     ...(surplus === 0 ? [] : [`trusts ${surplus === 1 ? '1 CA' : `${surplus} CAs`} that it should not`]),
   ];
-  return differences.length === 0 ? undefined : `Vault's login of ${pluginAuthority} ${differences.join(', and ')}`;
+  return differences.length === 0 ? undefined : `Vault's login of ${kmsPluginAuthority} ${differences.join(', and ')}`;
 }
 
 /**
@@ -50,7 +50,7 @@ async function compareTrust(call: SecretCall, issuers?: readonly string[]): Prom
   const { client, token, cluster } = call;
   const stored = await client.read({ path: kmsLoginRolePath(cluster), token, shape: storedRole });
   if (stored === undefined) throw new CkeError(kmsNotPrepared(cluster));
-  const authority = { ...call, authority: pluginAuthority };
+  const authority = { ...call, authority: kmsPluginAuthority };
   const names = issuers ?? (await listIssuers(authority));
   const wanted = await Promise.all(names.map((name) => readIssuer(authority, name)));
   const trusted = new Set(certificatesOf(stored.data.certificate));

@@ -55,7 +55,7 @@ export async function updateValue<T extends Record<string, unknown>>(
   for (let attempt = 1; ; attempt++) {
     try {
       const { value: present, version } = await readLatest(call);
-      if (present === null && version > 0 && whenDeleted === undefined) throw deleted(path, version);
+      if (present === null && version > 0 && whenDeleted === undefined) throw deletedSecretError(path, version);
       const value = await next(present ?? undefined);
       if (present !== null && canonicalJson(present) === canonicalJson(value)) return { value, done: 'kept' };
       const body = { options: { cas: version }, data: value };
@@ -69,7 +69,7 @@ export async function updateValue<T extends Record<string, unknown>>(
   }
 }
 
-function deleted(path: string, version: number): CkeError {
+function deletedSecretError(path: string, version: number): CkeError {
   const [mount = '', name = ''] = path.split('/data/');
   return new CkeError({
     code: 'NotInitialised',
@@ -81,7 +81,7 @@ function deleted(path: string, version: number): CkeError {
 }
 
 /** Makes Vault refuse writes to this path that don't use check-and-set. Needs an operator's token. */
-export async function demandVersions({ client, token, path }: Omit<ValueCall<unknown>, 'shape'>): Promise<void> {
+export async function enableCasRequired({ client, token, path }: Omit<ValueCall<unknown>, 'shape'>): Promise<void> {
   const at = path.replace('/data/', '/metadata/');
   const shape = z.object({ data: z.object({ cas_required: z.boolean() }) });
   if ((await client.read({ path: at, token, shape }))?.data.cas_required === true) return;

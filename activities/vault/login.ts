@@ -132,7 +132,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     try {
       return await call(second.token);
     } catch (error) {
-      throw isDenied(error) && person?.role !== undefined ? new CkeError(beyondRole(cluster, person)) : error;
+      throw isDenied(error) && person?.role !== undefined ? new CkeError(roleDeniedComplaint(cluster, person)) : error;
     }
   };
 }
@@ -153,7 +153,7 @@ function isRefused(error: unknown): boolean {
   return error instanceof CkeError && error.complaint.code === 'VaultFailed' && error.complaint.remedy === 'never';
 }
 
-function beyondRole(cluster: string, { name, role }: Person): Complaint {
+function roleDeniedComplaint(cluster: string, { name, role }: Person): Complaint {
   return {
     code: 'VaultDenied',
     message: `Vault does not let ${name} do this for ${cluster}`,

@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { type BoundLogin, boundTokens, workerToken } from './approle.ts';
+import { type LoginNetworks, tokenCidrSettings, workerTokenSettings } from './approle.ts';
 import { ensureCertificateMethod, ensureWritten } from './kms-access.ts';
 import type { OperatorCall } from './mounts.ts';
 import { certificateLogin, identityName } from './paths.ts';
 
-interface CertificateLogin extends BoundLogin {
+interface CertificateLogin extends LoginNetworks {
   /** File of the CA that signs the manager's certificates. */
   caFile: string;
   /** File of the certificate with which this machine logs in. */
@@ -28,8 +28,8 @@ export async function ensureManagerLogin(
       body: {
         certificate: readFileSync(caFile, 'utf8').trim(),
         allowed_common_names: allowedCommonNames(certFile),
-        ...workerToken,
-        ...boundTokens(bound),
+        ...workerTokenSettings,
+        ...tokenCidrSettings(bound),
         token_policies: [name],
       },
       what: `let the manager log in for ${call.cluster} with its certificate`,

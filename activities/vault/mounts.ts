@@ -28,7 +28,7 @@ export interface Lifetimes {
 }
 
 const engines = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
-const nothing = z.unknown();
+const ignoredAnswer = z.unknown();
 
 /** Enables the AppRole method, the six PKI mounts with their roots, and the KV mounts. Returns what was changed. */
 export async function ensureMounts(call: OperatorCall, lifetimes: Lifetimes): Promise<string[]> {
@@ -37,7 +37,7 @@ export async function ensureMounts(call: OperatorCall, lifetimes: Lifetimes): Pr
   const present = await presentMounts(call);
   const changes: string[] = [];
   if (methods?.data['approle/'] === undefined) {
-    await client.write({ path: 'sys/auth/approle', token, body: { type: 'approle' }, shape: nothing });
+    await client.write({ path: 'sys/auth/approle', token, body: { type: 'approle' }, shape: ignoredAnswer });
     changes.push('enabled the auth method approle');
   }
   for (const authority of authorities)
@@ -60,7 +60,7 @@ export async function ensureKeyValueMount(
 ): Promise<string[]> {
   if (present.has(`${mount}/`)) return [];
   const body = { type: 'kv', options: { version: '2' }, description: 'cke: keys and other secrets' };
-  await client.write({ path: `sys/mounts/${mount}`, token, body, shape: nothing });
+  await client.write({ path: `sys/mounts/${mount}`, token, body, shape: ignoredAnswer });
   return [`mounted ${mount}`];
 }
 
@@ -77,7 +77,7 @@ export async function ensureAuthority(
   else {
     const config = { max_lease_ttl: `${longest}h`, default_lease_ttl: '720h' };
     const body = { type: 'pki', config, description: `cke: ${authority} CA of ${cluster}` };
-    await client.write({ path: `sys/mounts/${mount}`, token, body, shape: nothing });
+    await client.write({ path: `sys/mounts/${mount}`, token, body, shape: ignoredAnswer });
     changes.push(`mounted ${mount}`);
   }
   if ((await listIssuers({ ...call, authority })).length === 0) {
@@ -87,7 +87,7 @@ export async function ensureAuthority(
   return changes;
 }
 
-const tuned = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
+const mountTuneAnswer = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
  * Sets the mount's limit on certificate lifetime to `longest` hours. A higher limit that an operator has set is kept. The exception is a
@@ -98,9 +98,9 @@ async function limitLifetime(
   { mount, longest }: { mount: string; longest: number },
 ): Promise<string[]> {
   const path = `sys/mounts/${mount}/tune`;
-  const hours = ((await client.read({ path, token, shape: tuned }))?.data.max_lease_ttl ?? 0) / 3600;
+  const hours = ((await client.read({ path, token, shape: mountTuneAnswer }))?.data.max_lease_ttl ?? 0) / 3600;
   if (hours >= longest && (hours !== rootHours || longest === rootHours)) return [];
-  await client.write({ path, token, body: { max_lease_ttl: `${longest}h` }, shape: nothing });
+  await client.write({ path, token, body: { max_lease_ttl: `${longest}h` }, shape: ignoredAnswer });
   return [`limited certificates of ${mount} to ${longest} hours`];
 }
 
@@ -113,7 +113,7 @@ async function generateRoot(
   { mount, authority }: { mount: string; authority: Authority },
 ): Promise<void> {
   const body = { ...rootParameters(`${cluster} ${authority} CA`), issuer_name: 'root-1', key_name: 'root-1' };
-  await client.write({ path: `${mount}/root/generate/internal`, token, body, shape: nothing });
+  await client.write({ path: `${mount}/root/generate/internal`, token, body, shape: ignoredAnswer });
 }
 
 /** Parameters of our roots: EC P-256, ten years. Each root has a unique subject, because verifiers find a root by its subject. */

@@ -5,11 +5,11 @@ import { CkeError } from '../../cluster/errors.ts';
 
 /** Path prefix of a cluster's mounts. No other cluster's policy gives access to paths below this prefix. */
 function clusterMount(cluster: string): string {
-  demandName(cluster);
+  requireName(cluster);
   return `cke/${cluster}`;
 }
 
-function demandName(cluster: string): void {
+function requireName(cluster: string): void {
   if (isDnsLabel(cluster)) return;
   throw new CkeError({
     code: 'InvalidRequest',
@@ -73,7 +73,7 @@ export function resourceSecretPath(cluster: string, { namespace, name }: { names
 
 /** The mount of the transit engine that wraps the data keys of a cluster's Secrets. */
 export function transitMount(cluster: string): string {
-  demandName(cluster);
+  requireName(cluster);
   return transitMountOf(cluster);
 }
 
@@ -84,7 +84,7 @@ export function transitKeyPath(cluster: string, action?: 'rotate' | 'config'): s
 
 /** Mount of the KMS plugin's login, below `auth/`. */
 export function kmsLoginMount(cluster: string): string {
-  demandName(cluster);
+  requireName(cluster);
   return kmsLoginMountOf(cluster);
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { payloadKeys, type PayloadKeys } from '../payloads/key-file.ts';
 import type { VaultClient } from './client.ts';
-import { demandVersions, readVaultValue, updateValue } from './kv.ts';
+import { enableCasRequired, readVaultValue, updateValue } from './kv.ts';
 import { payloadKeysPath } from './paths.ts';
 
 /** `namespace` is Temporal's namespace, not Vault's. */
@@ -24,22 +24,22 @@ interface KeyUpdate {
 /** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's token. */
 export function ensurePayloadKeys(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
-  return change(call, (present) => present ?? withKey(fresh, {}));
+  return updatePayloadKeys(call, (present) => present ?? withKey(fresh, {}));
 }
 
 /** Creates a new key and makes it the current encryption key. Old keys are kept to decrypt older payloads. Needs an operator's token. */
 export function rotatePayloadKey(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
-  return change(call, (present) => withKey(fresh, present?.keys ?? {}));
+  return updatePayloadKeys(call, (present) => withKey(fresh, present?.keys ?? {}));
 }
 
-async function change(
+async function updatePayloadKeys(
   { namespace, ...call }: NamespaceCall,
   next: (present: PayloadKeys | undefined) => PayloadKeys,
 ): Promise<KeyUpdate> {
   const at = { ...call, path: payloadKeysPath(namespace) };
   const { value, done } = await updateValue({ ...at, shape: payloadKeys, next: async (present) => next(present) });
-  await demandVersions(at);
+  await enableCasRequired(at);
   return { keys: value, done };
 }
 

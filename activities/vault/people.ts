@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { authorities } from '../../cluster/certificates/certificate.ts';
 import type { Complaint } from '../../cluster/errors.ts';
-import { workerToken } from './approle.ts';
+import { workerTokenSettings } from './approle.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { ensureWritten } from './kms-access.ts';
 import type { OperatorCall } from './mounts.ts';
@@ -16,7 +16,7 @@ import {
   userSecretRules,
 } from './policy.ts';
 import { type PersonRole, personRoles } from './person-roles.ts';
-import { endLogins, type EndedLogins } from './revoke-access.ts';
+import { revokeAppRoleLogins, type RevokedLogins } from './revoke-access.ts';
 import { ownEtcdUsers } from './roles.ts';
 
 /** Name of a person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
@@ -105,7 +105,7 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
   const path = `auth/approle/role/${appRoleOf(cluster, login.person)}`;
   await ensurePolicy(call, login.role, login.namespace);
   const role = {
-    ...workerToken,
+    ...workerTokenSettings,
     token_policies: [policyOf(cluster, login.role)],
     token_type: 'service',
     secret_id_ttl: login.days * 86_400,
@@ -137,12 +137,12 @@ const mayNotList: Complaint = {
 };
 
 /** Revokes all logins of one person, and deletes the person's AppRole. Returns undefined if there is no such AppRole for this cluster. */
-export async function endPersonLogin(call: OperatorCall, person: string): Promise<EndedLogins | undefined> {
+export async function revokePersonLogin(call: OperatorCall, person: string): Promise<RevokedLogins | undefined> {
   const { client, token, cluster } = call;
   const appRole = appRoleOf(cluster, person);
   const path = `auth/approle/role/${appRole}`;
   if ((await client.read({ path, token, shape: z.unknown() })) === undefined) return undefined;
-  const ended = await endLogins(call, appRole);
+  const ended = await revokeAppRoleLogins(call, appRole);
   await client.remove({ path, token });
   return ended;
 }

@@ -1,4 +1,4 @@
-import { authorities, pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { authorities, kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { kmsRoleName } from '../../cluster/components/vault-kms.ts';
 import {
   authorityMount,
@@ -182,7 +182,7 @@ export const tokenRules: readonly Rule[] = [
  * policies can't be changed. Also allows reading and rotating the transit key, and disabling its old versions.
  */
 function kmsRules(cluster: string): Rule[] {
-  const mount = authorityMount(cluster, pluginAuthority);
+  const mount = authorityMount(cluster, kmsPluginAuthority);
   return [
     ...issuingRules(mount, kmsRoleName),
     ...rotationRules(mount),

@@ -4,12 +4,12 @@ import { type Complaint, CkeError } from '../../cluster/errors.ts';
 import type { OperatorCall } from './mounts.ts';
 
 /** How many secret-ids and tokens of an AppRole were revoked. */
-export interface EndedLogins {
+export interface RevokedLogins {
   secretIds: number;
   tokens: number;
 }
 
-const nothing = z.unknown();
+const ignoredAnswer = z.unknown();
 const listing = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 const tokenOrigin = z.object({
   data: z.object({ path: z.string(), meta: z.object({ role_name: z.string().optional() }).nullable() }),
@@ -20,16 +20,16 @@ const tokenOrigin = z.object({
  * credentials can't be used to log in and create another secret-id during the revocation. Idempotent.
  * @throws CkeError VaultDenied if the operator may not list tokens (nothing is changed in that case); other Vault… codes
  */
-export async function endLogins(call: OperatorCall, appRole: string): Promise<EndedLogins> {
+export async function revokeAppRoleLogins(call: OperatorCall, appRole: string): Promise<RevokedLogins> {
   const { client, token } = call;
   const role = `auth/approle/role/${appRole}`;
   await listTokens(call);
-  await client.write({ path: `${role}/role-id`, token, body: { role_id: randomUUID() }, shape: nothing });
+  await client.write({ path: `${role}/role-id`, token, body: { role_id: randomUUID() }, shape: ignoredAnswer });
   const tokens = await revokeTokens(call, appRole);
   const secretIds = (await client.list({ path: `${role}/secret-id`, token, shape: listing }))?.data.keys ?? [];
   for (const accessor of secretIds) {
     const body = { secret_id_accessor: accessor };
-    await client.write({ path: `${role}/secret-id-accessor/destroy`, token, body, shape: nothing });
+    await client.write({ path: `${role}/secret-id-accessor/destroy`, token, body, shape: ignoredAnswer });
   }
   return { tokens, secretIds: secretIds.length };
 }
@@ -54,7 +54,7 @@ async function revokeTokens(call: OperatorCall, appRole: string): Promise<number
   for (const accessor of await listTokens(call)) {
     const origin = await originOf(call, accessor);
     if (origin?.path !== 'auth/approle/login' || origin.meta?.role_name !== appRole) continue;
-    await client.write({ path: 'auth/token/revoke-accessor', token, body: { accessor }, shape: nothing });
+    await client.write({ path: 'auth/token/revoke-accessor', token, body: { accessor }, shape: ignoredAnswer });
     revoked += 1;
   }
   return revoked;

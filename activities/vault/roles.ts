@@ -3,12 +3,12 @@ import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { adminDefaults, frontProxyUser, kmsUser, kubeletClientUser } from '../../cluster/certificates/catalogue.ts';
 import {
-  pluginAuthority,
+  kmsPluginAuthority,
   type Authority,
   type CertificateKind,
   type CertificateRequest,
 } from '../../cluster/certificates/certificate.ts';
-import { boundAdministrators } from '../../cluster/declaration/defaults.ts';
+import { administratorsGroup } from '../../cluster/declaration/defaults.ts';
 import type { VaultClient } from './client.ts';
 import { kubeconfigRolePrefix } from './paths.ts';
 
@@ -17,16 +17,16 @@ import { kubeconfigRolePrefix } from './paths.ts';
 // certificates expire after 48 hours, and roles for CertificateSigningRequests.
 
 /** Vault does not store certificates with a lifetime of at most this many hours: they expire before anybody could revoke them. */
-export const keptBeyondHours = 48;
+export const noStoreMaxHours = 48;
 
 /** Certificates are backdated, because the nodes' clocks may be behind Vault's. */
 export const backdatingSeconds = 300;
 
 /** Groups with all rights in Kubernetes: `system:masters`, and the group of our ClusterRoleBinding. */
-export const administratorGroups: readonly string[] = ['system:masters', boundAdministrators];
+export const administratorGroups: readonly string[] = ['system:masters', administratorsGroup];
 
 /** Whether a group's name equals or contains the name of an administrator group. Vault's policies can't distinguish the two cases. */
-export function namesAdministrators(group: string): boolean {
+export function containsAdminGroupName(group: string): boolean {
   return administratorGroups.some((name) => group.includes(name));
 }
 
@@ -46,11 +46,11 @@ interface RoleLimits {
 
 const server = ['server'] as const;
 const client = ['client'] as const;
-const both = ['client', 'server'] as const;
+const clientAndServer = ['client', 'server'] as const;
 
-const kinds: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleLimits>> = {
+const roleLimitsByKind: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleLimits>> = {
   'etcd-server': { authority: 'server', usages: server },
-  'etcd-peer': { authority: 'etcd-peer', usages: both },
+  'etcd-peer': { authority: 'etcd-peer', usages: clientAndServer },
   'apiserver-etcd-client': { authority: 'etcd-client', commonName: 'kube-apiserver', usages: client },
   'etcd-rivers': { authority: 'etcd-client', commonName: 'etcd-rivers', usages: client },
   'etcd-root': { authority: 'etcd-client', commonName: 'root', usages: client, longestHours: 2 },
@@ -60,10 +60,10 @@ const kinds: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleLimits>> = {
   'controller-manager': {
     authority: 'kubernetes',
     organizations: ['system:kube-controller-manager'],
-    usages: both,
+    usages: clientAndServer,
   },
-  scheduler: { authority: 'kubernetes', organizations: ['system:kube-scheduler'], usages: both },
-  kubelet: { authority: 'kubernetes', organizations: ['system:nodes'], usages: both },
+  scheduler: { authority: 'kubernetes', organizations: ['system:kube-scheduler'], usages: clientAndServer },
+  kubelet: { authority: 'kubernetes', organizations: ['system:nodes'], usages: clientAndServer },
   'kube-proxy': {
     authority: 'kubernetes',
     commonName: 'system:kube-proxy',
@@ -72,11 +72,11 @@ const kinds: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleLimits>> = {
   },
   'front-proxy': { authority: 'kubernetes-aggregation', commonName: frontProxyUser, usages: client },
   webhook: { authority: 'kubernetes-webhook', usages: server },
-  'vault-kms': { authority: pluginAuthority, commonName: kmsUser, usages: client },
+  'vault-kms': { authority: kmsPluginAuthority, commonName: kmsUser, usages: client },
 };
 
 /** etcd users that don't belong to applications. */
-export const ownEtcdUsers = Object.values(kinds).flatMap(({ authority, commonName }) =>
+export const ownEtcdUsers = Object.values(roleLimitsByKind).flatMap(({ authority, commonName }) =>
   authority === 'etcd-client' && commonName !== undefined ? [commonName] : [],
 );
 
@@ -89,7 +89,10 @@ const kubeconfigLimits = (organizations: readonly string[]): RoleLimits => ({
 
 /** The roles that `cke-client init` writes: one per kind, and one per group of administrators. */
 export const preparedRoles = [
-  ...Object.entries(kinds).map(([kind, allowed]) => ({ name: nameOfKind(kind), ...roleDefinition(allowed) })),
+  ...Object.entries(roleLimitsByKind).map(([kind, allowed]) => ({
+    name: nameOfKind(kind),
+    ...roleDefinition(allowed),
+  })),
   ...administratorGroups.map((group) => ({
     name: nameForGroups([group]),
     ...roleDefinition(kubeconfigLimits([group])),
@@ -149,7 +152,7 @@ function parametersOf({ commonName, organizations = [], usages, longestHours }: 
     basic_constraints_valid_for_non_ca: false,
     max_ttl: (longestHours ?? 0) * 3600,
     not_before_duration: backdatingSeconds,
-    no_store: longestHours !== undefined && longestHours <= keptBeyondHours,
+    no_store: longestHours !== undefined && longestHours <= noStoreMaxHours,
     generate_lease: false,
     issuer_ref: 'default',
   };
@@ -172,7 +175,9 @@ export async function writeRoleOf(
   request: CertificateRequest,
 ): Promise<void> {
   const { kind, organizations, issuer = 'default' } = request;
-  const { max_ttl, ...parameters } = parametersOf(kind === 'admin' ? kubeconfigLimits(organizations) : kinds[kind]);
+  const { max_ttl, ...parameters } = parametersOf(
+    kind === 'admin' ? kubeconfigLimits(organizations) : roleLimitsByKind[kind],
+  );
   // Sent as a string, because the policy can compare `max_ttl` only as a string, not as a number.
   const body = { ...parameters, max_ttl: `${max_ttl}`, issuer_ref: issuer };
   await vault.write({ path, token, body, shape: z.unknown() });

@@ -16,7 +16,7 @@ export interface RotationCall {
   of: Rotatable;
 }
 
-const nothing = z.unknown();
+const ignoredAnswer = z.unknown();
 const keyList = z.object({
   data: z.object({
     keys: z.array(z.string()),
@@ -39,7 +39,7 @@ export async function prepareIssuer({ of, ...call }: RotationCall, name: string)
   const { client, token, cluster } = call;
   const body = { ...rootParameters(`${cluster} ${of} CA ${name}`), issuer_name: name, key_name: name };
   const path = `${authorityMount(cluster, of)}/issuers/generate/root/internal`;
-  await client.write({ path, token, body, shape: nothing });
+  await client.write({ path, token, body, shape: ignoredAnswer });
 }
 
 interface Retirement {
@@ -66,7 +66,7 @@ async function makeDefault(call: AuthorityCall & { authority: Authority }, succe
   const [signing] = await listIssuers(call);
   if (signing === successor) return;
   const path = `${authorityMount(call.cluster, call.authority)}/config/issuers`;
-  await call.client.write({ path, token: call.token, body: { default: successor }, shape: nothing });
+  await call.client.write({ path, token: call.token, body: { default: successor }, shape: ignoredAnswer });
 }
 
 type SecretCall = Omit<RotationCall, 'of'>;

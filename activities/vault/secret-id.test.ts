@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endsSoon } from './secret-id.ts';
+import { secretIdExpiresSoon } from './secret-id.ts';
 
 const now = Date.parse('2026-05-01T00:00:00Z');
 const days = (count: number) => new Date(now + count * 86_400_000).toISOString();
@@ -21,5 +21,5 @@ test.each([
   ],
   ['set to never expire', { creation_time: days(-1), expiration_time: '0001-01-01T00:00:00Z' }, true],
 ])('whether to replace a secret-id that is %s', (_when, found, due) => {
-  expect(endsSoon(found, now)).toBe(due);
+  expect(secretIdExpiresSoon(found, now)).toBe(due);
 });

@@ -26,7 +26,7 @@ export interface RenewSecretId {
 
 const freshSecretId = z.object({ data: z.object({ secret_id: z.string() }) });
 const loggedIn = z.object({ auth: z.object({ client_token: z.string() }) });
-const lookedUp = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
+const secretIdLookupAnswer = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
 
 /**
  * Replaces the secret-id of a cluster's AppRole. Creates a new secret-id, tests it by logging in, and stores it. If `when` is `now`, also
@@ -50,16 +50,16 @@ export async function renewSecretId(request: RenewSecretId): Promise<'kept' | 'r
 
 async function isDue({ client, token, credentials }: RenewSecretId, path: string): Promise<boolean> {
   const body = { secret_id: credentials.secretId };
-  const found = lookedUp.safeParse(await client.write({ path, token, body, shape: z.unknown() }));
-  return !found.success || endsSoon(found.data.data, Date.now());
+  const found = secretIdLookupAnswer.safeParse(await client.write({ path, token, body, shape: z.unknown() }));
+  return !found.success || secretIdExpiresSoon(found.data.data, Date.now());
 }
 
 /**
  * Whether less than a third of the secret-id's lifetime is left, or less than two days (the check runs only once a day). Also true for the
  * non-expiring secret-ids of older releases, because Vault reports their expiry as the year 1. Pure.
  */
-export function endsSoon(
-  { creation_time: made, expiration_time: end }: z.infer<typeof lookedUp>['data'],
+export function secretIdExpiresSoon(
+  { creation_time: made, expiration_time: end }: z.infer<typeof secretIdLookupAnswer>['data'],
   now: number,
 ): boolean {
   const life = Date.parse(end) - Date.parse(made);
@@ -70,7 +70,7 @@ export function endsSoon(
  * Used instead of `renewSecretId` when this machine logs in to Vault with a client certificate.
  * @throws CkeError InvalidRequest if `when` is `now`
  */
-export function withoutSecretId(when: RenewSecretId['when']): 'kept' {
+export function skipSecretIdRenewal(when: RenewSecretId['when']): 'kept' {
   if (when === 'due') return 'kept';
   throw new CkeError({
     code: 'InvalidRequest',
@@ -81,7 +81,7 @@ export function withoutSecretId(when: RenewSecretId['when']): 'kept' {
 }
 
 /** The `save` function of a client that can't store credentials. Always throws, so the secret-id is not replaced. */
-export function nowhereToSave(): Promise<never> {
+export function refuseToSaveCredentials(): Promise<never> {
   const message = 'the secret-id cannot be replaced here: this client has nowhere to store the new secret-id';
   throw new CkeError({ code: 'InvalidRequest', message, remedy: 'never' });
 }

@@ -54,7 +54,10 @@ export async function readSecret<T>(
 }
 
 /** @throws CkeError NotInitialised when the secret does not exist */
-export async function demandSecret<T>(call: SecretCall, wanted: { name: SecretName; shape: z.ZodType<T> }): Promise<T> {
+export async function requireSecret<T>(
+  call: SecretCall,
+  wanted: { name: SecretName; shape: z.ZodType<T> },
+): Promise<T> {
   const found = await readSecret(call, wanted);
   if (found === undefined) throw notInitialised(call.cluster, `the secret ${wanted.name} does not exist`);
   return found.value;
@@ -104,7 +107,7 @@ export async function readServiceAccountKeys(
   call: SecretCall,
   names: readonly string[] = [firstTokenKey],
 ): Promise<{ publicKey: string; privateKey: string }[]> {
-  const { others = {}, ...first } = await demandSecret(call, { name: 'service-account', shape: serviceAccountSecret });
+  const { others = {}, ...first } = await requireSecret(call, { name: 'service-account', shape: serviceAccountSecret });
   return names.map((name) => {
     const found = others[name] ?? (name === firstTokenKey ? first : undefined);
     if (found === undefined) throw notInitialised(call.cluster, `the secret service-account has no pair ${name}`);

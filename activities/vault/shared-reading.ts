@@ -1,7 +1,7 @@
 /**
  * Lets concurrent callers for the same cluster share one read. For example, 1,000 simultaneous SSH logins read the key from Vault once.
  */
-export function sharedReading<T>(read: (cluster: string) => Promise<T>): (cluster: string) => Promise<T> {
+export function singleFlightByCluster<T>(read: (cluster: string) => Promise<T>): (cluster: string) => Promise<T> {
   const underWay = new Map<string, Promise<T>>();
   return (cluster) => {
     const known = underWay.get(cluster);

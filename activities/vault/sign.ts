@@ -7,7 +7,7 @@ import type { VaultClient } from './client.ts';
 import { differencesFromRequest } from './issued.ts';
 import type { WithToken } from './login.ts';
 import { authorityMount, signingRolePrefix } from './paths.ts';
-import { backdatingSeconds, keptBeyondHours, namesAdministrators } from './roles.ts';
+import { backdatingSeconds, noStoreMaxHours, containsAdminGroupName } from './roles.ts';
 
 export interface SignRequest {
   cluster: string;
@@ -42,7 +42,7 @@ export function createSign({ client, withToken }: { client: VaultClient; withTok
 
 async function sign({ client, token, signRequest }: { client: VaultClient; token: string; signRequest: SignRequest }) {
   const { cluster, request, csr, seconds } = signRequest;
-  const administrators = request.organizations.find(namesAdministrators);
+  const administrators = request.organizations.find(containsAdminGroupName);
   if (administrators !== undefined) throw administratorGroupRefused(administrators);
   const groupWithComma = request.organizations.find((name) => name.includes(','));
   if (groupWithComma !== undefined) throw unusableGroup(groupWithComma);
@@ -92,7 +92,7 @@ function roleParameters({ request, seconds, issuer }: SignRequest) {
     client_flag: usage === 'client',
     basic_constraints_valid_for_non_ca: true,
     not_before_duration: backdatingSeconds,
-    no_store: seconds <= keptBeyondHours * 3600,
+    no_store: seconds <= noStoreMaxHours * 3600,
     generate_lease: false,
     issuer_ref: issuer ?? 'default',
   };

@@ -2,7 +2,7 @@ import ssh2 from 'ssh2';
 import { CkeError } from '../../cluster/errors.ts';
 import { fingerprintOf } from '../node/host-key.ts';
 import { updateSecret } from './first-secrets.ts';
-import { demandSecret, sshSecret, type SecretCall } from './secrets.ts';
+import { requireSecret, sshSecret, type SecretCall } from './secrets.ts';
 
 /**
  * Entries of the secret `ssh` during a key rotation. `next` is the new key, which is being authorised on the nodes but is not used yet.
@@ -17,7 +17,7 @@ export type SshKeyStage = 'settled' | 'authorising' | 'withdrawing';
 
 /** Stage of the rotation, derived from which entries exist. This function and the rotation steps below need an operator's token. */
 export async function sshKeyStage(call: SecretCall): Promise<SshKeyStage> {
-  return stageOf(await demandSecret(call, { name: 'ssh', shape: sshSecret }));
+  return stageOf(await requireSecret(call, { name: 'ssh', shape: sshSecret }));
 }
 
 function stageOf(keys: Keys): SshKeyStage {
@@ -35,8 +35,8 @@ export async function makeNextSshKey(call: SecretCall): Promise<void> {
  * Fingerprint of the new key, as `ssh-keygen -l` prints it. The new key is `next` before logins switch to it, and `default` afterwards.
  */
 export async function newSshKeyFingerprint(call: SecretCall): Promise<string> {
-  const { [next]: nextKey, default: current = '' } = await demandSecret(call, { name: 'ssh', shape: sshSecret });
-  const [, blob = ''] = publicLineOf(nextKey ?? current, '').split(' ');
+  const { [next]: nextKey, default: current = '' } = await requireSecret(call, { name: 'ssh', shape: sshSecret });
+  const [, blob = ''] = authorizedKeyLineOf(nextKey ?? current, '').split(' ');
   return fingerprintOf(Buffer.from(blob, 'base64'));
 }
 
@@ -91,7 +91,7 @@ export async function readSshKeys(call: SecretCall): Promise<SshKeys> {
     next: nextKey,
     previous: oldKey,
     ...own
-  } = await demandSecret(call, {
+  } = await requireSecret(call, {
     name: 'ssh',
     shape: sshSecret,
   });
@@ -104,7 +104,7 @@ export async function readSshKeys(call: SecretCall): Promise<SshKeys> {
 }
 
 /** The public half of a private key, as a line of authorized_keys. @throws CkeError InvalidRequest if the text is not a private key */
-export function publicLineOf(privateKey: string, comment: string): string {
+export function authorizedKeyLineOf(privateKey: string, comment: string): string {
   const parsed = ssh2.utils.parseKey(privateKey);
   const key = Array.isArray(parsed) ? parsed[0] : parsed;
   if (key === undefined || key instanceof Error)

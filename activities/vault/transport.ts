@@ -1,6 +1,6 @@
 import { Agent, request as httpsRequest } from 'node:https';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { collect } from '../collect.ts';
+import { readStreamWithLimit } from '../collect.ts';
 
 /** The options that node-vault passes to its HTTP client, in the format of the request-promise library. */
 export interface TransportRequest {
@@ -97,7 +97,7 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
     });
     request.on('error', (error) => fail(codeOf(error)));
     request.on('response', (response) => {
-      collect(response, { mostBytes: answerLimit, tooLong }).then(
+      readStreamWithLimit(response, { mostBytes: answerLimit, tooLong }).then(
         (bytes) => {
           settle();
           resolve({ statusCode: statusOf(response), body: parse(bytes.toString()), request: { path: url.pathname } });

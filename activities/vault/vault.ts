@@ -15,7 +15,7 @@ import { readPayloadKeys } from './payload-keys.ts';
 import { createSign, type SignRequest } from './sign.ts';
 import { currentIssuer, prepareIssuer, retireIssuer } from './rotation.ts';
 import {
-  demandSecret,
+  requireSecret,
   readBucketSecret,
   readNotificationSecrets,
   readRegistryLogin,
@@ -25,9 +25,9 @@ import {
   type BucketCredentials,
 } from './secrets.ts';
 import { readResourceSecret, removeResourceSecret, writeResourceSecret, type SecretPlace } from './resource-secrets.ts';
-import { nowhereToSave, renewSecretId, withoutSecretId } from './secret-id.ts';
+import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from './secret-id.ts';
 import type { RenewSecretId } from './secret-id.ts';
-import { sharedReading } from './shared-reading.ts';
+import { singleFlightByCluster } from './shared-reading.ts';
 import { readSshKeys, type SshKeys } from './ssh-keys.ts';
 import { tidyAuthority } from './tidy.ts';
 import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
@@ -116,13 +116,17 @@ export interface Vault {
  * Creates the worker's interface to Vault, which connects on first use. Throws CkeError SettingsInvalid for unusable addresses or CA
  * files.
  */
-export function createVault({ credentials, saveCredentials = nowhereToSave, ...options }: VaultOptions): Vault {
+export function createVault({
+  credentials,
+  saveCredentials = refuseToSaveCredentials,
+  ...options
+}: VaultOptions): Vault {
   const client = createVaultClient(options);
   const byCertificate = options.certFile !== undefined;
   const login = byCertificate ? async () => 'certificate' as const : credentials;
   const withToken = createLogin({ client, credentials: login, person: options.person });
-  const readSshSecret = sharedReading((cluster) =>
-    withToken(cluster, (token) => demandSecret({ client, token, cluster }, { name: 'ssh', shape: sshSecret })),
+  const readSshSecret = singleFlightByCluster((cluster) =>
+    withToken(cluster, (token) => requireSecret({ client, token, cluster }, { name: 'ssh', shape: sshSecret })),
   );
   return {
     issue: createIssue({ client, withToken }),
@@ -167,7 +171,7 @@ export function createVault({ credentials, saveCredentials = nowhereToSave, ...o
     tidy: ({ cluster, authority }) =>
       withToken(cluster, (token) => tidyAuthority({ client, token, cluster, authority })),
     renewSecretId: async ({ cluster, when }) => {
-      if (byCertificate) return withoutSecretId(when);
+      if (byCertificate) return skipSecretIdRenewal(when);
       return withToken(cluster, async (token) => {
         const save = (fresh: AppRoleCredentials) => saveCredentials(cluster, fresh);
         return renewSecretId({ client, token, cluster, credentials: await credentials(cluster), save, when });

@@ -1,24 +1,29 @@
 import { basename } from 'node:path';
-import { declaredBy } from '../../activities/declarations.ts';
+import { declarationWithoutTrust } from '../../activities/declarations.ts';
 import type { StoredDeclaration } from '../../activities/store/declarations.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { demandUnchanged, type SavedPlan } from '../../cluster/saved-plan.ts';
+import { requireUnchanged, type SavedPlan } from '../../cluster/saved-plan.ts';
 import { changeProblems } from '../change-rules.ts';
 import { changesBetween } from '../../cluster/declaration/differences.ts';
-import { agreeOnName } from '../cluster-name.ts';
+import { requireSameClusterName } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { confirmHostKeys } from '../first-contact.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { checkInitialised } from '../initialised.ts';
-import { warnOfStandstill } from '../inventory-standstill.ts';
-import { type GivenDeclaration, judgeFile, readGiven, refusedFile } from '../judged-file.ts';
+import { warnIfInventorySyncStops } from '../inventory-standstill.ts';
+import {
+  type GivenDeclaration,
+  validateDeclarationFile,
+  readGivenDeclaration,
+  fileRefusedError,
+} from '../judged-file.ts';
 import { askPlan } from '../look.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
-import { acceptUnderLock, requestPlanned } from '../planned-change.ts';
+import { acceptPlannedDeclaration, requestSavedPlan } from '../planned-change.ts';
 import { readPlan } from '../saved-plan-file.ts';
 import { ensureSchedules } from '../schedules.ts';
 import { inSession, type Session } from '../session.ts';
@@ -48,7 +53,7 @@ interface ApplyInput extends GivenDeclaration {
 }
 
 async function readInput(file: string | undefined, { plan }: ApplyOptions): Promise<ApplyInput> {
-  if (file !== undefined && plan === undefined) return readGiven(file);
+  if (file !== undefined && plan === undefined) return readGivenDeclaration(file);
   if (file === undefined && plan !== undefined) {
     const saved = readPlan(plan);
     return { file: plan, text: saved.declaration, saved };
@@ -64,9 +69,9 @@ async function readInput(file: string | undefined, { plan }: ApplyOptions): Prom
 async function applyInput(session: Session, input: ApplyInput, options: ApplyOptions): Promise<ExitCode> {
   const { file, text, saved } = input;
   // Refuse a saved plan if planning again gives different steps. Do this first, before the user is prompted for anything.
-  if (saved) demandUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
-  const { declaration, latest: before } = await judgeFile(session, input);
-  const cluster = agreeOnName(declaration, options);
+  if (saved) requireUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
+  const { declaration, latest: before } = await validateDeclarationFile(session, input);
+  const cluster = requireSameClusterName(declaration, options);
   if (before === undefined) await checkInitialised(session, cluster);
   const by = operatorName(session);
   const because = `${by} applied ${file === '-' ? 'a declaration' : basename(file)}`;
@@ -80,11 +85,11 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // With a saved plan, the operation stores the declaration, and only if the plan is still valid. `acceptUnderLock` waits for the new
+  // With a saved plan, the operation stores the declaration, and only if the plan is still valid. `acceptPlannedDeclaration` waits for the new
   // revision. An unchanged declaration gets no new revision: only the operation's result shows whether the plan was valid.
-  const carryOut = before?.text === text ? requestPlanned : acceptUnderLock;
+  const carryOut = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
-  if (saved === undefined) await accept(session, { declaration, text, by, before });
+  if (saved === undefined) await storeDeclaration(session, { declaration, text, by, before });
   await addons.store(by);
   for (const change of addons.changes) stderr.write(`${cluster}: add-on ${addonChangeText(change)}\n`);
   await ensureSchedules(await session.temporal(), declaration);
@@ -93,14 +98,17 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
   return requestAndFollow({ ...rest, request: { requestedBy: by, because } });
 }
 
-interface Acceptance {
+interface DeclarationToStore {
   declaration: Declaration;
   text: string;
   by: string;
   before: StoredDeclaration | undefined;
 }
 
-async function accept(session: Session, { declaration, text, by, before }: Acceptance): Promise<void> {
+async function storeDeclaration(
+  session: Session,
+  { declaration, text, by, before }: DeclarationToStore,
+): Promise<void> {
   const { name: cluster, kubernetes_version: kubernetesVersion, defaults } = declaration;
   if (before?.text === text) {
     stderr.write(`${cluster}: the declaration is unchanged from revision ${before.revision}\n`);
@@ -128,21 +136,22 @@ async function checkChange(
   session: Session,
   { file, text, before, declaration, lost, answer }: ProposedChange,
 ): Promise<void> {
-  const accepted = before === undefined ? undefined : declaredBy(declaration.name, before);
+  const accepted = before === undefined ? undefined : declarationWithoutTrust(declaration.name, before);
   const problems = await changeProblems(session, { accepted, wished: declaration, lost });
   if (problems.length > 0)
-    throw refusedFile(
+    throw fileRefusedError(
       `${file}: the change is refused`,
       problems.map((problem) => problemText(problem, file)),
     );
   const changes = accepted && changesBetween(accepted, declaration);
   for (const line of changes?.lines ?? []) stderr.write(`  ${line}\n`);
-  await warnOfStandstill(session, declaration.name, text);
-  if (answer === 'ask' && changes !== undefined && changes.removed.length > 0) await confirm(changes.removed);
+  await warnIfInventorySyncStops(session, declaration.name, text);
+  if (answer === 'ask' && changes !== undefined && changes.removed.length > 0)
+    await confirmNodeRemoval(changes.removed);
   await confirmHostKeys(session, { text, wished: declaration, accepted, answer });
 }
 
-async function confirm(removed: string[]): Promise<void> {
+async function confirmNodeRemoval(removed: string[]): Promise<void> {
   const what = `${removed.join(', ')} will be taken out of the cluster`;
   const answer = await askPerson(`${what}. Type yes to go on: `);
   if (answer === undefined) throw unconfirmed(`${what}, and there is no terminal to ask for confirmation`);

@@ -19,10 +19,10 @@ export async function checkCertificates(session: Session, options: CheckOptions)
   const input = { cluster, ...(node !== undefined && { node }) };
   const checks = await askFileCheck(await session.temporal(), input);
   print({ data: checks, format: options.output, asText: (data) => checksText(data, paintFor()) });
-  return checks.every(isSound) ? exitCodes.ok : exitCodes.attention;
+  return checks.every(hasIntactFiles) ? exitCodes.ok : exitCodes.attention;
 }
 
-const isSound = (one: FileCheck): boolean => one.state === 'checked' && one.damage.length === 0;
+const hasIntactFiles = (one: FileCheck): boolean => one.state === 'checked' && one.damage.length === 0;
 
 function checksText(checks: FileCheck[], paint: Paint): string {
   const lines = checks.flatMap((one) => {
@@ -30,5 +30,5 @@ function checksText(checks: FileCheck[], paint: Paint): string {
     if (one.damage.length === 0) return [`${paint.green('sound')}      ${one.node}`];
     return one.damage.map((sentence) => `${paint.red('damaged')}    ${one.node}: ${sentence}`);
   });
-  return `${lines.join('\n')}\n\nNext: ${checks.every(isSound) ? 'cke-client status' : 'cke-client reconcile --wait'}`;
+  return `${lines.join('\n')}\n\nNext: ${checks.every(hasIntactFiles) ? 'cke-client status' : 'cke-client reconcile --wait'}`;
 }

@@ -1,8 +1,8 @@
 import {
-  isAlarming,
+  certificatesNeedAttention,
   type CertificatesView,
   type CertificateView,
-  type Scope,
+  type CertificateScope,
 } from '../../cluster/certificates/view.ts';
 import { certificateScope, type ScopeOptions } from '../certificate-scope.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -21,10 +21,10 @@ type ListOptions = ClusterOptions & OutputOptions & ScopeOptions;
  */
 export async function listCertificates(session: Session, options: ListOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
-  const scope: Scope = certificateScope(options);
+  const scope: CertificateScope = certificateScope(options);
   const view = await askCertificates(await session.temporal(), { cluster, ...scope });
   print({ data: view, format: options.output, asText: (data) => certificatesText(data, paintFor()) });
-  return isAlarming(view) ? exitCodes.attention : exitCodes.ok;
+  return certificatesNeedAttention(view) ? exitCodes.attention : exitCodes.ok;
 }
 
 /** Formats a table with one row per certificate. Nodes that could not be observed are listed below the table. */
@@ -32,7 +32,7 @@ export function certificatesText(view: CertificatesView, paint: Paint): string {
   const columns = ['node', 'kind', 'expires in', 'renews in', 'generation', 'subject', 'names'];
   const rows = view.certificates.map((one) => rowOf(one, view.at, paint));
   const unknown = view.unknown.map(({ node, because }) => `\n${paint.yellow('not known')}  ${node}: ${because}`);
-  const next = isAlarming(view) ? 'cke-client status' : 'cke-client certificates check';
+  const next = certificatesNeedAttention(view) ? 'cke-client status' : 'cke-client certificates check';
   return `${table({ columns, rows })}${unknown.join('')}\n\nNext: ${next}`;
 }
 

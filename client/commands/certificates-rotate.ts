@@ -12,7 +12,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { requestAndFollow } from './reconcile.ts';
 import { stderr } from '../terminal.ts';
 
@@ -24,7 +24,7 @@ const pollMilliseconds = 300;
 export async function rotateCertificates(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const scope = certificateScope(options);
   const by = operatorName(session);
   const handle = await startCampaign<RotateCertificates, RenewalProgress>(client, 'rotateCertificates', {

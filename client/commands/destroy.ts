@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { QueryRejectedError, WorkflowNotFoundError } from '@temporalio/client';
 import type { Destruction } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { about } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/about.ts';
 import {
   destroyWorkflowId,
   destructionProgress,
@@ -10,18 +10,18 @@ import {
   type DestructionProgress,
 } from '../../workflows/contracts.ts';
 import { startCampaign, type CampaignHandle } from '../campaign.ts';
-import { knownCluster } from '../cluster-name.ts';
-import { destroyedText, freshLines } from '../destruction-text.ts';
+import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
+import { destroyedText, newProgressLines } from '../destruction-text.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { isPassing } from '../failure.ts';
-import { interruption } from '../interrupt.ts';
+import { isTransientTemporalError } from '../failure.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { createSilence, lostText } from '../silence.ts';
-import { demandWorker } from '../temporal.ts';
-import { type ConfirmOptions, demandTypedName } from '../typed-name.ts';
+import { createNoResponseTimer, gaveUpWaitingText } from '../silence.ts';
+import { requireWorker } from '../temporal.ts';
+import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
 import { stderr } from '../terminal.ts';
 
 type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOptions & { purge?: true };
@@ -33,29 +33,29 @@ const pollMilliseconds = 500;
  * Temporal stopped answering, and 130 after Ctrl-C. In these two cases the destruction continues in the background.
  */
 export async function destroy(session: Session, options: DestroyOptions): Promise<ExitCode> {
-  const { cluster, destruction } = await knownCluster(session, options);
-  demandSomethingLeft(cluster, destruction);
+  const { cluster, destruction } = await chosenClusterEvenIfDestroyed(session, options);
+  requireNotFullyDestroyed(cluster, destruction);
   if (destruction === undefined || destruction.finishedAt !== undefined)
-    await demandTypedName(cluster, options.confirm, warning(cluster));
+    await requireTypedName(cluster, options.confirm, destroyPrompt(cluster));
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const order: DestroyCluster = { cluster, by: operatorName(session), data: options.purge ? 'purge' : 'trash' };
   const handle: Handle = await startCampaign(client, 'destroyCluster', {
     cluster,
     workflowId: destroyWorkflowId(cluster),
     input: order,
     summary: `destroy ${cluster}`,
-    details: about.destroy,
+    details: workflowDescriptions.destroy,
   });
   return follow(cluster, handle, options);
 }
 
-const warning = (cluster: string) => ({
+const destroyPrompt = (cluster: string) => ({
   question: `This removes Kubernetes from all nodes of ${cluster}, with all containers and files that this program created.`,
   only: 'destroyed',
 });
 
-function demandSomethingLeft(cluster: string, destruction: Destruction | undefined): void {
+function requireNotFullyDestroyed(cluster: string, destruction: Destruction | undefined): void {
   if (destruction?.finishedAt === undefined || destruction.left?.length) return;
   throw new CkeError({
     code: 'ClusterDestroyed',
@@ -69,14 +69,14 @@ type Handle = CampaignHandle<DestroyCluster, DestructionProgress>;
 
 /** Prints progress until the cluster is destroyed. Ctrl-C only detaches. If Temporal stops answering, retries for two minutes. */
 async function follow(cluster: string, handle: Handle, { output, wait }: DestroyOptions): Promise<ExitCode> {
-  const detached = interruption();
-  const silence = createSilence();
+  const detached = abortOnCtrlC();
+  const silence = createNoResponseTimer();
   let seen: DestructionProgress | undefined;
   while (!detached.aborted) {
     try {
       const now = await queryProgress(handle);
       silence.heard();
-      for (const line of freshLines(seen, now)) stderr.write(`${line}\n`);
+      for (const line of newProgressLines(seen, now)) stderr.write(`${line}\n`);
       seen = now;
       if (now.stage === 'done') {
         print({ data: { cluster, ...now }, format: output, asText: (data) => destroyedText(cluster, data) });
@@ -87,9 +87,9 @@ async function follow(cluster: string, handle: Handle, { output, wait }: Destroy
         return exitCodes.ok;
       }
     } catch (error) {
-      if (!isPassing(error)) throw error;
+      if (!isTransientTemporalError(error)) throw error;
       if (silence.unheard() === 'give up') {
-        stderr.write(`${lostText(cluster)}\n`);
+        stderr.write(`${gaveUpWaitingText(cluster)}\n`);
         return exitCodes.lost;
       }
     }

@@ -1,10 +1,10 @@
-import { list } from '../../cluster/components/drift-text.ts';
-import { endOfOldRuntimes } from '../../cluster/declaration/minors.ts';
+import { shortList } from '../../cluster/components/drift-text.ts';
+import { minorRefusingOldRuntimes } from '../../cluster/declaration/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { type OldRuntime, upgradeCommand } from '../../cluster/node-needs/old-runtimes.ts';
-import { endText, runningVersion, supportOf } from '../../cluster/support.ts';
+import { endOfSupportText, runningVersion, supportOf } from '../../cluster/support.ts';
 import type { NodeView } from '../../cluster/view.ts';
-import { type CheckResult, checked, checkLine } from '../checks.ts';
+import { type CheckResult, runCheck, checkLine } from '../checks.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { clientSettings, clientSettingsPath } from '../contexts.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -18,7 +18,7 @@ import { missingSearchAttributes } from '../search-attributes.ts';
 import { inSession, type Session } from '../session.ts';
 import { withManagersAddresses } from '../tunnel.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { demandWorker, workersOf } from '../temporal.ts';
+import { requireWorker, workersOf } from '../temporal.ts';
 import { stdout } from '../terminal.ts';
 
 type DoctorOptions = ClusterOptions & OutputOptions;
@@ -27,7 +27,7 @@ type DoctorOptions = ClusterOptions & OutputOptions;
  * `cke-client doctor`: checks the settings, Temporal, the worker, the management etcd, Vault, the Vault transit key of the `kms`
  * encryption provider, and the nodes. Each failed check is reported with a fix. The exit code is 3 if any check failed, otherwise 0.
  */
-export async function examine(options: DoctorOptions): Promise<ExitCode> {
+export async function runDoctor(options: DoctorOptions): Promise<ExitCode> {
   const results: CheckResult[] = [];
   const report = (result: CheckResult) => {
     results.push(result);
@@ -35,7 +35,7 @@ export async function examine(options: DoctorOptions): Promise<ExitCode> {
     return result.state === 'ok';
   };
   const path = clientSettingsPath(options);
-  const usable = report(await checked('settings', async () => (clientSettings(options), path)));
+  const usable = report(await runCheck('settings', async () => (clientSettings(options), path)));
   if (usable) await inSession(options, (session) => examineServers(session, options, report));
   if (options.output !== 'table') print({ data: results, format: options.output, asText: () => '' });
   if (options.output === 'table') stdout.write(`${verdict(results)}\n`);
@@ -53,15 +53,15 @@ export function verdict(results: CheckResult[]): string {
 type Report = (result: CheckResult) => boolean;
 
 async function examineServers(session: Session, options: DoctorOptions, report: Report): Promise<void> {
-  const temporal = report(await checked('temporal', () => checkTemporal(session)));
-  const worker = temporal && report(await checked('worker', () => checkWorker(session)));
-  if (temporal) report(await checked('search attributes', () => checkSearchAttributes(session)));
-  const store = report(await checked('management etcd', () => checkStore(session)));
+  const temporal = report(await runCheck('temporal', () => checkTemporal(session)));
+  const worker = temporal && report(await runCheck('worker', () => checkWorker(session)));
+  if (temporal) report(await runCheck('search attributes', () => checkSearchAttributes(session)));
+  const store = report(await runCheck('management etcd', () => checkStore(session)));
   report(await checkManagerCertificates(session));
   const cluster = store ? await clusterToCheck(session, options, report) : namedCluster(options);
   if (cluster === undefined)
     return void report(skipped('vault', 'the Vault login is per cluster, and no cluster is selected'));
-  report(await checked('vault', () => checkVault(session, cluster)));
+  report(await runCheck('vault', () => checkVault(session, cluster)));
   if (store) for (const result of await checkKms(session, cluster)) report(result);
   if (!worker) return void report(skipped('nodes', 'no worker is available to check them'));
   for (const result of await checkNodes(session, cluster)) report(result);
@@ -80,7 +80,7 @@ async function checkTemporal(session: Session): Promise<string> {
 
 async function checkWorker(session: Session): Promise<string> {
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const workers = [...new Set(await workersOf(client))];
   return `${count(workers.length, 'worker')} polled for tasks in the last few minutes: ${workers.join(', ')}`;
 }
@@ -131,13 +131,13 @@ async function checkKms(session: Session, cluster: string): Promise<CheckResult[
 export async function checkNodes(session: Session, cluster: string): Promise<CheckResult[]> {
   const found: NodeView[] = [];
   let old: OldRuntime[] = [];
-  const overall = await checked('nodes', async () => {
+  const overall = await runCheck('nodes', async () => {
     const view = await askView(await session.temporal(), cluster);
     found.push(...view.nodes);
     old = view.oldRuntimes ?? [];
     return `${count(found.length, 'node')} observed`;
   });
-  const nodes = await Promise.all(found.map((node) => checked(`node ${node.name}`, () => checkNode(node))));
+  const nodes = await Promise.all(found.map((node) => runCheck(`node ${node.name}`, () => checkNode(node))));
   return [overall, ...nodes, supportCheck(found, Date.now()), ...runtimeChecks(old), ...(await pluginChecks(found))];
 }
 
@@ -147,7 +147,7 @@ export function supportCheck(nodes: NodeView[], now: number): CheckResult {
   const version = runningVersion({ nodes });
   if (version === undefined) return skipped(check, 'no API server was observed');
   const { version: running, daysLeft, warning } = supportOf(version, now);
-  const end = daysLeft === undefined ? '' : `: support ${endText(daysLeft)}`;
+  const end = daysLeft === undefined ? '' : `: support ${endOfSupportText(daysLeft)}`;
   return { check, state: 'ok', detail: `${running}${end}`, ...(warning && { warning }) };
 }
 
@@ -158,7 +158,7 @@ export function supportCheck(nodes: NodeView[], now: number): CheckResult {
 export function runtimeChecks(old: OldRuntime[]): CheckResult[] {
   if (old.length === 0) return [];
   const nodes = old.flatMap((one) => one.nodes);
-  const because = `Kubernetes ${endOfOldRuntimes} refuses the container runtime of ${count(nodes.length, 'node')}: ${list(nodes)}`;
+  const because = `Kubernetes ${minorRefusingOldRuntimes} refuses the container runtime of ${count(nodes.length, 'node')}: ${shortList(nodes)}`;
   const fix = old.some(({ cure }) => cure.by !== 'person') ? upgradeCommand : 'cke-client status';
   return [{ check: 'container runtimes', state: 'ok', detail: because, warning: { because, fix } }];
 }

@@ -1,6 +1,6 @@
 import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { describeBackup } from '../../cluster/etcd/backup.ts';
-import { about } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/about.ts';
 import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -8,7 +8,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { watchRun } from '../watch-run.ts';
 
 type BackupOptions = ClusterOptions & OutputOptions & WaitOptions;
@@ -17,13 +17,13 @@ type BackupOptions = ClusterOptions & OutputOptions & WaitOptions;
 export async function backUpEtcd(session: Session, options: BackupOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startCampaign<{ cluster: string }, BackupOutcome>(client, 'backUpEtcd', {
     cluster,
     workflowId: backupWorkflowId(cluster),
     input: { cluster },
     summary: `${cluster}: a snapshot of etcd`,
-    details: about.backup,
+    details: workflowDescriptions.backup,
   });
   if (!options.wait) {
     const begunText = () => `${cluster}: the backup has begun.\nNext: cke-client etcd backups --cluster ${cluster}`;

@@ -1,5 +1,5 @@
 import { describeDrill, type Drill } from '../../cluster/etcd/backup.ts';
-import { about } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/about.ts';
 import { drillWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -7,7 +7,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { watchRun } from '../watch-run.ts';
 
 /**
@@ -17,13 +17,13 @@ import { watchRun } from '../watch-run.ts';
 export async function drillRestore(session: Session, options: ClusterOptions & OutputOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startCampaign<{ cluster: string }, Drill>(client, 'restoreDrill', {
     cluster,
     workflowId: drillWorkflowId(cluster),
     input: { cluster },
     summary: `${cluster}: a restore drill of etcd`,
-    details: about.drill,
+    details: workflowDescriptions.drill,
   });
   const later = 'the drill continues. For the result: cke-client etcd backups';
   if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;

@@ -4,7 +4,7 @@ import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { startEtcdAnew } from '../start-etcd-anew.ts';
+import { runEtcdRestore } from '../start-etcd-anew.ts';
 import { askPerson } from '../terminal.ts';
 import type { LostOptions } from '../lost-machines.ts';
 
@@ -26,18 +26,18 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
     cluster,
     source: { member: from },
     confirm: async () => {
-      if (!options.yes) await demandYes(cluster);
+      if (!options.yes) await requireYes(cluster);
     },
     workflow: { type: 'recoverEtcdWorkflow', id: recoverWorkflowId(cluster), input: { from } },
     summary: `etcd starts again from the data of ${from}`,
     later: 'the data are still being copied. For the result: cke-client status',
     deed: `recovers etcd from the data of ${from}`,
   } as const;
-  return startEtcdAnew(session, restart, options);
+  return runEtcdRestore(session, restart, options);
 }
 
 /** @throws CkeError InvalidRequest unless the person answers yes */
-async function demandYes(cluster: string): Promise<void> {
+async function requireYes(cluster: string): Promise<void> {
   if ((await askPerson('Type yes to go on: '))?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'InvalidRequest',

@@ -6,8 +6,8 @@ import type { ExitCode } from '../exit-codes.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { startEtcdAnew } from '../start-etcd-anew.ts';
-import { type ConfirmOptions, demandTypedName } from '../typed-name.ts';
+import { runEtcdRestore } from '../start-etcd-anew.ts';
+import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
 
 type RestoreOptions = ClusterOptions &
   OutputOptions &
@@ -29,14 +29,14 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
     confirm: async () => {
       if (!options.acceptLoss) throw lossNotAccepted(cluster);
       const question = `All API servers of ${cluster} will be stopped.`;
-      await demandTypedName(cluster, options.confirm, { question, only: 'restored' });
+      await requireTypedName(cluster, options.confirm, { question, only: 'restored' });
     },
     workflow: { type: 'restoreEtcdWorkflow', id: restoreWorkflowId(cluster, place), input },
     summary: `etcd starts again from the snapshot ${place}`,
     later: 'the snapshot is still being checked and recorded. For the result: cke-client status',
     deed: 'restores etcd from a snapshot',
   } as const;
-  return startEtcdAnew(session, restart, options);
+  return runEtcdRestore(session, restart, options);
 }
 
 function lossNotAccepted(cluster: string): CkeError {

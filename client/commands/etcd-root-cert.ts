@@ -1,13 +1,13 @@
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { giveEtcdCertificate } from '../etcd-certificate.ts';
+import { issueAndPrintEtcdCertificate } from '../etcd-certificate.ts';
 import type { ClusterOptions } from '../options.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
 /** `cke-client etcd root-cert`: issues a certificate for etcd's user root, for troubleshooting. It is valid for two hours. */
-export async function giveRootCertificate(session: Session, options: ClusterOptions): Promise<void> {
+export async function issueEtcdRootCertificate(session: Session, options: ClusterOptions): Promise<void> {
   const declaration = await acceptedDeclaration(session, await chosenCluster(session, options));
   const request = certificateRequest({ kind: 'etcd-root', declaration });
-  await giveEtcdCertificate(session, { declaration, request });
+  await issueAndPrintEtcdCertificate(session, { declaration, request });
 }

@@ -1,7 +1,7 @@
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
-import { demandHarmless } from '../../cluster/etcd/user.ts';
+import { requireSafeEtcdUser } from '../../cluster/etcd/user.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { giveEtcdCertificate } from '../etcd-certificate.ts';
+import { issueAndPrintEtcdCertificate } from '../etcd-certificate.ts';
 import { askForEtcdUser } from '../look.ts';
 import type { ClusterOptions } from '../options.ts';
 import type { Session } from '../session.ts';
@@ -16,7 +16,7 @@ export async function addEtcdUser(
   user: string,
   { prefix, role = user, ttl, ...options }: AddOptions,
 ): Promise<void> {
-  demandHarmless({ user, role, prefix });
+  requireSafeEtcdUser({ user, role, prefix });
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
   const request = certificateRequest({
@@ -27,5 +27,5 @@ export async function addEtcdUser(
   });
   await askForEtcdUser(await session.temporal(), { cluster, user, role, prefix });
   stderr.write(`${cluster}: ${user} may read and write the keys under ${prefix} (role ${role})\n`);
-  await giveEtcdCertificate(session, { declaration, request });
+  await issueAndPrintEtcdCertificate(session, { declaration, request });
 }

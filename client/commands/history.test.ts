@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
-import { historyText, withAccess, withAnswers, withLoginKeys } from './history.ts';
+import { historyText, withIssuedCertificates, withAnswers, withLoginKeys } from './history.ts';
 
 const entry = (at: string): HistoryEntry => ({
   at,
@@ -53,7 +53,7 @@ test('history shows who obtained a kubeconfig, and for which user', () => {
     notAfter: '2026-01-01T04:00:00.000Z',
   });
   const [before, during, after] = ['00:30', '01:30', '02:30'].map((time) => taken(`2026-01-01T${time}:00.000Z`));
-  const told = withAccess(
+  const told = withIssuedCertificates(
     entries,
     [before, during, after].flatMap((one) => one ?? []),
   );

@@ -3,7 +3,7 @@ import type { IssuedRecord } from '../../activities/store/issued.ts';
 import type { LoginKeyRecord } from '../../activities/store/login-keys.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
 import { describeSubject } from '../../cluster/approval.ts';
-import { knownCluster } from '../cluster-name.ts';
+import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, count, print, table } from '../output.ts';
 import { paintFor, plain, type Paint } from '../paint.ts';
@@ -14,7 +14,7 @@ type HistoryOptions = ClusterOptions & OutputOptions & { limit: number; steps?: 
 
 /** `cke-client history`: shows what was done, when, why and by whom. Reads the management etcd only. */
 export async function showHistory(session: Session, options: HistoryOptions): Promise<void> {
-  const { cluster } = await knownCluster(session, options);
+  const { cluster } = await chosenClusterEvenIfDestroyed(session, options);
   const { history, approvals, issued, loginKeys } = session.store();
   const [latest, questions, given, keys] = await Promise.all([
     history.list(cluster, options.limit),
@@ -22,15 +22,15 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
     issued.list(cluster, maxIssuedCertificates),
     loginKeys.list(cluster),
   ]);
-  const asText = (entries: ToldEntry[]) =>
+  const asText = (entries: HistoryEntryWithEvents[]) =>
     historyText(entries, { paint: paintFor(), now: Date.now(), detail: options.steps ? 'steps' : 'summary' });
   const answered = withAnswers(latest.toReversed(), questions);
-  const withEvents = withLoginKeys(withAccess(answered, given.toReversed()), keys);
+  const withEvents = withLoginKeys(withIssuedCertificates(answered, given.toReversed()), keys);
   print({ data: withEvents, format: options.output, asText });
 }
 
 /** An operation, with the approvals and rejections that people gave since the previous operation ended. */
-export interface ToldEntry extends HistoryEntry {
+export interface HistoryEntryWithEvents extends HistoryEntry {
   answers?: ApprovalRecord[];
   /** Certificates that were issued to people since the previous operation ended. */
   access?: IssuedRecord[];
@@ -42,32 +42,35 @@ export interface ToldEntry extends HistoryEntry {
 const maxIssuedCertificates = 1_000;
 
 /** Attaches each approval or rejection to the first operation that ended after it, or else to the last operation. Pure. */
-export function withAnswers(entries: ToldEntry[], questions: ApprovalRecord[]): ToldEntry[] {
+export function withAnswers(entries: HistoryEntryWithEvents[], questions: ApprovalRecord[]): HistoryEntryWithEvents[] {
   const answered = questions.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
   return attachEvents(entries, 'answers', answered);
 }
 
 /** Attaches each person's certificate to the first operation that ended after it was issued, or else to the last operation. Pure. */
-export function withAccess(entries: ToldEntry[], given: IssuedRecord[]): ToldEntry[] {
-  return attachEvents(entries, 'access', given.map(dated));
+export function withIssuedCertificates(
+  entries: HistoryEntryWithEvents[],
+  given: IssuedRecord[],
+): HistoryEntryWithEvents[] {
+  return attachEvents(entries, 'access', given.map(toTimedEvent));
 }
 
 /** Attaches each SSH key rotation to the first operation that ended after it, or else to the last operation. Pure. */
-export function withLoginKeys(entries: ToldEntry[], keys: LoginKeyRecord[]): ToldEntry[] {
-  return attachEvents(entries, 'loginKeys', keys.map(dated));
+export function withLoginKeys(entries: HistoryEntryWithEvents[], keys: LoginKeyRecord[]): HistoryEntryWithEvents[] {
+  return attachEvents(entries, 'loginKeys', keys.map(toTimedEvent));
 }
 
-const dated = <T extends { at: string }>(one: T) => ({ at: one.at, one });
+const toTimedEvent = <T extends { at: string }>(one: T) => ({ at: one.at, one });
 
 /**
  * Adds to each operation the events between the end of the previous operation and its own end. The last operation also gets all later
  * events.
  */
 function attachEvents(
-  entries: ToldEntry[],
+  entries: HistoryEntryWithEvents[],
   field: 'answers' | 'access' | 'loginKeys',
   records: { at: string; one: unknown }[],
-): ToldEntry[] {
+): HistoryEntryWithEvents[] {
   return entries.map((entry, index) => {
     const [after, until] = [entries[index - 1]?.at ?? '', entries[index + 1] === undefined ? '9' : entry.at];
     const events = records.filter(({ at }) => at > after && at <= until).map(({ one }) => one);
@@ -82,7 +85,10 @@ interface HistoryTextOptions {
 }
 
 /** Formats the operations as a table. With `detail: 'steps'`, lists each operation with its steps instead. */
-export function historyText(entries: ToldEntry[], { paint = plain, now, detail }: HistoryTextOptions): string {
+export function historyText(
+  entries: HistoryEntryWithEvents[],
+  { paint = plain, now, detail }: HistoryTextOptions,
+): string {
   if (entries.length === 0) return 'Nothing was done yet.\nNext: cke-client reconcile --wait';
   if (detail === 'steps') return entries.map((entry) => entryText(entry, { paint, now })).join('\n\n');
   const columns = ['ended', 'outcome', 'rev', 'by', 'reason', 'done'];
@@ -108,7 +114,7 @@ export function historyText(entries: ToldEntry[], { paint = plain, now, detail }
     .join('\n');
 }
 
-function entryText(entry: ToldEntry, { paint, now }: { paint: Paint; now: number }): string {
+function entryText(entry: HistoryEntryWithEvents, { paint, now }: { paint: Paint; now: number }): string {
   const { report } = entry;
   return [
     `${entry.at}  ${outcomeText(entry, paint)}, ${ago(entry.at, now)}`,

@@ -3,8 +3,8 @@ import { parse } from 'yaml';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { startCampaign } from '../campaign.ts';
 import { withDigests } from '../image-digests.ts';
-import { interruption } from '../interrupt.ts';
-import { judgeFile, readGiven } from '../judged-file.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
@@ -22,8 +22,8 @@ afterEach(() => {
 
 test('images pull --digests prints pinned images that are valid in cluster.yaml, and pulls nothing', async () => {
   vi.mocked(inSession).mockImplementation(async (_, command) => command({} as Session));
-  vi.mocked(readGiven).mockResolvedValue({ file: 'cluster.yaml', text: document() });
-  vi.mocked(judgeFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
+  vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
+  vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
   const digest = `sha256:${'0'.repeat(64)}`;
   vi.mocked(withDigests).mockImplementation(async (images) =>
     Object.fromEntries(Object.entries(images).map(([name, image]) => [name, `${image}@${digest}`])),
@@ -42,9 +42,9 @@ test('Ctrl-C detaches from images pull with exit code 130, so that `&& cke-clien
   const declarations = { get: async () => ({ revision: 1, text: document() }) };
   const session = { store: () => ({ declarations }), temporal: async () => ({}) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
-  vi.mocked(readGiven).mockResolvedValue({ file: 'cluster.yaml', text: document() });
-  vi.mocked(judgeFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
-  vi.mocked(interruption).mockReturnValue(AbortSignal.abort());
+  vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
+  vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
+  vi.mocked(abortOnCtrlC).mockReturnValue(AbortSignal.abort());
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   await program().parseAsync(['images', 'pull', 'cluster.yaml'], { from: 'user' });
   expect(startCampaign).toHaveBeenCalledOnce();

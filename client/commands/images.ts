@@ -11,12 +11,12 @@ import { chosenCluster } from '../cluster-name.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { withDigests } from '../image-digests.ts';
-import { interruption } from '../interrupt.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { count, print, yamlText } from '../output.ts';
-import { type GivenDeclaration, judgeFile, readGiven } from '../judged-file.ts';
+import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
 import { inSession, type Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { stderr } from '../terminal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
@@ -27,7 +27,7 @@ const pollMilliseconds = 500;
 /** `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exit code 1 if a node still lacks an image. */
 export async function pullOrPrintImages(file: string | undefined, options: ImagesOptions): Promise<ExitCode> {
   const named = givenFile(file, options);
-  const given = named === undefined ? undefined : await readGiven(named);
+  const given = named === undefined ? undefined : await readGivenDeclaration(named);
   const run = options.digests ? printDigests : pullImages;
   return inSession(options, (session) => run(session, given, options));
 }
@@ -39,7 +39,7 @@ async function printDigests(
   options: ImagesOptions,
 ): Promise<ExitCode> {
   const { images } = given
-    ? (await judgeFile(session, given)).declaration
+    ? (await validateDeclarationFile(session, given)).declaration
     : await acceptedDeclaration(session, await chosenCluster(session, options));
   print({ data: { images: await withDigests(images) }, format: options.output, asText: yamlText });
   return exitCodes.ok;
@@ -52,14 +52,14 @@ async function pullImages(
 ): Promise<ExitCode> {
   const input = await pullInput(session, given, options);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startCampaign<PullImages, ImagesProgress>(client, 'pullImages', {
     cluster: input.cluster,
     workflowId: imagesWorkflowId(input.cluster, digestOf(input)),
     input,
     summary: `pull images on ${count(input.nodes.length, 'node')}`,
   });
-  const detached = interruption();
+  const detached = abortOnCtrlC();
   for (let printedDone = -1; !detached.aborted;) {
     const { status } = await handle.describe();
     if (status.name !== 'RUNNING') {
@@ -111,7 +111,7 @@ async function pullInput(
   given: GivenDeclaration | undefined,
   options: ImagesOptions,
 ): Promise<PullImages> {
-  const wished = given && (await judgeFile(session, given)).declaration;
+  const wished = given && (await validateDeclarationFile(session, given)).declaration;
   const cluster = wished?.name ?? (await chosenCluster(session, options));
   const latest = await session.store().declarations.get(cluster, 'latest');
   if (latest === undefined) throw unknownCluster(cluster);

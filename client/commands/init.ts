@@ -8,13 +8,13 @@ import {
   sshKeyState,
   type InitialiseOptions,
 } from '../../activities/vault/initialise.ts';
-import { createVaultClient, vaultServers, type VaultClientOptions } from '../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf, type VaultClientOptions } from '../../activities/vault/client.ts';
 import { storeSshKeys } from '../../activities/vault/first-secrets.ts';
 import { namespaceSlug } from '../../activities/vault/paths.ts';
-import { newSshKey, publicLineOf, readSshKeys } from '../../activities/vault/ssh-keys.ts';
-import { list } from '../../cluster/components/drift-text.ts';
+import { newSshKey, authorizedKeyLineOf, readSshKeys } from '../../activities/vault/ssh-keys.ts';
+import { shortList } from '../../cluster/components/drift-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import { vaultWorkflowId } from '../../workflows/contracts.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { complaintOf } from '../failure.ts';
@@ -76,7 +76,9 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
   print({ data: result, format: options.output, asText: initText });
   const files = [...(options.sshKey === undefined ? [] : [options.sshKey]), ...Object.values(options.sshKeyFor)];
   if (files.length > 0)
-    stderr.write(`The SSH key is now in Vault. Delete ${list(files)}, unless you use the key for your own logins.\n`);
+    stderr.write(
+      `The SSH key is now in Vault. Delete ${shortList(files)}, unless you use the key for your own logins.\n`,
+    );
   return exitCodes.ok;
 }
 
@@ -103,7 +105,7 @@ async function prepareVault(
 ): Promise<Pick<InitResult, 'changes' | 'publicKey'>> {
   const { settings } = session;
   const { credentials_directory: directory } = settings;
-  const servers = vaultServers(settings.vault);
+  const servers = vaultClientOptionsOf(settings.vault);
   const { caFile, certFile } = servers;
   const vault = { ...servers, token: await vaultToken(options) };
   const { namespace } = settings.temporal;
@@ -114,9 +116,9 @@ async function prepareVault(
     kmsFrom: options.kmsFrom,
     boundCidrs: options.boundCidr,
     declaredLifetime: () => declaredLifetime(session, cluster),
-    ...(options.sshKey !== undefined && { sshPrivateKey: privateKey(options.sshKey) }),
+    ...(options.sshKey !== undefined && { sshPrivateKey: readPrivateKeyFile(options.sshKey) }),
     sshPrivateKeysByAddress: Object.fromEntries(
-      Object.entries(options.sshKeyFor).map(([address, file]) => [address, privateKey(file)]),
+      Object.entries(options.sshKeyFor).map(([address, file]) => [address, readPrivateKeyFile(file)]),
     ),
   };
   const { changes, payloadKeys } =
@@ -140,7 +142,7 @@ async function ensureSshKey(
   const { current } = await readSshKeys(call);
   return {
     changes: isMissing ? ['created an SSH key for the nodes; the private key is stored only in Vault'] : [],
-    ...(current !== '' && { publicKey: publicLineOf(current, comment) }),
+    ...(current !== '' && { publicKey: authorizedKeyLineOf(current, comment) }),
   };
 }
 
@@ -165,14 +167,14 @@ async function existingCredentials(place: { directory: string; cluster: string }
 }
 
 /** @throws CkeError InvalidRequest when the file cannot be read */
-export function privateKey(file: string): string {
+export function readPrivateKeyFile(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
     throw new CkeError({
       code: 'InvalidRequest',
       message: `${file}: the private key cannot be read`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       fix: 'name a private key file; ssh-keygen -t ed25519 creates one',
       remedy: 'never',
     });

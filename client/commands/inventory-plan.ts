@@ -1,11 +1,11 @@
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
-import { agreeOnName } from '../cluster-name.ts';
+import { requireSameClusterName } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
-import { judgeTemplate } from '../judged-template.ts';
+import { validateTemplateFile } from '../judged-template.ts';
 import { askInventoryPlan, askTemplatePlan } from '../look.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
@@ -46,8 +46,8 @@ async function previewStored(session: Session, options: Options): Promise<Previe
 }
 
 async function previewFile(session: Session, file: string, options: Options): Promise<Preview> {
-  const { text, template } = await judgeTemplate(session, file);
-  const cluster = agreeOnName(template.declaration, options);
+  const { text, template } = await validateTemplateFile(session, file);
+  const cluster = requireSameClusterName(template.declaration, options);
   const run = await askTemplatePlan(await session.temporal(), { cluster, text, by: operatorName(session) });
   const isUsable = run.outcome === 'changed' || run.outcome === 'unchanged';
   return { cluster, run, next: isUsable ? `cke-client inventory set ${shellWord(file)}` : undefined };

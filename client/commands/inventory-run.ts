@@ -1,17 +1,17 @@
 import type { InventoryOrder } from '../../activities/contracts/inventory.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { about } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/about.ts';
 import { inventoryWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { followDeclaration } from '../follow-declaration.ts';
+import { syncAddonsAndSchedules } from '../follow-declaration.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 import { requestTicket } from './reconcile.ts';
 
@@ -25,17 +25,17 @@ export async function runInventory(session: Session, options: Options & { approv
   const { cluster } = await inventoryCluster(session, options);
   const by = operatorName(session);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startCampaign<InventoryOrder, InventoryRun>(client, 'applyInventory', {
     cluster,
     workflowId: inventoryWorkflowId(cluster),
     input: { cluster, by, ...(options.approve !== undefined && { approved: options.approve }) },
     summary: `${cluster}: follow the inventory`,
-    details: about.inventory,
+    details: workflowDescriptions.inventory,
   });
   const result = await handle.result();
   if (result.outcome === 'changed') {
-    await followDeclaration(session, await acceptedDeclaration(session, cluster));
+    await syncAddonsAndSchedules(session, await acceptedDeclaration(session, cluster));
     // Request a reconcile explicitly: a new cluster has no running workflow yet that would notice the first declaration.
     await requestTicket(session, {
       cluster,

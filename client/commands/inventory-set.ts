@@ -1,5 +1,5 @@
-import { followDeclaration } from '../follow-declaration.ts';
-import { judgeTemplate } from '../judged-template.ts';
+import { syncAddonsAndSchedules } from '../follow-declaration.ts';
+import { validateTemplateFile } from '../judged-template.ts';
 import { operatorName } from '../operator.ts';
 import type { OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
@@ -8,13 +8,13 @@ import type { Session } from '../session.ts';
 
 /** `cke-client inventory set FILE`: stores a template. From now on, the cluster's nodes are generated from it and the inventory. */
 export async function setTemplate(session: Session, file: string, { output }: OutputOptions): Promise<void> {
-  const { text, template, latest } = await judgeTemplate(session, file);
+  const { text, template, latest } = await validateTemplateFile(session, file);
   const { declaration, inventory } = template;
   const { name } = declaration;
   await session
     .store()
     .inventory.setTemplate(name, { text, replaces: latest?.revision ?? 0, by: operatorName(session) });
-  if (latest !== undefined) await followDeclaration(session, declaration);
+  if (latest !== undefined) await syncAddonsAndSchedules(session, declaration);
   await ensureInventorySchedule(await session.temporal(), { cluster: name, everyMinutes: inventory.every_minutes });
   const asText = () =>
     `${name}: the template is stored; the inventory is queried every ${inventory.every_minutes} min.\n` +

@@ -1,4 +1,4 @@
-import { openTemplate } from '../../cluster/declaration/inventory-template.ts';
+import { parseAcceptedTemplate } from '../../cluster/declaration/inventory-template.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryRunText } from '../inventory-text.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
@@ -13,7 +13,7 @@ export async function showInventory(session: Session, options: Options): Promise
   const { cluster, template } = await inventoryCluster(session, options);
   const lastRun = await session.store().inventory.lastRun(cluster);
   const { text, by, at } = template;
-  const source = openTemplate({ text })?.inventory;
+  const source = parseAcceptedTemplate({ text })?.inventory;
   const schedule = await inventorySchedule(await session.temporal(), cluster);
   const asText = () =>
     [

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
-import { unnamedServer } from './kubeconfig.ts';
+import { missingSanWarning } from './kubeconfig.ts';
 
 const plain = accepted(document());
 const named = accepted(document({ certificates: 'certificates: {sans: [k8s.example.com, "fd00::10"]}' }));
@@ -11,11 +11,11 @@ test.each([
   ['a control plane by its name', plain, 'https://cp-1:6443'],
   ['a control plane by its address', plain, 'https://10.0.0.11:6443'],
 ])('%s: no warning', (_, declaration, server) => {
-  expect(unnamedServer(declaration, server)).toBeUndefined();
+  expect(missingSanWarning(declaration, server)).toBeUndefined();
 });
 
 test('for a server name that no certificate contains, the warning shows the field to add', () => {
-  expect(unnamedServer(plain, 'https://k8s.example.com:6443')).toMatch(
+  expect(missingSanWarning(plain, 'https://k8s.example.com:6443')).toMatch(
     /do not name k8s\.example\.com.*certificates: \{sans: \[k8s\.example\.com\]\}/,
   );
 });

@@ -4,10 +4,10 @@ import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { trustedIssuers } from '../../cluster/certificates/trust.ts';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import { boundAdministrators, defaultsOf } from '../../cluster/declaration/defaults.ts';
+import { administratorsGroup, defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { missingRights } from '../administrators.ts';
+import { missingRightsWarning } from '../administrators.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions } from '../options.ts';
@@ -34,7 +34,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
   const given = { at: new Date().toISOString(), by: operatorName(session), user, groups };
   await session.store().issued.append(cluster, { ...given, serial, notAfter });
   const server = options.server ?? defaultServer(declaration);
-  const warning = unnamedServer(declaration, server);
+  const warning = missingSanWarning(declaration, server);
   if (warning !== undefined) stderr.write(`warning: ${warning}\n`);
   const { record } = await session.store().records.getEtcdRecord(cluster);
   if (record.state === 'never')
@@ -42,8 +42,8 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
       `warning: ${cluster} is not built yet, so kubectl cannot connect. See: cke-client status --cluster ${cluster}\n`,
     );
   stdout.write(kubeconfigText({ cluster, server, user, authority, ...pair }));
-  if (administrators === boundAdministrators && groups.includes(administrators)) {
-    const lacking = await missingRights(server, { ca: authority, ...pair });
+  if (administrators === administratorsGroup && groups.includes(administrators)) {
+    const lacking = await missingRightsWarning(server, { ca: authority, ...pair });
     if (lacking !== undefined) stderr.write(`warning: ${lacking}\n`);
   }
   if (stdout.isTTY)
@@ -68,7 +68,7 @@ function defaultServer(declaration: Declaration): string {
 }
 
 /** Returns a warning if no API server's certificate names the host of `server`, since kubectl would refuse the connection. */
-export function unnamedServer(declaration: Declaration, server: string): string | undefined {
+export function missingSanWarning(declaration: Declaration, server: string): string | undefined {
   const host = URL.canParse(server) ? new URL(server).hostname.replace(/^\[|\]$/g, '') : '';
   if (host === '') return undefined;
   const named = controlPlanes(declaration).some((node) => {

@@ -1,6 +1,6 @@
 import { loadSettings, type Settings } from '../../activities/settings.ts';
 import { clustersWithCredentials } from '../../activities/payloads/key-file.ts';
-import { createVaultClient, vaultServers } from '../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import type { Store } from '../../activities/store/store.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { makePersonLogin, type PersonLogin } from '../../activities/vault/people.ts';
@@ -61,8 +61,8 @@ async function makeLoginFile(person: string, options: LoginFileOptions): Promise
   const shown = people === undefined ? settings : loadSettings(people);
   const role = roleFor(shown, options);
   const { namespace } = settings.temporal;
-  const credentials = role && (await personLogins(settings, options, { person, role, days, namespace }));
-  const commonName = await admit(settings, person, role);
+  const credentials = role && (await createPersonLogins(settings, options, { person, role, days, namespace }));
+  const commonName = await createPersonEtcdUser(settings, person, role);
   const certificate = await makeClientCertificate({ authority, commonName, days, ...(role && { role }) });
   const login = newLogin({
     context: name ?? contextName(ssh ?? address ?? shown.temporal.address),
@@ -89,7 +89,11 @@ function roleFor({ vault }: Settings, { role }: LoginFileOptions): PersonRole | 
 }
 
 /** Creates the person's user in the management etcd. Returns the user name, which becomes the certificate's common name. */
-async function admit(settings: Settings, person: string, role: PersonRole = 'administrator'): Promise<string> {
+async function createPersonEtcdUser(
+  settings: Settings,
+  person: string,
+  role: PersonRole = 'administrator',
+): Promise<string> {
   const clusters = await clustersOf(settings);
   return withStore(settings, (store) => store.access.admit(person, role, clusters));
 }
@@ -113,14 +117,14 @@ async function withStore<T>(settings: Settings, use: (store: Store) => Promise<T
 }
 
 /** Creates the person's own AppRole login for each cluster. Needs an operator's Vault token. */
-async function personLogins(
+async function createPersonLogins(
   settings: Settings,
   options: VaultTokenOptions,
   login: PersonLogin,
 ): Promise<Map<string, AppRoleCredentials>> {
   if (!isDnsLabel(login.person) || login.person.length > longestName) throw invalidPersonName(login.person);
   const token = await vaultToken(options);
-  const client = createVaultClient(vaultServers(settings.vault));
+  const client = createVaultClient(vaultClientOptionsOf(settings.vault));
   const logins = new Map<string, AppRoleCredentials>();
   for (const cluster of await clustersOf(settings))
     logins.set(cluster, await makePersonLogin({ client, token, cluster }, login));

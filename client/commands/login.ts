@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { stdin } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import { saveContext } from '../contexts.ts';
-import { demandFile, type FileOptions } from '../given-file.ts';
+import { requireFile, type FileOptions } from '../given-file.ts';
 import { readLoginFile } from '../login-file.ts';
 import { stdout } from '../terminal.ts';
 
 /** `cke-client login FILE`: saves a login file as the current context, so that later commands use its manager. */
 export async function login(argument: string | undefined, options: FileOptions): Promise<void> {
-  const file = demandFile(argument, options, 'login.cke');
+  const file = requireFile(argument, options, 'login.cke');
   const read = readLoginFile(file === '-' ? await text(stdin) : textOf(file), file);
   saveContext(read);
   const left = file === '-' ? '' : `Delete ${file}: it is no longer needed, and it gives access to the manager.\n`;
@@ -24,7 +24,7 @@ function textOf(file: string): string {
     throw new CkeError({
       code: 'InvalidRequest',
       message: `${file}: cannot be read`,
-      got: fileTrouble(error, 'read'),
+      got: describeFileError(error, 'read'),
       fix: 'name the file that cke-client login-file printed on the manager',
       remedy: 'never',
     });

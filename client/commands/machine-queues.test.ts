@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../../cluster/declaration/testing/minimal.ts';
 import type { ClusterRecords } from '../../cluster/observation.ts';
-import { sayWhoCancelled, startCampaign, stateOfCampaign } from '../campaign.ts';
+import { cancelledByText, startCampaign, stateOfCampaign } from '../campaign.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
@@ -76,7 +76,7 @@ test('repair add --wait fails if a repair that was already queued fails', async 
 test('--wait stops waiting for a reboot that someone cancels, reports the cancellation, and exits with 1', async () => {
   records = { reboots: { 'worker-1': asked } };
   vi.mocked(stateOfCampaign).mockImplementation(async (_, id) => (id.endsWith('worker-1') ? 'cancelled' : 'over'));
-  vi.mocked(sayWhoCancelled).mockResolvedValue('cancelled by bob');
+  vi.mocked(cancelledByText).mockResolvedValue('cancelled by bob');
   vi.mocked(startCampaign).mockImplementation(async () => {
     setTimeout(() => (records = {}), 500);
     return {} as never;

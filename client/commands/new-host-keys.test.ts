@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { shownHostKey } from '../../activities/node/shown-host-key.ts';
+import { scanHostKey } from '../../activities/node/shown-host-key.ts';
 import { askPerson, stderr } from '../terminal.ts';
 import { newCommand } from '../usage/new.ts';
 
@@ -20,7 +20,7 @@ beforeEach(() => {
   vi.mocked(askPerson).mockReset();
   told = '';
   vi.spyOn(stderr, 'write').mockImplementation((text) => void (told += text));
-  vi.mocked(shownHostKey).mockImplementation(async ({ address }) => keys[address]);
+  vi.mocked(scanHostKey).mockImplementation(async ({ address }) => keys[address]);
 });
 
 let files = 0;

@@ -1,10 +1,10 @@
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
-import { refusedFile } from '../judged-file.ts';
+import { fileRefusedError } from '../judged-file.ts';
 import { hostKeysQuestion, hostKeysText } from '../host-keys-in-file.ts';
 import { newDeclaration, type NewCluster } from '../new-declaration.ts';
 import type { YesOptions } from '../options.ts';
@@ -34,7 +34,7 @@ async function write(file: string, options: NewOptions): Promise<void> {
   const draft = newDeclaration(cluster);
   const { parsing } = draft;
   if (parsing.outcome === 'refused')
-    throw refusedFile(
+    throw fileRefusedError(
       'these values do not describe a valid cluster; nothing was written',
       parsing.problems.map((problem) => problemText(problem, file)),
       'run cke-client new again, with other flags or answers',
@@ -66,8 +66,8 @@ async function clusterOf({ name, controlPlanes, workers, sshUser }: NewOptions):
  */
 async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map<string, string>> {
   const addresses = [...controlPlanes, ...workers];
-  const { shownHostKey } = await import('../../activities/node/shown-host-key.ts');
-  const keys = await Promise.all(addresses.map((address) => shownHostKey({ address, port: 22 })));
+  const { scanHostKey } = await import('../../activities/node/shown-host-key.ts');
+  const keys = await Promise.all(addresses.map((address) => scanHostKey({ address, port: 22 })));
   const silent = addresses.filter((_, index) => keys[index] === undefined);
   if (silent.length > 0) stderr.write(`no SSH host key in the file for ${silent.join(', ')}: no answer on port 22\n`);
   return new Map(
@@ -123,7 +123,7 @@ function writeNew(file: string, text: string): void {
   } catch (error) {
     // Removes an incomplete file, which would block the next attempt.
     if (descriptor !== undefined) rmSync(file, { force: true });
-    throw notWritten(file, fileTrouble(error, 'written'));
+    throw notWritten(file, describeFileError(error, 'written'));
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

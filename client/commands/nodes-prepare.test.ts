@@ -1,10 +1,10 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
-import { judgeFile, readGiven } from '../judged-file.ts';
-import type { NodeLook, PreparedNode } from '../prepare-nodes.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import type { PrerequisiteCheck, PreparedNode } from '../prepare-nodes.ts';
 import { program } from '../program.ts';
-import { reachServers } from '../reach-servers.ts';
+import { sshPreparePorts } from '../reach-servers.ts';
 import { inSession, type Session } from '../session.ts';
 import { preparedText } from './nodes-prepare.ts';
 
@@ -62,12 +62,12 @@ test('host keys that the file lacks are printed in the file’s syntax', () => {
 const fingerprint = `SHA256:${'A'.repeat(43)}`;
 
 /** What `nodes prepare` prints about cp-1, whose host key is stored but not declared. */
-async function preparing(look: NodeLook, flags: string[] = []): Promise<string> {
+async function preparing(look: PrerequisiteCheck, flags: string[] = []): Promise<string> {
   const session = { store: () => ({ hostKeys: { get: async () => fingerprint } }) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
-  vi.mocked(readGiven).mockResolvedValue({ file: 'cluster.yaml', text: document() });
-  vi.mocked(judgeFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
-  vi.mocked(reachServers).mockReturnValue({ look: async () => look, run: async () => undefined });
+  vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
+  vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
+  vi.mocked(sshPreparePorts).mockReturnValue({ look: async () => look, run: async () => undefined });
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed += String(part))));
   await program().parseAsync(['nodes', 'prepare', 'cluster.yaml', 'cp-1', ...flags], { from: 'user' });

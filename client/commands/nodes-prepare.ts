@@ -4,17 +4,17 @@ import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { declaredNode } from '../declared-node.ts';
 import type { DrainPorts } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { hostKeyLines, seenHostKeys } from '../first-contact.ts';
+import { hostKeyLines, pinnedHostKeys } from '../first-contact.ts';
 import { type FileOptions, missingFile } from '../given-file.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from '../prepare-nodes.ts';
-import { type GivenDeclaration, judgeFile, readGiven } from '../judged-file.ts';
+import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { askPerson, stderr, stdout } from '../terminal.ts';
 import { upgradeRuntimes } from '../upgrade-runtimes.ts';
-import { privateKey } from './init.ts';
+import { readPrivateKeyFile } from './init.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
 type PrepareOptions = ConnectionOptions &
@@ -32,7 +32,7 @@ export async function prepareServers(
   options: PrepareOptions,
 ): Promise<ExitCode> {
   const { file, names } = fileAndNames(first, others, options);
-  const input = { given: await readGiven(file), names, options };
+  const input = { given: await readGivenDeclaration(file), names, options };
   return inSession(options, (session) => prepare(session, input));
 }
 
@@ -54,12 +54,12 @@ interface PrepareInput {
 
 async function prepare(session: Session, { given, names, options }: PrepareInput): Promise<ExitCode> {
   const sshKey = sshKeyPort(session, options);
-  const { declaration } = await judgeFile(session, given);
+  const { declaration } = await validateDeclarationFile(session, given);
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
   for (const name of chosen) declaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
-  const { reachServers } = await import('../reach-servers.ts');
-  const servers = reachServers(declaration, {
+  const { sshPreparePorts } = await import('../reach-servers.ts');
+  const servers = sshPreparePorts(declaration, {
     privateKey: sshKey,
     hostKeys: session.store().hostKeys,
     demands: options.upgradeRuntime ? { oldRuntime: 'refused' } : {},
@@ -79,7 +79,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   // declaring the stored key would lock that machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
   const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
-  const seen = await seenHostKeys(session, declaration.name, undeclared);
+  const seen = await pinnedHostKeys(session, declaration.name, undeclared);
   // `--yes` does not confirm host keys, because a person has to verify them.
   const isDeclared = options.yes !== true && (await offerHostKeys(given, seen)) === 'written';
   const hostKeys = isDeclared ? new Map<string, string>() : seen;
@@ -93,24 +93,24 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
 
 /** Imports `serving-nodes.ts` on demand, because other commands don't call API servers. */
 async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'tell'>> {
-  const { servingNodes } = await import('../serving-nodes.ts');
-  return servingNodes(session, await acceptedDeclaration(session, cluster));
+  const { createDrainPorts } = await import('../serving-nodes.ts');
+  return createDrainPorts(session, await acceptedDeclaration(session, cluster));
 }
 
 function sshKeyPort(session: Session, { sshKey }: PrepareOptions): ConnectionPorts['privateKey'] {
   if (sshKey === undefined) return (cluster, address) => session.vault().sshPrivateKey({ cluster, address });
-  const key = privateKey(sshKey);
+  const key = readPrivateKeyFile(sshKey);
   return () => Promise.resolve(key);
 }
 
 /** A prepared node. `hostKey` is the stored host key of the node, and is set only if `cluster.yaml` declares no key for it. */
-export type MetNode = PreparedNode & { hostKey?: string };
+export type NodeWithHostKey = PreparedNode & { hostKey?: string };
 
-const withHostKey = (one: PreparedNode, hostKey: string | undefined): MetNode =>
+const withHostKey = (one: PreparedNode, hostKey: string | undefined): NodeWithHostKey =>
   hostKey === undefined ? one : { ...one, hostKey };
 
 /** Returns lines to add to `cluster.yaml` that declare the host keys, so that no other server can impersonate these nodes. */
-function missingHostKeys(nodes: MetNode[], file: string): string[] {
+function missingHostKeys(nodes: NodeWithHostKey[], file: string): string[] {
   const keys = nodes.flatMap(({ node, hostKey }): [string, string][] =>
     hostKey === undefined ? [] : [[node, hostKey]],
   );
@@ -126,7 +126,7 @@ function missingHostKeys(nodes: MetNode[], file: string): string[] {
  * `init`. Pure.
  */
 export function preparedText(
-  nodes: MetNode[],
+  nodes: NodeWithHostKey[],
   {
     file,
     cluster,

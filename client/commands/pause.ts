@@ -5,7 +5,7 @@ import { complaintOf } from '../failure.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
-import { type LastRound, untilLastRoundIsOver } from '../last-round.ts';
+import { type EarlierStepsState, waitForStepsBeforePause } from '../last-round.ts';
 import { wakeCluster } from '../requests.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
@@ -15,15 +15,15 @@ type PauseOptions = ClusterOptions & OutputOptions & WaitOptions & { reason: str
 
 /** `cke-client pause`: stops all changes to the cluster, or with `--node` to one node, until `resume`. */
 export async function pauseClusterOrNode(session: Session, options: PauseOptions): Promise<void> {
-  return options.node === undefined ? pause(session, options) : lease(session, { ...options, node: options.node });
+  return options.node === undefined ? pause(session, options) : pauseNode(session, { ...options, node: options.node });
 }
 
 async function pause(session: Session, options: PauseOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const by = operatorName(session);
   const stored = await session.store().pauses.set(cluster, { by, because: options.reason });
-  await tellEntity(session, cluster, `${by} paused it`);
-  const earlier = await earlierSteps(session, cluster, options);
+  await notifyEntity(session, cluster, `${by} paused it`);
+  const earlier = await maybeWaitForRunningSteps(session, cluster, options);
   const asText = (data: Pause & { cluster: string }) =>
     `${pauseText(data, by)}: ${pauseEffectText[earlier]}.\nNext: cke-client resume --cluster ${cluster}`;
   print({ data: { cluster, ...stored }, format: options.output, asText });
@@ -32,13 +32,13 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
 /**
  * Pauses one node by taking its lease in the management etcd. While a control plane is paused, no other control plane is changed either.
  */
-async function lease(session: Session, options: PauseOptions & { node: string }): Promise<void> {
+async function pauseNode(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node, reason: because } = options;
   declaredNode(await acceptedDeclaration(session, cluster), node);
   const stored = await session.store().leases.grant(cluster, node, { holder: operatorName(session), because });
-  await tellEntity(session, cluster, `${stored.holder} works on ${node}`);
-  const earlier = await earlierSteps(session, cluster, options);
+  await notifyEntity(session, cluster, `${stored.holder} works on ${node}`);
+  const earlier = await maybeWaitForRunningSteps(session, cluster, options);
   const asText = () =>
     `${node} is paused for you: ${pauseEffectText[earlier]}.\nNext: cke-client resume --node ${node} --cluster ${cluster}`;
   print({ data: { cluster, node, ...stored }, format: options.output, asText });
@@ -48,7 +48,7 @@ async function lease(session: Session, options: PauseOptions & { node: string })
  * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because the workflow reads the
  * stored state anyway in every round of reconciling.
  */
-export async function tellEntity(session: Session, cluster: string, because: string): Promise<void> {
+export async function notifyEntity(session: Session, cluster: string, because: string): Promise<void> {
   try {
     await wakeCluster(await session.temporal(), cluster, because);
   } catch (error) {
@@ -68,6 +68,10 @@ const pauseEffectText = {
   unseen: 'no new step starts; running steps will finish',
 };
 
-async function earlierSteps(session: Session, cluster: string, { wait }: PauseOptions): Promise<LastRound> {
-  return wait ? untilLastRoundIsOver(() => session.temporal(), cluster) : 'unseen';
+async function maybeWaitForRunningSteps(
+  session: Session,
+  cluster: string,
+  { wait }: PauseOptions,
+): Promise<EarlierStepsState> {
+  return wait ? waitForStepsBeforePause(() => session.temporal(), cluster) : 'unseen';
 }

@@ -1,8 +1,8 @@
-import { declaredBy } from '../../activities/declarations.ts';
+import { declarationWithoutTrust } from '../../activities/declarations.ts';
 import { describeSubject, type PendingApproval } from '../../cluster/approval.ts';
 import type { Forecast } from '../../cluster/decide/forecast.ts';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
-import { losingSupportTitle, oldRuntimeTexts } from '../../cluster/node-needs/old-runtimes.ts';
+import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../../cluster/node-needs/old-runtimes.ts';
 import { describeStep, nodesOf, type Step } from '../../cluster/steps/step.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import type { Target } from '../../cluster/steps/base.ts';
@@ -19,7 +19,12 @@ import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { count, print, table } from '../output.ts';
 import { paintFor, plain, type Paint } from '../paint.ts';
 import { blockerText, section, supportText, waitText } from '../report.ts';
-import { type GivenDeclaration, judgeFile, type JudgedFile, readGiven } from '../judged-file.ts';
+import {
+  type GivenDeclaration,
+  validateDeclarationFile,
+  type ValidatedFile,
+  readGivenDeclaration,
+} from '../judged-file.ts';
 import { askPlan } from '../look.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { writePlan } from '../saved-plan-file.ts';
@@ -36,7 +41,7 @@ type PlanOptions = ClusterOptions & OutputOptions & FileOptions & LostOptions & 
  */
 export async function previewPlan(file: string | undefined, options: PlanOptions): Promise<ExitCode> {
   const named = givenFile(file, options);
-  const given = named === undefined ? undefined : await readGiven(named);
+  const given = named === undefined ? undefined : await readGivenDeclaration(named);
   return inSession(options, (session) => showPlan(session, given, options));
 }
 
@@ -53,7 +58,7 @@ async function showPlan(
     wished && prepareAddons(session, wished.declaration),
   ]);
   const addons = prepared?.changes ?? [];
-  if (options.out !== undefined) await save(session, { ...question, plan, file: options.out });
+  if (options.out !== undefined) await savePlan(session, { ...question, plan, file: options.out });
   const lost = options.lost === undefined ? '' : ` --lost ${options.lost.map(shellWord).join(' ')}`;
   const carryOut =
     options.out !== undefined
@@ -77,7 +82,7 @@ interface PlanToSave {
   file: string;
 }
 
-async function save(session: Session, { cluster, text, plan, file }: PlanToSave): Promise<void> {
+async function savePlan(session: Session, { cluster, text, plan, file }: PlanToSave): Promise<void> {
   const declaration = text ?? (await session.store().declarations.get(cluster, 'latest'))?.text ?? '';
   const { revision, identity } = plan;
   writePlan(file, { version: 1, cluster, madeAt: new Date().toISOString(), revision, declaration, identity });
@@ -95,20 +100,20 @@ async function checkProposed(
   given: GivenDeclaration,
   { lost }: LostOptions,
 ): Promise<ProposedDeclaration> {
-  const judged = await judgeFile(session, given);
+  const judged = await validateDeclarationFile(session, given);
   const isRefused = await warnOfRefusal(session, { ...judged, file: given.file, lost });
   const { declaration } = judged;
   return { question: { cluster: declaration.name, text: given.text }, declaration, isRefused };
 }
 
-interface FileToCheck extends JudgedFile {
+interface FileToCheck extends ValidatedFile {
   file: string;
   lost: LostOptions['lost'];
 }
 
 /** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown either way. */
 async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: FileToCheck): Promise<boolean> {
-  const accepted = latest && declaredBy(declaration.name, latest);
+  const accepted = latest && declarationWithoutTrust(declaration.name, latest);
   const problems = await changeProblems(session, { accepted, wished: declaration, lost });
   for (const problem of problems) stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
   return problems.length > 0;
@@ -143,7 +148,7 @@ export function planText(
     section('Add-ons, once the declaration is applied', addons.map(addonChangeText)),
     section('Blockers', blockers.map(blockerText)),
     section('Waiting for', waits.map(waitText)),
-    section(losingSupportTitle, oldRuntimeTexts(oldRuntimes)),
+    section(deprecatedRuntimesTitle, oldRuntimeTexts(oldRuntimes)),
     idle && addons.length > 0 ? '' : summary(plan),
     ...(forecast === undefined ? [] : forecastText(forecast)),
     idle ? '' : `Phase ${phase}. Later phases follow when this one is done.`,

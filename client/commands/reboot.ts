@@ -12,7 +12,7 @@ import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { untilRebooted } from './reboots.ts';
+import { waitUntilRebooted } from './reboots.ts';
 
 type RebootOptions = ClusterOptions &
   OutputOptions &
@@ -26,7 +26,7 @@ export async function askForReboots(session: Session, names: string[], options: 
   const by = operatorName(session);
   for (const node of nodes) await startReboot(client, { cluster, node, by });
   await warnOfPause(session, cluster, 'reboot');
-  const cancelled = options.wait === true ? await untilRebooted(session, cluster, nodes) : [];
+  const cancelled = options.wait === true ? await waitUntilRebooted(session, cluster, nodes) : [];
   const others = nodes.filter((node) => !cancelled.includes(node));
   const summaries = [
     ...(others.length > 0 ? [`${options.wait === true ? 'rebooted' : 'to be rebooted'}: ${others.join(', ')}`] : []),

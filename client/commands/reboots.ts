@@ -1,16 +1,16 @@
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { viewReboots, type RebootView } from '../../cluster/reboot.ts';
 import { rebootWorkflowId } from '../../workflows/contracts.ts';
-import { unlessGone } from '../campaign.ts';
+import { ignoreWorkflowNotFound } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { untilNoneIsLeft, warnOfPause } from '../machine-queue.ts';
+import { waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print, table } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
@@ -26,7 +26,7 @@ export async function listReboots(session: Session, options: Options): Promise<v
 export async function waitForReboots(session: Session, names: string[], options: ClusterOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const known = names.length > 0 ? names : (await rebootsOf(session, cluster)).map(({ node }) => node);
-  const cancelled = await untilRebooted(session, cluster, known);
+  const cancelled = await waitUntilRebooted(session, cluster, known);
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
 
@@ -41,10 +41,10 @@ export async function cancelReboots(session: Session, names: string[], options: 
   for (const node of names) {
     if ((await session.store().reboots.get(cluster, node)) !== undefined) cancelled.push(node);
     // Cancel the workflow before deleting the record, so that a command waiting for this reboot sees the cancellation.
-    await client.workflow.getHandle(rebootWorkflowId(cluster, node)).cancel().catch(unlessGone);
+    await client.workflow.getHandle(rebootWorkflowId(cluster, node)).cancel().catch(ignoreWorkflowNotFound);
     await session.store().reboots.cancel(cluster, node);
   }
-  await tellEntity(session, cluster, `${operatorName(session)} cancelled reboots`);
+  await notifyEntity(session, cluster, `${operatorName(session)} cancelled reboots`);
   const asText = () =>
     cancelled.length === 0 ? 'none of these nodes was queued for a reboot' : `cancelled: ${cancelled.join(', ')}`;
   print({ data: { cluster, cancelled }, format: options.output, asText });
@@ -63,8 +63,8 @@ function rebootsText(reboots: RebootView[], now: number): string {
 }
 
 /** Waits for the reboots and prints their progress to standard error. Returns the nodes whose reboot was cancelled. */
-export async function untilRebooted(session: Session, cluster: string, nodes: string[]): Promise<string[]> {
-  return untilNoneIsLeft({
+export async function waitUntilRebooted(session: Session, cluster: string, nodes: string[]): Promise<string[]> {
+  return waitForQueuedMachines({
     session,
     names: nodes,
     look: async () => (await rebootsOf(session, cluster)).map(({ node, ...reboot }) => ({ name: node, ...reboot })),

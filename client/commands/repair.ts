@@ -3,7 +3,7 @@ import type { Client } from '@temporalio/client';
 import type { RepairOrder } from '../../activities/contracts/campaigns.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { demandSameRepair, machineName, undeclared } from '../../cluster/repair.ts';
+import { requireSameRepair, machineName, undeclaredRepairText } from '../../cluster/repair.ts';
 import { repairWorkflowId, type RepairProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -14,7 +14,7 @@ import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { isOver, repairsOf, untilRepaired } from './repairs.ts';
+import { isOver, repairsOf, waitUntilRepaired } from './repairs.ts';
 
 type AddOptions = ClusterOptions & OutputOptions & WaitOptions & { operation: string; machineType?: string };
 
@@ -27,12 +27,12 @@ export async function askForRepairs(session: Session, names: string[], options: 
   const before = await repairsOf(session, cluster);
   // Check for conflicts with unfinished repairs before starting any workflow: a new workflow replaces the machine's current one.
   for (const one of before.filter((known) => machines.includes(known.machine) && !isOver(known)))
-    demandSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
+    requireSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();
   const by = operatorName(session);
   for (const machine of machines) await startRepair(client, { cluster, machine, operation, machineType, by });
   await warnOfPause(session, cluster, 'repair');
-  if (options.wait === true) await untilRepaired(session, { cluster, machines, before });
+  if (options.wait === true) await waitUntilRepaired(session, { cluster, machines, before });
   const outcome = options.wait === true ? 'repaired' : 'to be repaired';
   const asText = () =>
     `${cluster}: ${outcome}: ${machines.join(', ')}\nNext: cke-client repair list --cluster ${cluster}`;
@@ -67,7 +67,7 @@ function chooseMachineType({ name, repair }: Declaration, { operation, machineTy
     message:
       machineType === undefined && procedures.length > 1
         ? `${name}: several procedures have the operation ${operation}`
-        : `${name}: ${undeclared({ operation, ...(machineType !== undefined && { machineType }) })}`,
+        : `${name}: ${undeclaredRepairText({ operation, ...(machineType !== undefined && { machineType }) })}`,
     ...(types.length > 0 && { want: `--machine-type ${types.join(' or ')}` }),
     remedy: 'never',
   });

@@ -1,15 +1,15 @@
 import { CkeError } from '../../cluster/errors.ts';
 import { machineAddress, machineName, viewRepairs, type RepairView } from '../../cluster/repair.ts';
 import { repairWorkflowId } from '../../workflows/contracts.ts';
-import { unlessGone } from '../campaign.ts';
+import { ignoreWorkflowNotFound } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { untilNoneIsLeft, warnOfPause } from '../machine-queue.ts';
+import { waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print, table } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
@@ -28,7 +28,7 @@ export async function waitForRepairs(session: Session, names: string[], options:
   const open = (await repairsOf(session, cluster)).filter((one) => !isOver(one));
   const named = names.map((name) => machineName(declaration, machineAddress(declaration, name)));
   const machines = names.length > 0 ? named : open.map(({ machine }) => machine);
-  await untilRepaired(session, { cluster, machines, before: [] });
+  await waitUntilRepaired(session, { cluster, machines, before: [] });
 }
 
 /** `cke-client repair cancel`: cancels the repairs. No further repair command runs, and the nodes accept pods again. */
@@ -44,10 +44,10 @@ export async function cancelRepairs(session: Session, names: string[], options: 
     // Cancel the stored repair before its workflow. A cancelled workflow also cancels the stored repair, so in the opposite order this
     // command could find the repair already cancelled, and would report that it was not queued.
     const ended = await session.store().repairs.cancel(cluster, address, by);
-    await handle.cancel().catch(unlessGone);
+    await handle.cancel().catch(ignoreWorkflowNotFound);
     if (ended !== undefined) cancelled.push(name);
   }
-  await tellEntity(session, cluster, `${by} cancelled repairs`);
+  await notifyEntity(session, cluster, `${by} cancelled repairs`);
   const asText = () =>
     cancelled.length === 0 ? 'none of these machines was queued for a repair' : `cancelled: ${cancelled.join(', ')}`;
   print({ data: { cluster, cancelled }, format: options.output, asText });
@@ -99,11 +99,14 @@ interface AwaitedRepairs {
  * Waits for the repairs and prints their progress to standard error.
  * @throws CkeError NotHealthy when a repair has failed or was cancelled
  */
-export async function untilRepaired(session: Session, { cluster, machines, before }: AwaitedRepairs): Promise<void> {
+export async function waitUntilRepaired(
+  session: Session,
+  { cluster, machines, before }: AwaitedRepairs,
+): Promise<void> {
   const isOld = (one: RepairView) =>
     before.some((old) => isOver(old) && old.address === one.address && old.at === one.at);
   const current = async () => (await repairsOf(session, cluster)).filter((one) => !isOld(one));
-  const cancelled = await untilNoneIsLeft({
+  const cancelled = await waitForQueuedMachines({
     session,
     names: machines,
     look: async () =>

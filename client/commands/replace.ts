@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { declaredBy, judgeEdit } from '../../activities/declarations.ts';
+import { declarationWithoutTrust, judgeEdit } from '../../activities/declarations.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { replaceNodeText } from '../../cluster/declaration/replace-node.ts';
 import { CkeError } from '../../cluster/errors.ts';
@@ -13,9 +13,9 @@ import { startCampaign } from '../campaign.ts';
 import { changeProblems } from '../change-rules.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { isPassing } from '../failure.ts';
+import { isTransientTemporalError } from '../failure.ts';
 import { confirmHostKeys } from '../first-contact.ts';
-import { warnOfStandstill } from '../inventory-standstill.ts';
+import { warnIfInventorySyncStops } from '../inventory-standstill.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
@@ -67,7 +67,7 @@ async function emptyIfUnavailable<T>(answer: Promise<T>): Promise<Partial<T>> {
   try {
     return await answer;
   } catch (error) {
-    if (!isPassing(error)) throw error;
+    if (!isTransientTemporalError(error)) throw error;
     return {};
   }
 }
@@ -90,7 +90,7 @@ async function prepareReplacement(
   };
   const text = replaceNodeText(change);
   const file = 'the changed declaration';
-  const accepted = declaredBy(cluster, before);
+  const accepted = declarationWithoutTrust(cluster, before);
   const wished = judgeEdit({ cluster, latest: before, text });
   const problems = await changeProblems(session, { accepted, wished });
   if (problems.length > 0)
@@ -100,7 +100,7 @@ async function prepareReplacement(
       fix: 'nothing was changed; cke-client status shows the members',
       remedy: 'never',
     });
-  await warnOfStandstill(session, cluster, text);
+  await warnIfInventorySyncStops(session, cluster, text);
   await confirmHostKeys(session, { text, wished, accepted, answer: options.yes ? 'yes' : 'ask' });
   return {
     cluster,

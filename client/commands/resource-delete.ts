@@ -1,16 +1,16 @@
-import { takesMoreAlong } from '../../cluster/resources/user/rank.ts';
+import { hasCascadingDeletion } from '../../cluster/resources/user/rank.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
-import { demandNoAddon } from '../resources/addons.ts';
-import { forgetContents, secretsAmong } from '../resources/contents.ts';
+import { requireNoAddon } from '../resources/addons.ts';
+import { deleteSecretDataFromVault, secretsAmong } from '../resources/contents.ts';
 import { readSources } from '../resources/sources.ts';
-import { meant } from '../resources/states.ts';
+import { findNamedResource } from '../resources/states.ts';
 import type { Session } from '../session.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 
 type DeleteOptions = ClusterOptions & OutputOptions & { file?: string[] };
 
@@ -29,10 +29,10 @@ export async function deleteResources(
   const { resources } = session.store();
   const defined = await resources.definitions(cluster);
   const remove = choose([...defined.keys()]);
-  demandNoAddon(remove, defined);
+  requireNoAddon(remove, defined);
   await resources.change(cluster, { put: new Map(), remove });
-  await tellEntity(session, cluster, `${operatorName(session)} deleted ${count(remove.length, 'resource')}`);
-  await forgetContents(session, cluster, secretsAmong(defined, remove));
+  await notifyEntity(session, cluster, `${operatorName(session)} deleted ${count(remove.length, 'resource')}`);
+  await deleteSecretDataFromVault(session, cluster, secretsAmong(defined, remove));
   print({ data: { cluster, removed: remove }, format: options.output, asText: () => deletedText(cluster, remove) });
 }
 
@@ -45,7 +45,8 @@ async function resourceSelector(
     const { objects } = await readSources(file);
     return (defined) => [...objects.keys()].filter((key) => defined.includes(key));
   }
-  if (file === undefined && kind !== undefined && name !== undefined) return (defined) => [meant(defined, kind, name)];
+  if (file === undefined && kind !== undefined && name !== undefined)
+    return (defined) => [findNamedResource(defined, kind, name)];
   throw new CkeError({
     code: 'InvalidRequest',
     message: 'delete needs a kind and a name, or --file, but not both',
@@ -55,7 +56,7 @@ async function resourceSelector(
 }
 
 function deletedText(cluster: string, removed: ResourceKey[]): string {
-  const approvalHint = removed.some(takesMoreAlong)
+  const approvalHint = removed.some(hasCascadingDeletion)
     ? `cke-client status --cluster ${cluster} shows what waits for approval`
     : '';
   const next = approvalHint === '' ? `cke-client resource list --cluster ${cluster}` : approvalHint;

@@ -4,7 +4,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import { readSources } from '../resources/sources.ts';
-import { compare, type ResourceChanges } from '../resources/wish.ts';
+import { diffDefinitions, type ResourceChanges } from '../resources/wish.ts';
 import { givenSources, type SourceOptions } from '../given-file.ts';
 import type { Session } from '../session.ts';
 import { stderr } from '../terminal.ts';
@@ -20,7 +20,7 @@ export async function diffResources(session: Session, sources: string[], options
   for (const note of notes) stderr.write(`note: ${note}\n`);
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
-  const { others, ...changes } = await compare(session, { cluster, wishes, stored });
+  const { others, ...changes } = await diffDefinitions(session, { cluster, wishes, stored });
   const data = { ...changes, others: options.prune ? others : [] };
   print({ data, format: options.output, asText: diffText });
   return data.created.length + data.changed.length + data.others.length > 0 ? exitCodes.changesPending : exitCodes.ok;

@@ -1,7 +1,7 @@
 import { chosenCluster } from '../cluster-name.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print, yamlText } from '../output.ts';
-import { meant } from '../resources/states.ts';
+import { findNamedResource } from '../resources/states.ts';
 import type { Session } from '../session.ts';
 
 type GetOptions = ClusterOptions & OutputOptions;
@@ -10,7 +10,7 @@ type GetOptions = ClusterOptions & OutputOptions;
 export async function getResource(session: Session, kind: string, name: string, options: GetOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const defined = await session.store().resources.definitions(cluster);
-  const found = defined.get(meant([...defined.keys()], kind, name));
+  const found = defined.get(findNamedResource([...defined.keys()], kind, name));
   print({
     data: found?.resource.object,
     format: options.output,

@@ -5,13 +5,13 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { count, print } from '../output.ts';
-import { demandNoAddon } from '../resources/addons.ts';
+import { requireNoAddon } from '../resources/addons.ts';
 import { readSources } from '../resources/sources.ts';
 import { storeDefinitions } from '../resources/store-definitions.ts';
-import { compare, type ResourceChanges } from '../resources/wish.ts';
+import { diffDefinitions, type ResourceChanges } from '../resources/wish.ts';
 import { givenSources, type SourceOptions } from '../given-file.ts';
 import type { Session } from '../session.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 import { requestAndFollow } from './reconcile.ts';
 import { stderr } from '../terminal.ts';
 
@@ -26,8 +26,8 @@ export async function setResources(session: Session, sources: string[], options:
   for (const note of notes) stderr.write(`note: ${note}\n`);
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
-  demandNoAddon(wishes.keys(), stored);
-  const changes = await compare(session, { cluster, wishes, stored });
+  requireNoAddon(wishes.keys(), stored);
+  const changes = await diffDefinitions(session, { cluster, wishes, stored });
   const by = operatorName(session);
   const remove = options.prune ? changes.others : [];
   const storedCount = await storeDefinitions(session, { cluster, wishes, stored, changes, remove, by });
@@ -37,7 +37,7 @@ export async function setResources(session: Session, sources: string[], options:
     const request = { requestedBy: by, because };
     return requestAndFollow({ session, cluster, request, wait: 'wait', output: options.output });
   }
-  if (storedCount > 0) await tellEntity(session, cluster, because);
+  if (storedCount > 0) await notifyEntity(session, cluster, because);
   print({
     data: { cluster, ...changes, removed: remove },
     format: options.output,

@@ -3,7 +3,7 @@ import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 
 type ResumeOptions = ClusterOptions & OutputOptions & { node?: string };
 
@@ -19,7 +19,7 @@ async function resume(session: Session, options: ResumeOptions): Promise<void> {
   const store = session.store();
   const pause = await store.pauses.get(cluster);
   await store.pauses.clear(cluster);
-  if (pause !== undefined) await tellEntity(session, cluster, `${operatorName(session)} resumed it`);
+  if (pause !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} resumed it`);
   const asText = () =>
     pause === undefined
       ? `${cluster} was not paused.`
@@ -31,7 +31,7 @@ async function resumeNode(session: Session, options: ResumeOptions & { node: str
   const cluster = await chosenCluster(session, options);
   const { node } = options;
   const was = await session.store().leases.release(cluster, node);
-  if (was !== undefined) await tellEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
+  if (was !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
   const asText = () =>
     was === undefined
       ? `${node} was not paused.`

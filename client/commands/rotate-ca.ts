@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
-import { demandRotatable } from '../../cluster/certificates/rotatable.ts';
+import { requireRotatable } from '../../cluster/certificates/rotatable.ts';
 import { openRotations, type PodPolicy, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { about } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/about.ts';
 import {
   directRotation,
   rotationProgress,
@@ -14,14 +14,14 @@ import {
 import { startCampaign, type CampaignHandle } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { isPassing } from '../failure.ts';
-import { interruption } from '../interrupt.ts';
+import { isTransientTemporalError } from '../failure.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import { print } from '../output.ts';
 import { rotationLine } from '../rotation-text.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { askPerson, stderr } from '../terminal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
@@ -37,14 +37,14 @@ export async function rotateCa(session: Session, of: Rotatable, options: RotateO
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
   const open = openRotations(declaration.trust).some((one) => one.of === of);
-  if (!open) demandRotatable(declaration, of);
+  if (!open) requireRotatable(declaration, of);
   if (!open && options.rollback) throw nothingToRollBack(cluster, of);
   const policy = (await session.store().approvals.policy(cluster)) ?? declaration.approvals;
   // If the policy requires approval by a second person, the rotation workflow requests that approval, so this command does not prompt.
   const needsConfirmation = policy.required_for.includes('certificate-authority-rotation') && !policy.by_another_person;
-  if (!open && needsConfirmation && !options.yes) await demandYes(cluster, of);
+  if (!open && needsConfirmation && !options.yes) await requireYes(cluster, of);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startOrJoinRotation(client, { cluster, of, wish: rotationChoices(session, options) });
   if (open) await sendOptionsToRotation(session, handle, options);
   return follow(handle, { cluster, of, options });
@@ -65,7 +65,7 @@ function startOrJoinRotation(client: Client, input: RotateAuthority): Promise<Ha
     workflowId: rotationWorkflowId(cluster, of),
     input,
     summary: `rotate ${of} of ${cluster}`,
-    details: about.rotation,
+    details: workflowDescriptions.rotation,
   });
 }
 
@@ -83,7 +83,7 @@ interface FollowedRotation {
 
 /** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while servers are down. */
 async function follow(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
-  const detached = interruption();
+  const detached = abortOnCtrlC();
   let last = '';
   while (!detached.aborted) {
     const seen = await pollRotation(handle);
@@ -113,7 +113,7 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
     if (status.name !== 'RUNNING') return { state: 'ended' };
     return { state: 'running', progress: await handle.query(rotationProgress) };
   } catch (error) {
-    if (isPassing(error)) return { state: 'running' };
+    if (isTransientTemporalError(error)) return { state: 'running' };
     throw error;
   }
 }
@@ -151,7 +151,7 @@ function nothingToRollBack(cluster: string, of: Rotatable): CkeError {
 }
 
 /** @throws CkeError RotationRefused unless the person answers yes */
-async function demandYes(cluster: string, of: Rotatable): Promise<void> {
+async function requireYes(cluster: string, of: Rotatable): Promise<void> {
   if ((await askPerson(`${of} of ${cluster} gets a new CA. Type yes to go on: `)) === 'yes') return;
   throw new CkeError({
     code: 'RotationRefused',

@@ -4,14 +4,14 @@ import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
 import { keyChangeProgress, keyChangeWorkflowId, type KeyChangeProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { howWritten, stageLine } from '../encryption-text.ts';
+import { encryptionStateText, stageLine } from '../encryption-text.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { interruption } from '../interrupt.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { demandWorker } from '../temporal.ts';
+import { requireWorker } from '../temporal.ts';
 import { stderr } from '../terminal.ts';
 
 type SecretsOptions = ClusterOptions & OutputOptions;
@@ -58,7 +58,7 @@ function asText({ cluster, encryption, because }: SecretsSituation): string {
   if (encryption === undefined)
     return `${cluster}: Secrets are written with the key that cke-client init created; the key was never changed.`;
   const { change } = encryption;
-  if (change === undefined) return `${cluster}: Secrets are ${howWritten(encryption)}.`;
+  if (change === undefined) return `${cluster}: Secrets are ${encryptionStateText(encryption)}.`;
   const lines = [`${cluster}: ${encryption.settled.join(', ')} → ${change.to}, since ${change.since}, by ${change.by}`];
   lines.push(`stage      ${stageLine(change)}`);
   if (because !== undefined) lines.push(`waits for  ${because}`);
@@ -72,7 +72,7 @@ function asText({ cluster, encryption, because }: SecretsSituation): string {
 export async function rotateKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
-  await demandWorker(client);
+  await requireWorker(client);
   const handle = await startCampaign(client, 'changeSecretsKey', {
     cluster,
     workflowId: keyChangeWorkflowId(cluster),
@@ -87,7 +87,7 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
 /** Waits until the key change is recorded. From then on, the change continues without this command. */
 async function waitUntilRecorded(handle: WorkflowHandle): Promise<ExitCode> {
   while ((await askProgress(handle)).stage === 'beginning') {
-    await demandRunning(handle);
+    await requireNotFailed(handle);
     await sleep(pollMilliseconds);
   }
   return exitCodes.ok;
@@ -98,10 +98,10 @@ async function followKeyChange(
   session: Session,
   { cluster, handle }: { cluster: string; handle: WorkflowHandle },
 ): Promise<ExitCode> {
-  const detached = interruption();
+  const detached = abortOnCtrlC();
   let lastLine = '';
   while (!detached.aborted) {
-    if ((await demandRunning(handle)) === 'completed') return exitCodes.ok;
+    if ((await requireNotFailed(handle)) === 'completed') return exitCodes.ok;
     const { encryption, because } = await situationOf(session, cluster);
     const stage = encryption?.change === undefined ? 'beginning' : stageLine(encryption.change);
     const line = because === undefined || stage.includes(because) ? stage : `${stage} (${because})`;
@@ -119,7 +119,7 @@ const askProgress = (handle: Pick<WorkflowHandle, 'query'>): Promise<KeyChangePr
   handle.query(keyChangeProgress);
 
 /** @throws the error with which the key change workflow failed */
-async function demandRunning(handle: WorkflowHandle): Promise<'running' | 'completed'> {
+async function requireNotFailed(handle: WorkflowHandle): Promise<'running' | 'completed'> {
   const { status } = await handle.describe();
   if (status.name === 'RUNNING') return 'running';
   await handle.result();

@@ -6,7 +6,7 @@ import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { tellEntity } from './pause.ts';
+import { notifyEntity } from './pause.ts';
 
 type AcceptOptions = ClusterOptions & OutputOptions;
 
@@ -25,7 +25,7 @@ export async function acceptHostKey(
   if (node.ssh.host_key !== undefined) throw hostKeyIsDeclared(name);
   const by = operatorName(session);
   const was = await session.store().hostKeys.accept(cluster, node.address, { key: key.trim(), by });
-  await tellEntity(session, cluster, `${by} accepted another host key of ${name}`);
+  await notifyEntity(session, cluster, `${by} accepted another host key of ${name}`);
   const asText = () => `${name} (${node.address}) now has the trusted host key ${key.trim()}\nNext: cke-client status`;
   print({
     data: { cluster, node: name, key: key.trim(), ...(was !== undefined && { was }) },

@@ -1,5 +1,5 @@
 import type { ServerOutcome } from '../../activities/contracts/access.ts';
-import { createVaultClient, vaultServers } from '../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import type { LoginKeyRecord } from '../../activities/store/login-keys.ts';
 import {
   forgetPreviousSshKey,
@@ -28,7 +28,7 @@ type RotateOptions = ClusterOptions & OutputOptions & VaultTokenOptions;
 export async function rotateLoginKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const token = await vaultToken(options);
-  const call = { client: createVaultClient(vaultServers(session.settings.vault)), token, cluster };
+  const call = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token, cluster };
   const temporal = await session.temporal();
   const note = async (change: LoginKeyRecord['change']) => {
     const fingerprint = await newSshKeyFingerprint(call);

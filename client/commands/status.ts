@@ -3,17 +3,17 @@ import type { Pause } from '../../activities/store/pause.ts';
 import { openRotations, type Rotatable, type Rotation } from '../../cluster/certificates/trust.ts';
 import type { Destruction } from '../../cluster/destruction.ts';
 import type { BackupRecord } from '../../cluster/etcd/backup.ts';
-import { isCalm, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
+import { needsNoAction, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { runningVersion, type Support, supportOf } from '../../cluster/support.ts';
 import type { ClusterView } from '../../cluster/view.ts';
-import { isClusterWell, waitsForPerson } from '../../cluster/well.ts';
+import { isClusterHealthy, waitsForPerson } from '../../cluster/well.ts';
 import type { ClusterStatus, OperationProgress, RotationProgress } from '../../workflows/contracts.ts';
-import { knownCluster } from '../cluster-name.ts';
+import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { complaintOf } from '../failure.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print, rendered } from '../output.ts';
-import { interruption } from '../interrupt.ts';
+import { abortOnCtrlC } from '../interrupt.ts';
 import { paintFor } from '../paint.ts';
 import { askOperation, type Retry } from '../retries.ts';
 import { askView } from '../look.ts';
@@ -60,7 +60,7 @@ export interface ClusterSituation {
  * `cke-client status`: shows the state of the cluster and of each node. Exits with 0 if the cluster is converged and healthy, else with 3.
  */
 export async function showStatus(session: Session, options: StatusOptions): Promise<ExitCode> {
-  const { cluster } = await knownCluster(session, options);
+  const { cluster } = await chosenClusterEvenIfDestroyed(session, options);
   if (options.watch) return watchStatus(session, { cluster, format: options.output });
   const situation = await situationOf(session, cluster);
   print({ data: situation, format: options.output, asText });
@@ -77,7 +77,7 @@ function asText(situation: ClusterSituation): string {
 }
 
 async function watchStatus(session: Session, { cluster, format }: WatchOptions): Promise<ExitCode> {
-  const stopped = interruption();
+  const stopped = abortOnCtrlC();
   while (!stopped.aborted) {
     const text = rendered({ data: await situationOf(session, cluster), format, asText });
     stdout.replaceScreen(text);
@@ -158,10 +158,10 @@ export function statusExitCode(situation: ClusterSituation): ExitCode {
   const { status, unknown, retries, destruction, backups, inventory, view } = situation;
   if (destruction?.finishedAt !== undefined) return destruction.left?.length ? exitCodes.attention : exitCodes.ok;
   const canRestore = backups?.failed === undefined && backups?.drill?.outcome !== 'failed';
-  const inventoryIsCalm = inventory === undefined || isCalm(inventory);
+  const inventoryIsCalm = inventory === undefined || needsNoAction(inventory);
   const machinesAreCalm = ![...(view?.reboots ?? []), ...(view?.repairs ?? [])].some(waitsForPerson);
   const calm = unknown.length === 0 && retries.length === 0 && canRestore && inventoryIsCalm && machinesAreCalm;
   // The last operation's report may be outdated: since then a node may have lost power, or an API server may have stopped.
-  const isWell = view !== undefined && isClusterWell(view);
+  const isWell = view !== undefined && isClusterHealthy(view);
   return calm && isWell && status?.lastReport?.outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }

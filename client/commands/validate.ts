@@ -1,13 +1,13 @@
 import { defaultKubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { controlPlanes, workers } from '../../cluster/declaration/nodes.ts';
-import { otherDocumentCode } from '../../cluster/declaration/other-document.ts';
-import { headOf } from '../../cluster/declaration/parse.ts';
-import type { DeclarationParsing } from '../../cluster/declaration/parse.ts';
+import { notADeclarationCode } from '../../cluster/declaration/other-document.ts';
+import { peekNameAndVersion } from '../../cluster/declaration/parse.ts';
+import type { DeclarationParseResult } from '../../cluster/declaration/parse.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
-import { parseAlone, readDeclaration } from '../declaration-file.ts';
+import { parseDeclarationOffline, readDeclaration } from '../declaration-file.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { demandFile, type FileOptions } from '../given-file.ts';
+import { requireFile, type FileOptions } from '../given-file.ts';
 import type { OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 
@@ -18,30 +18,31 @@ export async function validate(
   argument: string | undefined,
   { output, ...options }: OutputOptions & FileOptions,
 ): Promise<ExitCode> {
-  const file = demandFile(argument, options);
+  const file = requireFile(argument, options);
   const source = await readDeclaration(file);
-  const { version } = headOf(source);
-  const parsing = parseAlone(source);
+  const { version } = peekNameAndVersion(source);
+  const parsing = parseDeclarationOffline(source);
   print({ data: parsing, format: output, asText: (data) => validationText(data, { file, version }) });
   return parsing.outcome === 'refused' ? exitCodes.failed : exitCodes.ok;
 }
 
 interface Validated {
   file: string;
-  version: ReturnType<typeof headOf>['version'];
+  version: ReturnType<typeof peekNameAndVersion>['version'];
 }
 
 const noDeclaration = (file: string) => `${file} is not the declaration of a cluster; cke-client new writes one.`;
 
 /** The text output: warnings, problems, and what to do next. */
-function validationText(parsing: DeclarationParsing, { file, version }: Validated): string {
+function validationText(parsing: DeclarationParseResult, { file, version }: Validated): string {
   const warnings = parsing.warnings.map((warning) => `warning: ${problemText(warning, file)}`);
-  const verdict = parsing.outcome === 'refused' ? refusal(parsing, file) : acceptance(parsing, { file, version });
+  const verdict =
+    parsing.outcome === 'refused' ? refusedLines(parsing, file) : acceptedLines(parsing, { file, version });
   return [...warnings, ...verdict].join('\n\n');
 }
 
-function refusal({ problems }: DeclarationParsing & { outcome: 'refused' }, file: string): string[] {
-  if (problems[0]?.code === otherDocumentCode) return [noDeclaration(file)];
+function refusedLines({ problems }: DeclarationParseResult & { outcome: 'refused' }, file: string): string[] {
+  if (problems[0]?.code === notADeclarationCode) return [noDeclaration(file)];
   const described = problems.map((problem) => problemText(problem, file));
   return [
     ...described,
@@ -49,8 +50,8 @@ function refusal({ problems }: DeclarationParsing & { outcome: 'refused' }, file
   ];
 }
 
-function acceptance(
-  { declaration, warnings }: DeclarationParsing & { outcome: 'accepted' },
+function acceptedLines(
+  { declaration, warnings }: DeclarationParseResult & { outcome: 'accepted' },
   { file, version }: Validated,
 ): string[] {
   const { name, kubernetes_version } = declaration;

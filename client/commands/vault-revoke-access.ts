@@ -1,10 +1,10 @@
 import { ensureCredentials } from '../../activities/vault/approle.ts';
-import { createVaultClient, vaultServers } from '../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import { writeAppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { identityName } from '../../activities/vault/paths.ts';
-import { clustersOfPerson, endPersonLogin } from '../../activities/vault/people.ts';
-import { type EndedLogins, endLogins } from '../../activities/vault/revoke-access.ts';
-import { withoutSecretId } from '../../activities/vault/secret-id.ts';
+import { clustersOfPerson, revokePersonLogin } from '../../activities/vault/people.ts';
+import { type RevokedLogins, revokeAppRoleLogins } from '../../activities/vault/revoke-access.ts';
+import { skipSecretIdRenewal } from '../../activities/vault/secret-id.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { usesLogin } from '../contexts.ts';
@@ -22,13 +22,13 @@ type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?:
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
   if (options.login !== undefined) return revokePersonLogins(session, options.login, options);
-  if (vault.cert_file !== undefined) withoutSecretId('now');
+  if (vault.cert_file !== undefined) skipSecretIdRenewal('now');
   if (usesLogin(options)) throw notOnTheManager();
   const token = await vaultToken(options);
   const cluster = await chosenCluster(session, options);
-  if (!options.yes) await demandYes(cluster);
-  const call = { client: createVaultClient(vaultServers(vault)), token, cluster };
-  const ended = await endLogins(call, identityName(cluster));
+  if (!options.yes) await requireYes(cluster);
+  const call = { client: createVaultClient(vaultClientOptionsOf(vault)), token, cluster };
+  const ended = await revokeAppRoleLogins(call, identityName(cluster));
   const { credentials } = await ensureCredentials(call, undefined);
   await writeAppRoleCredentials({ directory, cluster }, credentials);
   stdout.write(endedText(cluster, ended));
@@ -40,12 +40,12 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
  */
 async function revokePersonLogins(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);
-  const call = { client: createVaultClient(vaultServers(session.settings.vault)), token };
+  const call = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token };
   const named = namedCluster(options);
   const clusters = named === undefined ? await clustersOfPerson(call, person) : [named];
   let found = 0;
   for (const cluster of clusters) {
-    const ended = await endPersonLogin({ ...call, cluster }, person);
+    const ended = await revokePersonLogin({ ...call, cluster }, person);
     if (ended === undefined) continue;
     found += 1;
     stdout.write(`${cluster}: ended ${ended.secretIds} secret-ids and ${ended.tokens} tokens of ${person}\n`);
@@ -69,7 +69,7 @@ function noOwnLogin(person: string, prefix: string): CkeError {
   });
 }
 
-async function demandYes(cluster: string): Promise<void> {
+async function requireYes(cluster: string): Promise<void> {
   const question = `${cluster}: every login with the worker's AppRole will be revoked.
   this machine      gets a new secret-id at once, so its worker keeps running
   other workers     can't reach the cluster's keys until you run this on each of them: cke-client init ${cluster}
@@ -85,7 +85,7 @@ Type yes to go on: `;
   });
 }
 
-function endedText(cluster: string, { secretIds, tokens }: EndedLogins): string {
+function endedText(cluster: string, { secretIds, tokens }: RevokedLogins): string {
   return `${cluster}: ended ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
 Certificates issued with a revoked login stay valid. If an attacker may have one, run: cke-client certificates rotate-ca kubernetes
 `;

@@ -1,5 +1,5 @@
 import { writeKeyFile } from '../../activities/payloads/key-file.ts';
-import { createVaultClient, vaultServers } from '../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf } from '../../activities/vault/client.ts';
 import { namespaceSlug } from '../../activities/vault/paths.ts';
 import { rotatePayloadKey } from '../../activities/vault/payload-keys.ts';
 import { chosenCluster } from '../cluster-name.ts';
@@ -20,9 +20,9 @@ export async function rotateSecretId(session: Session, options: ClusterOptions):
 }
 
 /** `cke-client vault rotate-payload-key`: creates a new key for Temporal payloads. */
-export async function rotatePayloadKeyOf({ settings }: Session, options: VaultTokenOptions): Promise<void> {
+export async function runPayloadKeyRotation({ settings }: Session, options: VaultTokenOptions): Promise<void> {
   const { vault, temporal, credentials_directory: directory } = settings;
-  const client = createVaultClient(vaultServers(vault));
+  const client = createVaultClient(vaultClientOptionsOf(vault));
   const { keys } = await rotatePayloadKey({ client, token: await vaultToken(options), namespace: temporal.namespace });
   await writeKeyFile({ directory, namespace: namespaceSlug(temporal.namespace) }, keys);
   const count = Object.keys(keys.keys).length;

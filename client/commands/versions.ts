@@ -1,12 +1,12 @@
 import {
   defaultKubernetesVersion,
-  endOfOldRuntimes,
+  minorRefusingOldRuntimes,
   minors,
   newestMinor,
   type Minor,
 } from '../../cluster/declaration/minors.ts';
 import { newRuntimes } from '../../cluster/node-needs/old-runtimes.ts';
-import { daysUntil, endText } from '../../cluster/support.ts';
+import { daysUntil, endOfSupportText } from '../../cluster/support.ts';
 import type { OutputOptions } from '../options.ts';
 import { print, table } from '../output.ts';
 import { paintFor, plain, type Paint } from '../paint.ts';
@@ -35,7 +35,7 @@ export function supportedVersions(now: number): SupportedVersion[] {
 }
 
 function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
-  const runtime = `${newRuntimes}; older ones still work, and ${endOfOldRuntimes} refuses them`;
+  const runtime = `${newRuntimes}; older ones still work, and ${minorRefusingOldRuntimes} refuses them`;
   return [
     ...(cgroup1 === 'if told so' ? ['cgroup version 2, unless kubelet has failCgroupV1: false'] : []),
     ...(oldRuntime === 'refused' ? [newRuntimes] : []),
@@ -46,7 +46,7 @@ function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
 /** Formats a table of the minor versions, followed by a table of their requirements for nodes. */
 export function versionsText(versions: SupportedVersion[], paint: Paint = plain): string {
   const rows = versions.map(({ minor, tested, supportedUntil, daysLeft, etcd, coredns }) => {
-    const end = endText(daysLeft);
+    const end = endOfSupportText(daysLeft);
     return [minor, tested, `${supportedUntil}, ${daysLeft < 0 ? paint.red(end) : end}`, etcd, coredns];
   });
   const needs = Object.entries(

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { writeKeyFile } from '../../activities/payloads/key-file.ts';
 import { createPayloadKeyring } from '../../activities/payloads/keyring.ts';
-import { isPass } from '../../activities/payloads/pass.ts';
+import { isValidPass } from '../../activities/payloads/pass.ts';
 import { codeOf } from '../../test/fixtures/code-of.ts';
 import { webUiCommand } from '../usage/web-ui.ts';
-import { forwardsTo } from './web-ui.ts';
+import { sshForwardCommand } from './web-ui.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-web-ui-'));
 const keys = { current: 'a', keys: { a: Buffer.alloc(32, 'a').toString('base64') } };
@@ -52,7 +52,7 @@ test('the link is valid for the codec server even while Vault is unavailable; no
     fromVault: async () => undefined,
     toFile: async () => undefined,
   });
-  expect(await isPass(pass, 'link', keyring)).toBe(true);
+  expect(await isValidPass(pass, 'link', keyring)).toBe(true);
 });
 
 test('if the settings lack the codec server, the error names the missing setting', async () => {
@@ -63,11 +63,11 @@ test('if the settings lack the codec server, the error names the missing setting
 
 test('on another machine, ssh forwards the ports that a browser needs', () => {
   const addresses = ['http://127.0.0.1:8080', 'http://127.0.0.1:9465'];
-  expect(forwardsTo('alice@manager', addresses)).toBe(
+  expect(sshForwardCommand('alice@manager', addresses)).toBe(
     'ssh -N -L 8080:127.0.0.1:8080 -L 9465:127.0.0.1:9465 alice@manager',
   );
-  expect(forwardsTo('alice@manager', ['https://temporal.example.com', 'http://127.0.0.1:9465'])).toBe(
+  expect(sshForwardCommand('alice@manager', ['https://temporal.example.com', 'http://127.0.0.1:9465'])).toBe(
     'ssh -N -L 9465:127.0.0.1:9465 alice@manager',
   );
-  expect(forwardsTo(undefined, addresses)).toBeUndefined();
+  expect(sshForwardCommand(undefined, addresses)).toBeUndefined();
 });

@@ -15,7 +15,7 @@ export async function printLink(session: Session): Promise<void> {
     throw noWebUi(ui === undefined ? 'temporal.ui' : 'temporal.codec_server');
   const key = await openPayloadKeyring({ settings, vault: session.vault() }).latest();
   const address = codecAddress(codec);
-  const forwards = forwardsTo(settings.ssh, [ui, address]);
+  const forwards = sshForwardCommand(settings.ssh, [ui, address]);
   if (forwards !== undefined) stderr.write(`While you use the Web UI, keep this running: ${forwards}\n`);
   stderr.write(`Open this link in your browser within ${linkMinutes} minutes:\n`);
   stdout.write(`${address}/${makePass({ use: 'link', until: Date.now() + linkMinutes * 60_000 }, key)}\n`);
@@ -25,7 +25,7 @@ export async function printLink(session: Session): Promise<void> {
 export const codecAddress = (codec: string): string => `http://${codec.replace(/^0\.0\.0\.0:/u, '127.0.0.1:')}`;
 
 /** The ssh command that forwards the manager's ports, so that a browser on this machine can use the same addresses. */
-export function forwardsTo(machine: string | undefined, addresses: string[]): string | undefined {
+export function sshForwardCommand(machine: string | undefined, addresses: string[]): string | undefined {
   const ports = addresses.flatMap((address) => {
     const { hostname, port } = new URL(address);
     return ['127.0.0.1', 'localhost'].includes(hostname) ? [port] : [];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ClusterView, ComponentView } from '../../cluster/view.ts';
-import { storyOf, storyText } from './why.ts';
+import { explanationOf, explanationText } from './why.ts';
 
 const well: ComponentView = { component: 'kubelet', state: 'running', upSeconds: 90, health: 'healthy' };
 const crashing: ComponentView = {
@@ -36,7 +36,7 @@ const report = {
 };
 
 test('a crashing component is shown with its log and drift, and with the blockers and failures that name its node', () => {
-  const text = storyText(storyOf('w-1', view, report));
+  const text = explanationText(explanationOf('w-1', view, report));
   expect(text).toContain('COMPONENT   STATE       UP          RESTARTS  HEALTH               COMPARED');
   expect(text).toContain(
     'kube-proxy  restarting  -           4         unhealthy: it exits  extra_args: nothing → --no-such-flag',
@@ -47,9 +47,9 @@ test('a crashing component is shown with its log and drift, and with the blocker
 });
 
 test('problems of w-1 are not attributed to w-10, whose name has the same prefix', () => {
-  const story = storyOf('w-10', view, report);
+  const story = explanationOf('w-10', view, report);
   expect(story).toMatchObject({ blockers: [], failed: [] });
-  expect(storyText(story)).toContain('Everything on it is as declared.');
+  expect(explanationText(story)).toContain('Everything on it is as declared.');
 });
 
 test('a blocker that covers many nodes is also shown for a node it does not name, if the same component is unhealthy there', () => {
@@ -57,21 +57,21 @@ test('a blocker that covers many nodes is also shown for a node it does not name
     'kube-proxy on w-3 is held back: kube-proxy on w-2 keeps crashing; the same on 40 others, such as w-4';
   const blocker = { gate: 'rollout', code: 'NotHealthy' as const, node: 'w-3', because, others: 40 };
   const many = { failed: [], blockers: [{ ...blocker, component: 'kube-proxy' as const }] };
-  expect(storyOf('w-1', view, many).blockers).toHaveLength(1);
-  expect(storyOf('w-10', view, many).blockers).toEqual([]);
+  expect(explanationOf('w-1', view, many).blockers).toHaveLength(1);
+  expect(explanationOf('w-10', view, many).blockers).toEqual([]);
 });
 
 test('for a mistyped node name, the closest name is suggested', () => {
-  expect(() => storyOf('w1', view, report)).toThrow('declares no node w1; did you mean w-1?');
+  expect(() => explanationOf('w1', view, report)).toThrow('declares no node w1; did you mean w-1?');
 });
 
 test('a node can also be given by its address', () => {
-  expect(storyOf('10.0.0.30', view, undefined).node.name).toBe('w-10');
+  expect(explanationOf('10.0.0.30', view, undefined).node.name).toBe('w-10');
 });
 
 test('a node that is no longer declared, but not cleaned yet, is also explained', () => {
   const gone = { ...view.nodes[1]!, name: 'cp-9', address: '10.0.0.19', role: 'control-plane' as const };
-  const story = storyOf('cp-9', { ...view, leaving: [gone] }, undefined);
-  expect(storyText(story)).toContain('It is not declared any more, and not cleaned yet.');
-  expect(storyText(story)).not.toContain('as declared.');
+  const story = explanationOf('cp-9', { ...view, leaving: [gone] }, undefined);
+  expect(explanationText(story)).toContain('It is not declared any more, and not cleaned yet.');
+  expect(explanationText(story)).not.toContain('as declared.');
 });

@@ -1,7 +1,7 @@
-import { nearest } from '../../cluster/declaration/suggestion.ts';
+import { closestName } from '../../cluster/declaration/suggestion.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Blocker } from '../../cluster/plan.ts';
-import { isWell } from '../../cluster/well.ts';
+import { isHealthyAndUpToDate } from '../../cluster/well.ts';
 import type { ClusterView, ComponentView, NodeView } from '../../cluster/view.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -16,7 +16,7 @@ import type { Session } from '../session.ts';
 type WhyOptions = ClusterOptions & OutputOptions;
 
 /** Everything known about one node. */
-export interface NodeStory {
+export interface NodeExplanation {
   node: NodeView;
   /** Set for a node that was removed from the declaration but has not been cleaned yet. */
   leaving?: true;
@@ -33,8 +33,8 @@ export async function explainNode(session: Session, name: string, options: WhyOp
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   const [view, status] = await Promise.all([askView(client, cluster), askStatus(client, cluster)]);
-  const story = storyOf(name, view, status?.lastReport);
-  print({ data: story, format: options.output, asText: (data) => storyText(data, paintFor()) });
+  const story = explanationOf(name, view, status?.lastReport);
+  print({ data: story, format: options.output, asText: (data) => explanationText(data, paintFor()) });
   return hasNoProblems(story) ? exitCodes.ok : exitCodes.attention;
 }
 
@@ -47,7 +47,7 @@ interface Report {
  * Collects everything that the view and the last report contain about one node.
  * @throws CkeError InvalidRequest for a node that is not declared
  */
-export function storyOf(name: string, view: ClusterView, report: Report | undefined): NodeStory {
+export function explanationOf(name: string, view: ClusterView, report: Report | undefined): NodeExplanation {
   const known = [...view.nodes, ...(view.leaving ?? [])];
   const node = known.find((one) => one.name === name || one.address === name) ?? unknownNode(name, view);
   const isLeaving = view.leaving?.includes(node) ?? false;
@@ -74,12 +74,12 @@ export function storyOf(name: string, view: ClusterView, report: Report | undefi
 function probablyAffects({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {
   if (others === undefined) return false;
   if (component === undefined) return reachable !== 'yes' || ready !== 'true';
-  return components.some((one) => one.component === component && !isWell(one));
+  return components.some((one) => one.component === component && !isHealthyAndUpToDate(one));
 }
 
 function unknownNode(name: string, { nodes, cluster }: ClusterView): never {
   const known = nodes.map((node) => node.name);
-  const near = nearest(name, known);
+  const near = closestName(name, known);
   throw new CkeError({
     code: 'InvalidRequest',
     message: `cluster ${cluster} declares no node ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,
@@ -88,12 +88,17 @@ function unknownNode(name: string, { nodes, cluster }: ClusterView): never {
   });
 }
 
-function hasNoProblems({ node, blockers, failed }: NodeStory): boolean {
-  return node.reachable === 'yes' && node.components.every(isWell) && blockers.length === 0 && failed.length === 0;
+function hasNoProblems({ node, blockers, failed }: NodeExplanation): boolean {
+  return (
+    node.reachable === 'yes' &&
+    node.components.every(isHealthyAndUpToDate) &&
+    blockers.length === 0 &&
+    failed.length === 0
+  );
 }
 
 /** Formats the output of `why`. Failures and blockers come last, so that they are just above the prompt. */
-export function storyText(story: NodeStory, paint: Paint = plain): string {
+export function explanationText(story: NodeExplanation, paint: Paint = plain): string {
   const { node, etcd, blockers, failed, leaving } = story;
   return [
     `node       ${paint.bold(node.name)} (${node.address}), ${node.role}`,
@@ -101,7 +106,7 @@ export function storyText(story: NodeStory, paint: Paint = plain): string {
     `ready      ${node.ready}${node.kubeletVersion === undefined ? '' : `, kubelet ${node.kubeletVersion}`}`,
     etcd === undefined ? '' : `etcd       member ${etcd.id}: ${etcd.role}, ${etcd.sync}, ${etcd.leader}`,
     node.reachable === 'yes' ? `\n${componentTable(node.components, paint)}` : '',
-    ...node.components.map((component) => details(component, paint)),
+    ...node.components.map((component) => lastLogText(component, paint)),
     section(
       '\nFailed in the last operation',
       failed.map(({ step, message }) => `${step}\n    ${message}`),
@@ -127,9 +132,9 @@ function componentTable(components: ComponentView[], paint: Paint): string {
 }
 
 /** The last log lines of an unhealthy component; empty for a healthy component. */
-function details(component: ComponentView, paint: Paint): string {
+function lastLogText(component: ComponentView, paint: Paint): string {
   const { lastLog = [] } = component;
-  if (isWell(component) || lastLog.length === 0) return '';
+  if (isHealthyAndUpToDate(component) || lastLog.length === 0) return '';
   const lines = lastLog.map((line) => `  ${paint.dim(line)}`).join('\n');
   return `\n${component.component}: its last ${count(lastLog.length, 'line')}\n${lines}`;
 }

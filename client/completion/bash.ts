@@ -2,8 +2,8 @@ import {
   type CommandWords,
   type CompletionTree,
   type FlagValue,
-  paths,
-  place,
+  subcommandPaths,
+  withLeadingSpace,
   shellQuoted,
   type Word,
 } from './tree.ts';
@@ -17,7 +17,7 @@ _cke_client() {
   # bash splits --output=json into three words.
   if [ "$current" = = ]; then current=''; elif [ "$before" = = ]; then before=\${COMP_WORDS[COMP_CWORD-2]}; fi
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    case "$at $word" in ${paths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
+    case "$at $word" in ${subcommandPaths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
   done
   case "$before" in
 ${values.map(valueCase).join('\n')}
@@ -39,8 +39,8 @@ function valueCase({ flag, value }: FlagValue): string {
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  const found = `words=${shellQuoted(listed(words))} flags=${shellQuoted(listed(flags))} argument=${argument}`;
-  return `      ${shellQuoted(place(path))}) ${found} ;;`;
+  const found = `words=${shellQuoted(joinWords(words))} flags=${shellQuoted(joinWords(flags))} argument=${argument}`;
+  return `      ${shellQuoted(withLeadingSpace(path))}) ${found} ;;`;
 }
 
-const listed = (words: Word[]): string => words.map(({ word }) => word).join(' ');
+const joinWords = (words: Word[]): string => words.map(({ word }) => word).join(' ');

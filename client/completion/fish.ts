@@ -1,4 +1,11 @@
-import { type CommandWords, type CompletionTree, type FlagValue, paths, place, type Word } from './tree.ts';
+import {
+  type CommandWords,
+  type CompletionTree,
+  type FlagValue,
+  subcommandPaths,
+  withLeadingSpace,
+  type Word,
+} from './tree.ts';
 
 export const fishScript = ({
   commands,
@@ -10,7 +17,7 @@ function __cke_client
   set -l at ''
   for word in $typed[2..]
     switch "$at $word"
-      case ${paths(commands).map(quoted).join(' ')}
+      case ${subcommandPaths(commands).map(quoted).join(' ')}
         set at "$at $word"
     end
   end
@@ -33,18 +40,18 @@ function valueCase({ flag, value }: FlagValue): string {
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  return `        case ${quoted(place(path))}
+  return `        case ${quoted(withLeadingSpace(path))}
           if string match -q -- '-*' $current
-            ${described(flags)}
+            ${printWordsCommand(flags)}
           else
-            ${words.length === 0 ? argumentOf(argument) : described(words)}
+            ${words.length === 0 ? argumentOf(argument) : printWordsCommand(words)}
           end`;
 }
 
 const argumentOf = (argument: 'file' | 'other'): string => (argument === 'file' ? completeFiles : 'true');
 
 /** A command that prints each word, then a tab and the word's description. */
-const described = (words: Word[]): string =>
+const printWordsCommand = (words: Word[]): string =>
   `printf '%s\\n' ${words.map(({ word, description }) => quoted(`${word}\t${description}`)).join(' ')}`;
 
 const quoted = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;

@@ -29,7 +29,7 @@ export interface CompletionTree {
 }
 
 /** Placeholders in the help that stand for a path on this machine. */
-const files = ['file', 'source', 'plan'];
+const filePlaceholders = ['file', 'source', 'plan'];
 
 /** Lists the completions for a command and, recursively, for its subcommands. Offers only words and flags that the help shows. */
 export function commandWords(command: Command, path = ''): CommandWords[] {
@@ -43,7 +43,7 @@ export function commandWords(command: Command, path = ''): CommandWords[] {
   const flags = help
     .visibleOptions(command)
     .flatMap((option) => flagsOf(option).map((word) => ({ word, description: option.description })));
-  const argument = command.registeredArguments.some((one) => files.includes(one.name())) ? 'file' : 'other';
+  const argument = command.registeredArguments.some((one) => filePlaceholders.includes(one.name())) ? 'file' : 'other';
   const below = command.commands.flatMap((sub) => commandWords(sub, `${path} ${sub.name()}`.trim()));
   return [{ path, words, flags, argument }, ...below];
 }
@@ -62,14 +62,14 @@ const flagsOf = ({ short, long }: Option): string[] => [short, long].filter((fla
 function valueOf({ argChoices, flags }: Option): FlagValue['value'] {
   if (argChoices !== undefined) return argChoices;
   const placeholder = /<([\w-]+)/u.exec(flags)?.[1] ?? '';
-  return files.includes(placeholder) ? 'file' : 'other';
+  return filePlaceholders.includes(placeholder) ? 'file' : 'other';
 }
 
 /** Adds a leading space to a command's path: ` nodes prepare`. The completion scripts build paths in this form, word by word. */
-export const place = (path: string): string => (path === '' ? '' : ` ${path}`);
+export const withLeadingSpace = (path: string): string => (path === '' ? '' : ` ${path}`);
 
-export const paths = (commands: CommandWords[]): string[] =>
-  commands.filter(({ path }) => path !== '').map(({ path }) => place(path));
+export const subcommandPaths = (commands: CommandWords[]): string[] =>
+  commands.filter(({ path }) => path !== '').map(({ path }) => withLeadingSpace(path));
 
 /** Quotes a text for bash and zsh. */
 export const shellQuoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

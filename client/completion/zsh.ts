@@ -2,8 +2,8 @@ import {
   type CommandWords,
   type CompletionTree,
   type FlagValue,
-  paths,
-  place,
+  subcommandPaths,
+  withLeadingSpace,
   shellQuoted,
   type Word,
 } from './tree.ts';
@@ -15,7 +15,7 @@ _cke_client() {
   local -a found flags
   if [[ $current == --*=* ]]; then before=\${current%%=*}; compset -P '*='; current=''; fi
   for word in $words[2,CURRENT-1]; do
-    case "$at $word" in (${paths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
+    case "$at $word" in (${subcommandPaths(commands).map(shellQuoted).join('|')}) at="$at $word" ;; esac
   done
   case "$before" in
 ${values.map(valueCase).join('\n')}
@@ -36,9 +36,9 @@ function valueCase({ flag, value }: FlagValue): string {
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  return `      (${shellQuoted(place(path))}) found=(${described(words)}) flags=(${described(flags)}) argument=${argument} ;;`;
+  return `      (${shellQuoted(withLeadingSpace(path))}) found=(${describeEntries(words)}) flags=(${describeEntries(flags)}) argument=${argument} ;;`;
 }
 
 /** Formats each word as `word:description`, the form that zsh's _describe expects. */
-const described = (words: Word[]): string =>
+const describeEntries = (words: Word[]): string =>
   words.map(({ word, description }) => shellQuoted(`${word}:${description.replaceAll(':', '\\:')}`)).join(' ');

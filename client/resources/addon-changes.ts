@@ -4,7 +4,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { undeclaredAddonKeys, readAddons } from './addons.ts';
 import { storeDefinitions } from './store-definitions.ts';
 import { splitAddons } from './stored-addons.ts';
-import { compare } from './wish.ts';
+import { diffDefinitions } from './wish.ts';
 import { count } from '../output.ts';
 import type { Session } from '../session.ts';
 
@@ -31,7 +31,7 @@ export async function prepareAddons(session: Session, { name: cluster, addons }:
   const { kept, toFetch } = splitAddons(addons, stored);
   const wishes = await readAddons(toFetch);
   const remove = undeclaredAddonKeys(wishes, stored, kept);
-  const changes = await compare(session, { cluster, wishes, stored });
+  const changes = await diffDefinitions(session, { cluster, wishes, stored });
   const ownerOf = (key: ResourceKey) => {
     const object = wishes.get(key) ?? stored.get(key)?.resource.object;
     return (object && addonOf(object)) ?? '';

@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Addon } from '../../cluster/declaration/addons.ts';
-import { bad, judge } from '../../cluster/declaration/testing/bad-input.ts';
+import { bad, testBadInputs } from '../../cluster/declaration/testing/bad-input.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
-import { demandNoAddon, undeclaredAddonKeys, readAddons } from './addons.ts';
+import { requireNoAddon, undeclaredAddonKeys, readAddons } from './addons.ts';
 import { splitAddons } from './stored-addons.ts';
 import type { Definitions } from './wish.ts';
 
@@ -159,8 +159,8 @@ describe('add-ons alongside stored and user-defined resources', () => {
 
   test('a user can neither set nor delete an object that belongs to an add-on', async () => {
     const before = stored(...(await readAddons([addon()])));
-    expect(() => demandNoAddon([namespace], before)).toThrow(/belongs to the add-on server/);
-    expect(() => demandNoAddon(['-/Namespace/-/other'], before)).not.toThrow();
+    expect(() => requireNoAddon([namespace], before)).toThrow(/belongs to the add-on server/);
+    expect(() => requireNoAddon(['-/Namespace/-/other'], before)).not.toThrow();
   });
 });
 
@@ -183,5 +183,5 @@ const cases = [
 ];
 
 describe('an invalid add-on declaration is refused', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { Addon } from '../../cluster/declaration/addons.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { addonOf, imagesIn, ofAddon } from '../../cluster/resources/user/addon.ts';
+import { addonOf, imagesIn, asAddonObject } from '../../cluster/resources/user/addon.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { wishesOf } from './sources.ts';
+import { parseResourceTexts } from './sources.ts';
 import { addonPin } from './stored-addons.ts';
 import type { Definitions } from './wish.ts';
 
@@ -39,7 +39,7 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
       want: `sha256 ${addon.sha256}`,
       fix: 'review the new manifests; to accept them, write the new sha256 into the declaration',
     });
-  const { objects } = wishesOf([{ text: bytes.toString('utf8'), name: addon.source }]);
+  const { objects } = parseResourceTexts([{ text: bytes.toString('utf8'), name: addon.source }]);
   const named = new Set(imagesIn([...objects.values()]));
   const unusedImages = Object.keys(addon.images).filter((image) => !named.has(image));
   if (unusedImages.length > 0)
@@ -48,7 +48,7 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
       want: `one of ${[...named].toSorted().join(', ')}`,
     });
   const pin = addonPin(addon, objects.size);
-  return new Map([...objects].map(([key, object]) => [key, ofAddon(object, { ...addon, pin })]));
+  return new Map([...objects].map(([key, object]) => [key, asAddonObject(object, { ...addon, pin })]));
 }
 
 async function bytesOf(addon: Addon): Promise<Buffer> {
@@ -97,7 +97,7 @@ export function undeclaredAddonKeys(
 }
 
 /** Refuses changes to objects of add-ons, because the declaration manages them. @throws CkeError InvalidRequest for an add-on's object */
-export function demandNoAddon(keys: Iterable<ResourceKey>, stored: Definitions): void {
+export function requireNoAddon(keys: Iterable<ResourceKey>, stored: Definitions): void {
   for (const key of keys) {
     const storedObject = stored.get(key)?.resource.object;
     const addon = storedObject && addonOf(storedObject);

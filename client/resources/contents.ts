@@ -1,7 +1,7 @@
 import { isSecret } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
-import { secretPlace, type Definitions } from './wish.ts';
+import { secretNamespaceAndName, type Definitions } from './wish.ts';
 
 /** Filters `keys` down to Secrets, whose data are in Vault. */
 export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[]): ResourceKey[] {
@@ -14,8 +14,12 @@ export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[])
 /**
  * Deletes the data of the given Secrets from Vault. Skips any Secret whose definition still exists or has been recreated.
  */
-export async function forgetContents(session: Session, cluster: string, keys: readonly ResourceKey[]): Promise<void> {
+export async function deleteSecretDataFromVault(
+  session: Session,
+  cluster: string,
+  keys: readonly ResourceKey[],
+): Promise<void> {
   const defined = await session.store().resources.revisions(cluster);
   for (const key of keys.filter((one) => !defined.has(one)))
-    await session.vault().removeResourceSecret({ cluster, ...secretPlace(key) });
+    await session.vault().removeResourceSecret({ cluster, ...secretNamespaceAndName(key) });
 }

@@ -10,7 +10,7 @@ export interface FoundObject {
   where: string;
 }
 
-export interface Reading {
+export interface ParsedDocuments {
   objects: FoundObject[];
   /** Error messages, each with a location and a hint. */
   problems: string[];
@@ -22,8 +22,8 @@ export interface Reading {
  * Reads the objects in YAML or JSON documents, including the items of lists. Like kubectl, it parses YAML 1.1, where `0644` is octal.
  * Reports all problems at once.
  */
-export function readDocuments(text: string, file: string): Reading {
-  const reading: Reading = { objects: [], problems: [], notes: [] };
+export function readDocuments(text: string, file: string): ParsedDocuments {
+  const reading: ParsedDocuments = { objects: [], problems: [], notes: [] };
   const documents = [...parseAllDocuments(text, { version: '1.1', customTags: kubectlTags, prettyErrors: true })];
   for (const [index, document] of documents.entries()) {
     const where = documents.length === 1 ? file : `${file}, document ${index + 1}`;
@@ -42,7 +42,7 @@ function kubectlTags(tags: Tags): Tags {
   );
 }
 
-function valueOf(document: Document, where: string, reading: Reading): unknown {
+function valueOf(document: Document, where: string, reading: ParsedDocuments): unknown {
   const [first] = document.errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
   const repeated = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
   for (const { linePos } of repeated)
@@ -54,7 +54,7 @@ function valueOf(document: Document, where: string, reading: Reading): unknown {
   return undefined;
 }
 
-function readValue(value: unknown, where: string, reading: Reading): void {
+function readValue(value: unknown, where: string, reading: ParsedDocuments): void {
   if (!isMapping(value)) {
     reading.problems.push(`${where}: want an object with apiVersion, kind and metadata, got ${typeOf(value)}`);
     return;
@@ -70,7 +70,7 @@ function readValue(value: unknown, where: string, reading: Reading): void {
     return;
   }
   const object = value as unknown as KubernetesObject;
-  const hook = hookOf(object);
+  const hook = nonInstallHookOf(object);
   if (hook === undefined) reading.objects.push({ object, where });
   else
     reading.notes.push(
@@ -81,15 +81,15 @@ function readValue(value: unknown, where: string, reading: Reading): void {
 function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
   const problems: string[] = [];
   if (typeof apiVersion !== 'string' || !/^([a-z0-9.-]+\/)?v[a-z0-9]+$/.test(apiVersion))
-    problems.push(`apiVersion: want a string such as v1 or apps/v1, got ${shown(apiVersion)}`);
+    problems.push(`apiVersion: want a string such as v1 or apps/v1, got ${valuePreview(apiVersion)}`);
   if (typeof kind !== 'string' || !/^[A-Z][A-Za-z0-9]*$/.test(kind))
-    problems.push(`kind: want a string such as ConfigMap, got ${shown(kind)}`);
-  if (!isMapping(metadata)) return [...problems, `metadata: want a mapping with a name, got ${shown(metadata)}`];
+    problems.push(`kind: want a string such as ConfigMap, got ${valuePreview(kind)}`);
+  if (!isMapping(metadata)) return [...problems, `metadata: want a mapping with a name, got ${valuePreview(metadata)}`];
   const { name, namespace } = metadata;
   if (typeof name !== 'string' || name === '' || name.length > 253 || /[/%]|^\.\.?$/.test(name))
-    problems.push(`metadata.name: want a name without slashes, got ${shown(name)}${nameHint(metadata)}`);
+    problems.push(`metadata.name: want a name without slashes, got ${valuePreview(name)}${nameHint(metadata)}`);
   if (namespace !== undefined && !(typeof namespace === 'string' && isDnsLabel(namespace)))
-    problems.push(`metadata.namespace: want lower-case letters, digits and hyphens, got ${shown(namespace)}`);
+    problems.push(`metadata.namespace: want lower-case letters, digits and hyphens, got ${valuePreview(namespace)}`);
   const texts = [...textProblems(metadata, 'labels'), ...textProblems(metadata, 'annotations')];
   return [...problems, ...texts, ...serviceProblems(metadata)];
 }
@@ -97,7 +97,7 @@ function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
 function serviceProblems({ annotations }: Mapping): string[] {
   const service = isMapping(annotations) ? annotations[issueAnnotation] : undefined;
   if (typeof service !== 'string' || isDnsLabel(service)) return [];
-  return [`metadata.annotations.${issueAnnotation}: want the name of a Service, got ${shown(service)}`];
+  return [`metadata.annotations.${issueAnnotation}: want the name of a Service, got ${valuePreview(service)}`];
 }
 
 const nameHint = ({ generateName }: Mapping): string =>
@@ -108,16 +108,18 @@ function textProblems(metadata: Mapping, field: 'labels' | 'annotations'): strin
   if (texts === undefined || texts === null) return [];
   if (!isMapping(texts)) return [`metadata.${field}: want a mapping of strings, got ${typeOf(texts)}`];
   return Object.entries(texts).flatMap(([key, value]) =>
-    typeof value === 'string' ? [] : [`metadata.${field}.${key}: want a string, got ${shown(value)}; put it in quotes`],
+    typeof value === 'string'
+      ? []
+      : [`metadata.${field}.${key}: want a string, got ${valuePreview(value)}; put it in quotes`],
   );
 }
 
-const installing = ['crd-install', 'pre-install', 'post-install', 'pre-upgrade', 'post-upgrade'];
+const installHooks = ['crd-install', 'pre-install', 'post-install', 'pre-upgrade', 'post-upgrade'];
 
 /** Returns the object's Helm hook if the hook runs only for a test, a deletion or a rollback. Otherwise returns undefined. */
-function hookOf({ metadata }: KubernetesObject): string | undefined {
+function nonInstallHookOf({ metadata }: KubernetesObject): string | undefined {
   const hook = metadata.annotations?.['helm.sh/hook'];
-  return hook?.split(',').some((one) => installing.includes(one.trim())) ? undefined : hook;
+  return hook?.split(',').some((one) => installHooks.includes(one.trim())) ? undefined : hook;
 }
 
 function typeOf(value: unknown): string {
@@ -126,7 +128,7 @@ function typeOf(value: unknown): string {
 }
 
 /** Shows at most 40 characters of a value, because the value may belong to a Secret. */
-function shown(value: unknown): string {
+function valuePreview(value: unknown): string {
   if (typeof value === 'object' || value === undefined) return typeOf(value);
   return JSON.stringify(value).slice(0, 40);
 }

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { stdin } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { CkeError } from '../../cluster/errors.ts';
-import { fileTrouble } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-trouble.ts';
 import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import { describeResource, resourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { utf16Decoded } from '../declaration-file.ts';
-import { readDocuments, type FoundObject, type Reading } from './documents.ts';
+import { readDocuments, type FoundObject, type ParsedDocuments } from './documents.ts';
 
 /** The object definitions that were read, by key, and informational messages about their files. */
-export interface Wishes {
+export interface GivenResources {
   objects: Map<ResourceKey, KubernetesObject>;
   notes: string[];
 }
@@ -23,20 +23,20 @@ const largestObject = 1_000_000;
  * Reads objects from files, from all `.yaml`, `.yml` and `.json` files below directories, and from standard input (`-`).
  * @throws CkeError InvalidRequest that lists every problem
  */
-export async function readSources(sources: readonly string[]): Promise<Wishes> {
+export async function readSources(sources: readonly string[]): Promise<GivenResources> {
   const files = (await Promise.all(sources.map(filesOf))).flat();
   const texts = await Promise.all(files.map(async (file) => ({ text: await textOf(file), name: nameOf(file) })));
-  return wishesOf(texts, sources);
+  return parseResourceTexts(texts, sources);
 }
 
 /** Reads objects from texts, each with a name for error messages. @throws CkeError InvalidRequest that lists every problem */
-export function wishesOf(
+export function parseResourceTexts(
   texts: readonly { text: string; name: string }[],
   sources: readonly string[] = texts.map(({ name }) => name),
-): Wishes {
+): GivenResources {
   const readings = texts.map((one) => readDocuments(one.text, one.name));
   const all = readings.flatMap(({ objects }) => objects);
-  const problems = [...readings.flatMap((one: Reading) => one.problems), ...duplicates(all), ...tooLarge(all)];
+  const problems = [...readings.flatMap((one: ParsedDocuments) => one.problems), ...duplicates(all), ...tooLarge(all)];
   if (problems.length > 0) throw refused(problems);
   if (all.length === 0) throw refused([`${sources.join(', ')}: no objects were found`]);
   return {
@@ -64,7 +64,7 @@ async function filesOf(source: string): Promise<string[]> {
 async function textOf(file: string): Promise<string> {
   if (file === '-') return text(stdin);
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw refused([`${file}: ${fileTrouble(error, 'read')}`]);
+    throw refused([`${file}: ${describeFileError(error, 'read')}`]);
   });
   const decoded = utf16Decoded(bytes);
   return typeof decoded === 'string' ? decoded : bytes.toString('utf8');

@@ -1,7 +1,7 @@
 import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { nearest } from '../../cluster/declaration/suggestion.ts';
+import { closestName } from '../../cluster/declaration/suggestion.ts';
 import type { Definitions } from './wish.ts';
 
 /** State of a resource, according to the records in the management etcd. */
@@ -35,7 +35,7 @@ export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey,
  * Finds the resource that the user named by kind and `[NAMESPACE/]NAME`. The kind is case-insensitive, and its API group is optional.
  * @throws CkeError InvalidRequest when no resource matches, or several do
  */
-export function meant(known: readonly ResourceKey[], kind: string, place: string): ResourceKey {
+export function findNamedResource(known: readonly ResourceKey[], kind: string, place: string): ResourceKey {
   const [name = '', namespace] = place.split('/').toReversed();
   const found = known.filter((key) => {
     const one = nameOf(key);
@@ -45,12 +45,12 @@ export function meant(known: readonly ResourceKey[], kind: string, place: string
   });
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
-  const candidates = known.map((key) => `${nameOf(key).kind} ${placeOf(key)}`);
-  const near = nearest(`${kind} ${place}`, candidates);
+  const candidates = known.map((key) => `${nameOf(key).kind} ${namespacedNameOf(key)}`);
+  const near = closestName(`${kind} ${place}`, candidates);
   throw new CkeError({
     code: 'InvalidRequest',
     message: only === undefined ? `no ${kind} ${place} is defined here` : `which ${kind} ${place}? There are several`,
-    ...(only === undefined ? {} : { got: found.map((key) => placeOf(key)).join(', ') }),
+    ...(only === undefined ? {} : { got: found.map((key) => namespacedNameOf(key)).join(', ') }),
     fix:
       only === undefined && near !== undefined
         ? `did you mean ${near}?`
@@ -59,7 +59,7 @@ export function meant(known: readonly ResourceKey[], kind: string, place: string
   });
 }
 
-function placeOf(key: ResourceKey): string {
+function namespacedNameOf(key: ResourceKey): string {
   const { namespace, name } = nameOf(key);
   return namespace === undefined ? name : `${namespace}/${name}`;
 }

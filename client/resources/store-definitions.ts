@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
-import { forgetContents, secretsAmong } from './contents.ts';
+import { deleteSecretDataFromVault, secretsAmong } from './contents.ts';
 import { prepareDefinition, type Definitions, type ResourceChanges } from './wish.ts';
 
 interface StoreDefinitionsInput {
@@ -26,6 +26,6 @@ export async function storeDefinitions(session: Session, input: StoreDefinitions
   );
   const { resources } = session.store();
   if (put.size + remove.length > 0) await resources.change(cluster, { put, remove });
-  await forgetContents(session, cluster, secretsAmong(stored, remove));
+  await deleteSecretDataFromVault(session, cluster, secretsAmong(stored, remove));
   return put.size + remove.length;
 }

@@ -35,7 +35,7 @@ function textsOf(value: unknown): Record<string, string> {
 }
 
 /** Compares given definitions with the stored ones, and each Secret's data with the data in Vault. */
-export async function compare(
+export async function diffDefinitions(
   session: Session,
   {
     cluster,
@@ -52,7 +52,7 @@ export async function compare(
         ? []
         : [
             ...differences(current.object, object, ''),
-            ...(content === undefined ? [] : await contentLines(session, { cluster, key, content, current })),
+            ...(content === undefined ? [] : await secretDataDiffLines(session, { cluster, key, content, current })),
           ];
     if (current === undefined) changes.created.push(key);
     else if (lines.length > 0) changes.changed.push({ key, lines });
@@ -63,15 +63,18 @@ export async function compare(
   return changes;
 }
 
-interface Content {
+interface SecretDataComparison {
   cluster: string;
   key: ResourceKey;
   content: Record<string, string>;
   current: StoredResource;
 }
 
-async function contentLines(session: Session, { cluster, key, content, current }: Content): Promise<string[]> {
-  const found = await session.vault().resourceSecret({ cluster, ...secretPlace(key) });
+async function secretDataDiffLines(
+  session: Session,
+  { cluster, key, content, current }: SecretDataComparison,
+): Promise<string[]> {
+  const found = await session.vault().resourceSecret({ cluster, ...secretNamespaceAndName(key) });
   const before = found?.data ?? {};
   // An interrupted `resource set` may have stored the data in Vault, but not the definition that refers to the new Vault version.
   // So equal data still count as changed if the versions differ.
@@ -82,7 +85,7 @@ async function contentLines(session: Session, { cluster, key, content, current }
 }
 
 /** Returns the namespace and name under which Vault stores the data of a Secret. */
-export function secretPlace(key: ResourceKey): { namespace: string; name: string } {
+export function secretNamespaceAndName(key: ResourceKey): { namespace: string; name: string } {
   const { namespace = 'default', name } = nameOf(key);
   return { namespace, name };
 }

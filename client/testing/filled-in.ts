@@ -13,6 +13,6 @@ const values: [placeholder: RegExp, value: string][] = [
 ];
 
 /** Replaces the placeholders in a command with sample values, so that the command can be parsed. */
-export function filledIn(text: string): string {
+export function fillPlaceholders(text: string): string {
   return values.reduce((filled, [placeholder, value]) => filled.replaceAll(placeholder, value), text);
 }

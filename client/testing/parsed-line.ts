@@ -14,7 +14,7 @@ export async function parsedLine(words: readonly string[]): Promise<ParsedLine> 
   const cke = program().configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
   for (const command of allCommands(cke)) {
     command.copyInheritedSettings(cke);
-    if (!runs(command)) continue;
+    if (!hasOwnAction(command)) continue;
     command.action(() => {
       parsed = { command: pathOf(command), args: command.processedArgs, options: command.opts() };
     });
@@ -30,11 +30,11 @@ export function allCommands(command: Command): Command[] {
 }
 
 /** Command groups that also have an action of their own. All other groups only contain subcommands. */
-const runningGroups = ['nodes', 'contexts', 'reboot'];
+const groupsWithAction = ['nodes', 'contexts', 'reboot'];
 
 /** Whether a command has an action of its own. */
-export const runs = (command: Command): boolean =>
-  command.commands.length === 0 || runningGroups.includes(command.name());
+export const hasOwnAction = (command: Command): boolean =>
+  command.commands.length === 0 || groupsWithAction.includes(command.name());
 
 /** Returns a command's full name without `cke-client`, e.g. `nodes prepare`. */
 export function pathOf(command: Command): string {

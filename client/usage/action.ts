@@ -7,23 +7,23 @@ import type { Session } from '../session.ts';
 type CommandHandler<Typed extends unknown[]> = (...typed: Typed) => Promise<ExitCode | void> | ExitCode | void;
 
 /** Creates a commander action that loads its implementation only when called, so that other commands and `--help` start faster. */
-export function calls<Typed extends unknown[]>(load: () => Promise<CommandHandler<Typed>>) {
+export function lazyAction<Typed extends unknown[]>(load: () => Promise<CommandHandler<Typed>>) {
   return async (...typed: Typed): Promise<void> => {
     const handler = await load();
-    endWith(await handler(...typed));
+    setExitCode(await handler(...typed));
   };
 }
 
 /** Creates a commander action that needs the manager's servers. The implementation gets a session, which is closed afterwards. */
-export function callsManager<Typed extends unknown[]>(
+export function lazySessionAction<Typed extends unknown[]>(
   load: () => Promise<CommandHandler<[session: Session, ...typed: Typed]>>,
 ) {
   return async function (this: Command, ...typed: Typed): Promise<void> {
     const [{ inSession }, handler] = await Promise.all([import('../session.ts'), load()]);
-    endWith(await inSession(this.opts(), async (session) => handler(session, ...typed)));
+    setExitCode(await inSession(this.opts(), async (session) => handler(session, ...typed)));
   };
 }
 
-function endWith(code: ExitCode | void): void {
+function setExitCode(code: ExitCode | void): void {
   if (code !== undefined) process.exitCode = code;
 }

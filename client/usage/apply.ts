@@ -2,14 +2,14 @@ import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
 import { withLost } from '../lost-machines.ts';
 import { withCluster, withExamples, withOutput, withWait, withYes } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function applyCommand(): Command {
   const command = new Command('apply')
     .description('accept a declaration and make the cluster match it')
     .argument('[file]', 'cluster.yaml, or - for standard input')
     .option('--plan <plan>', 'apply a plan saved by plan --out instead of a file; refuse if the plan is out of date')
-    .action(calls(async () => (await import('../commands/apply.ts')).apply));
+    .action(lazyAction(async () => (await import('../commands/apply.ts')).apply));
   withYes(command, 'do not ask before removing nodes or trusting the host keys of new control planes');
   withWait(command, { habit: 'waits', help: 'return as soon as the declaration is accepted' });
   return withExamples(withOutput(withCluster(withFile(withLost(command)))), [

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
-import { fingerprint } from '../arguments.ts';
+import { fingerprintArgument } from '../arguments.ts';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function approveCommand(): Command {
   const command = new Command('approve')
     .description('approve a step that waits for approval; status lists these steps')
-    .argument('<fingerprint>', 'the step’s fingerprint from status; the first 8 digits are enough', fingerprint)
-    .action(callsManager(async () => (await import('../answers.ts')).giveAnswer('approve')));
+    .argument('<fingerprint>', 'the step’s fingerprint from status; the first 8 digits are enough', fingerprintArgument)
+    .action(lazySessionAction(async () => (await import('../answers.ts')).giveAnswer('approve')));
   return withExamples(withOutput(withCluster(command)), ['cke-client approve 3f9c2a71d04be85c6a10']);
 }

@@ -2,7 +2,7 @@ import { Argument, Command, Option } from 'commander';
 import { rotatables } from '../../cluster/certificates/trust.ts';
 import { withScope } from '../certificate-scope.ts';
 import { withCluster, withExamples, withOutput, withWait, withYes } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client certificates …`: certificates and CAs. Renewals happen automatically. */
 export function certificatesCommand(): Command {
@@ -15,7 +15,7 @@ export function certificatesCommand(): Command {
 function listCertificatesCommand(): Command {
   const command = new Command('list')
     .description('list the certificates on the nodes, with their expiry and renewal times')
-    .action(callsManager(async () => (await import('../commands/certificates-list.ts')).listCertificates));
+    .action(lazySessionAction(async () => (await import('../commands/certificates-list.ts')).listCertificates));
   return withExamples(withOutput(withCluster(withScope(command))), [
     'cke-client certificates list',
     'cke-client certificates list --kind kubelet --node worker-1',
@@ -27,7 +27,7 @@ function checkCertificatesCommand(): Command {
   const command = new Command('check')
     .description('compare certificates, keys and other files on the nodes with what was installed')
     .addOption(new Option('--node <name>', 'only on this node'))
-    .action(callsManager(async () => (await import('../commands/certificates-check.ts')).checkCertificates));
+    .action(lazySessionAction(async () => (await import('../commands/certificates-check.ts')).checkCertificates));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates check',
     'cke-client certificates check --node cp-1 && echo sound || cke-client reconcile --wait',
@@ -39,7 +39,7 @@ function rotateCertificatesCommand(): Command {
     .description(
       'reissue all certificates, or only one kind or one node’s; certificates that are installed together are reissued together',
     )
-    .action(callsManager(async () => (await import('../commands/certificates-rotate.ts')).rotateCertificates));
+    .action(lazySessionAction(async () => (await import('../commands/certificates-rotate.ts')).rotateCertificates));
   withWait(command, { habit: 'waits', help: 'return as soon as the renewal is requested' });
   return withExamples(withOutput(withCluster(withScope(command))), [
     'cke-client certificates rotate',
@@ -58,7 +58,7 @@ function rotateCaCommand(): Command {
     )
     .option('--restart-pods', 'restart the workloads whose pods trust only the old CA')
     .option('--leave-pods', 'do not wait for pods that trust only the old CA')
-    .action(callsManager(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
+    .action(lazySessionAction(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
   withYes(command, 'do not ask for confirmation if the declaration requires approval for a CA rotation');
   withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun or reports why it is waiting' });
   return withExamples(withOutput(withCluster(command)), [

@@ -1,13 +1,13 @@
 import { Argument, Command } from 'commander';
 import { shells } from '../completion/shells.ts';
 import { withExamples } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function completionCommand(): Command {
   const command = new Command('completion')
     .description('print a shell completion script for commands and flags')
     .addArgument(new Argument('<shell>', 'the shell to print the script for').choices(shells))
-    .action(calls(async () => (await import('../commands/completion.ts')).printCompletion));
+    .action(lazyAction(async () => (await import('../commands/completion.ts')).printCompletion));
   return withExamples(command, [
     'source <(cke-client completion bash)   # in ~/.bashrc',
     'source <(cke-client completion zsh)   # in ~/.zshrc, after compinit',

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { withExamples, withOutput } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function contextsCommand(): Command {
   const command = new Command('contexts')
     .description('list the managers that you have logged in to, and choose one')
-    .action(calls(async () => (await import('../commands/contexts.ts')).showContexts))
+    .action(lazyAction(async () => (await import('../commands/contexts.ts')).showContexts))
     .addCommand(useCommand())
     .addCommand(removeCommand());
   return withExamples(withOutput(command), ['cke-client contexts', 'cke-client contexts use staging']);
@@ -15,7 +15,7 @@ function useCommand(): Command {
   const command = new Command('use')
     .description('send all later commands to this manager')
     .argument('<name>', 'a name from the output of contexts')
-    .action(calls(async () => (await import('../commands/contexts.ts')).chooseContext));
+    .action(lazyAction(async () => (await import('../commands/contexts.ts')).chooseContext));
   return withExamples(command, ['cke-client contexts use staging']);
 }
 
@@ -23,6 +23,6 @@ function removeCommand(): Command {
   const command = new Command('remove')
     .description('delete a saved login, including its certificate and key')
     .argument('<name>', 'a name from the output of contexts')
-    .action(calls(async () => (await import('../commands/contexts.ts')).forgetContext));
+    .action(lazyAction(async () => (await import('../commands/contexts.ts')).forgetContext));
   return withExamples(command, ['cke-client contexts remove staging']);
 }

@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { withConfirm } from '../typed-name.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function destroyCommand(): Command {
   const command = new Command('destroy')
     .description('stop and remove all components of the cluster on its nodes')
     .option('--purge', "delete etcd's data at once, instead of moving it to a trash directory on each control plane")
-    .action(callsManager(async () => (await import('../commands/destroy.ts')).destroy));
+    .action(lazySessionAction(async () => (await import('../commands/destroy.ts')).destroy));
   withWait(command, { habit: 'waits', help: 'return as soon as the removal has begun' });
   return withExamples(withOutput(withCluster(withConfirm(command))), [
     'cke-client destroy --cluster staging',

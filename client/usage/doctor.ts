@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function doctorCommand(): Command {
   const command = new Command('doctor')
     .description('check everything that the manager needs, and suggest a fix for each problem')
-    .action(calls(async () => (await import('../commands/doctor.ts')).examine));
+    .action(lazyAction(async () => (await import('../commands/doctor.ts')).runDoctor));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client doctor',
     'cke-client doctor --output json | jq \'.[] | select(.state == "bad")\'',

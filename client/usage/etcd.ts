@@ -1,9 +1,9 @@
 import { Command, Option } from 'commander';
-import { snapshotPlace } from '../arguments.ts';
+import { snapshotArgument } from '../arguments.ts';
 import { withLost } from '../lost-machines.ts';
 import { durationHours, withCluster, withDryRun, withExamples, withOutput, withWait, withYes } from '../options.ts';
 import { withConfirm } from '../typed-name.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client etcd …`: backups of a cluster's etcd, and access to it for people and applications. */
 export function etcdCommand(): Command {
@@ -23,7 +23,7 @@ export function etcdCommand(): Command {
 function etcdBackupCommand(): Command {
   const command = new Command('backup')
     .description('take a snapshot of etcd now, verify it, and store it in the declared location')
-    .action(callsManager(async () => (await import('../commands/etcd-backup.ts')).backUpEtcd));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-backup.ts')).backUpEtcd));
   withWait(command, { habit: 'waits', help: 'return as soon as the backup has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backup',
@@ -35,7 +35,7 @@ function etcdBackupCommand(): Command {
 function etcdBackupsCommand(): Command {
   const command = new Command('backups')
     .description('list the stored etcd snapshots, newest first')
-    .action(callsManager(async () => (await import('../commands/etcd-backups.ts')).listBackups));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-backups.ts')).listBackups));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backups',
     "cke-client etcd backups --output json | jq -r '.kept[0].place'",
@@ -47,7 +47,7 @@ function etcdDrillCommand(): Command {
     .description(
       'restore the newest snapshot into a temporary etcd on the manager, and compare its keys with the cluster’s',
     )
-    .action(callsManager(async () => (await import('../commands/etcd-drill.ts')).drillRestore));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-drill.ts')).drillRestore));
   return withExamples(withOutput(withCluster(command)), ['cke-client etcd drill']);
 }
 
@@ -57,10 +57,10 @@ function etcdRestoreCommand(): Command {
     .argument(
       '<snapshot>',
       "a location that the command etcd backups lists: machine:/path on the worker's machine, or s3://bucket/key",
-      snapshotPlace,
+      snapshotArgument,
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')
-    .action(callsManager(async () => (await import('../commands/etcd-restore.ts')).restoreEtcd));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-restore.ts')).restoreEtcd));
   withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withConfirm(withDryRun(withLost(command))))), [
     'cke-client etcd backups',
@@ -74,7 +74,7 @@ function etcdRecoverCommand(): Command {
   const command = new Command('recover')
     .description('start etcd again from the data of one member; only if its quorum is permanently lost')
     .requiredOption('--from <node>', 'the control plane whose data are intact')
-    .action(callsManager(async () => (await import('../commands/etcd-recover.ts')).recoverEtcd));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-recover.ts')).recoverEtcd));
   withYes(command, 'do not ask before the API servers stop');
   withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withDryRun(withLost(command)))), [
@@ -97,7 +97,7 @@ function addEtcdUserCommand(): Command {
         'how long the certificate is valid (default: as long as the cluster’s own certificates)',
       ).argParser(durationHours),
     )
-    .action(callsManager(async () => (await import('../commands/etcd-user-add.ts')).addEtcdUser));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-user-add.ts')).addEtcdUser));
   return withExamples(withCluster(command), [
     'umask 077; cke-client etcd user add backup --prefix /backup/ --ttl 720h > backup.json',
     'cke-client etcd user add reader --prefix /backup/ --role backup   # a second user of the same role',
@@ -107,7 +107,7 @@ function addEtcdUserCommand(): Command {
 function etcdRootCertCommand(): Command {
   const command = new Command('root-cert')
     .description("print a certificate for etcd's root user as JSON; it is valid for two hours")
-    .action(callsManager(async () => (await import('../commands/etcd-root-cert.ts')).giveRootCertificate));
+    .action(lazySessionAction(async () => (await import('../commands/etcd-root-cert.ts')).issueEtcdRootCertificate));
   return withExamples(withCluster(command), [
     'umask 077; cke-client etcd root-cert > root.json',
     'for part in ca cert key; do jq -r .$part root.json > root.$part; done',

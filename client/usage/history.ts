@@ -1,13 +1,15 @@
 import { Command, Option } from 'commander';
-import { positiveWhole, withCluster, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { parsePositiveInteger, withCluster, withExamples, withOutput } from '../options.ts';
+import { lazySessionAction } from './action.ts';
 
 export function historyCommand(): Command {
   const command = new Command('history')
     .description('list finished operations, oldest first')
-    .addOption(new Option('-n, --limit <number>', 'number of operations to list').argParser(positiveWhole).default(20))
+    .addOption(
+      new Option('-n, --limit <number>', 'number of operations to list').argParser(parsePositiveInteger).default(20),
+    )
     .option('-s, --steps', 'also show every step and its reason')
-    .action(callsManager(async () => (await import('../commands/history.ts')).showHistory));
+    .action(lazySessionAction(async () => (await import('../commands/history.ts')).showHistory));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client history',
     'cke-client history --limit 3 --steps',

@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function imagesCommand(): Command {
   const images = new Command('images').description('manage the component images on the nodes');
   const pull = new Command('pull')
     .description('pull a declaration’s images on every node before you apply the declaration; nothing is stopped')
     .argument('[file]', 'cluster.yaml, or - for standard input (default: the accepted declaration)')
-    .action(calls(async () => (await import('../commands/images.ts')).pullOrPrintImages))
+    .action(lazyAction(async () => (await import('../commands/images.ts')).pullOrPrintImages))
     .option('--digests', 'do not pull; print each image with its digest, in the form that pins it in cluster.yaml');
   withWait(pull, { habit: 'waits', help: 'return as soon as the pull has begun' });
   withExamples(withOutput(withCluster(withFile(pull))), [

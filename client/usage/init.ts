@@ -1,8 +1,8 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { network } from '../arguments.ts';
+import { networkArgument } from '../arguments.ts';
 import { tokenNote, withConfig, withExamples, withOutput } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function initCommand(): Command {
   const command = new Command('init')
@@ -37,7 +37,7 @@ export function initCommand(): Command {
       '--import-cke <file>',
       'take over a CKE cluster whose CAs are in this Vault; not supported yet: the command fails and changes nothing',
     )
-    .action(calls(async () => (await import('../commands/init.ts')).init));
+    .action(lazyAction(async () => (await import('../commands/init.ts')).init));
   return withExamples(withOutput(withConfig(withVaultToken(command))), [
     'cke-client init prod',
     'cke-client init prod --vault-token-stdin < ~/.vault-token',
@@ -47,7 +47,7 @@ export function initCommand(): Command {
   ]);
 }
 
-const collectNetworks = (text: string, before: string[]): string[] => [...before, network(text)];
+const collectNetworks = (text: string, before: string[]): string[] => [...before, networkArgument(text)];
 
 function collectKeys(text: string, before: Record<string, string>): Record<string, string> {
   const [address, file, ...rest] = text.split('=');

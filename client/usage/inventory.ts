@@ -1,8 +1,8 @@
 import { Command } from 'commander';
-import { fingerprint } from '../arguments.ts';
+import { fingerprintArgument } from '../arguments.ts';
 import { withFile } from '../given-file.ts';
 import { withCluster, withConfig, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client inventory …`: keeps a cluster's nodes in sync with an inventory of machines. */
 export function inventoryCommand(): Command {
@@ -26,7 +26,7 @@ function setInventoryCommand(): Command {
   const command = new Command('set')
     .description('store a template: a cluster.yaml whose nodes come from an inventory')
     .argument('<template>', 'template.yaml, or - for standard input')
-    .action(callsManager(async () => (await import('../commands/inventory-set.ts')).setTemplate));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-set.ts')).setTemplate));
   return withExamples(withOutput(withConfig(command)), ['cke-client inventory set template.yaml']);
 }
 
@@ -34,7 +34,7 @@ function planInventoryCommand(): Command {
   const command = new Command('plan')
     .description('show which nodes the inventory would add, remove or change; changes nothing')
     .argument('[template]', 'a template that is not stored yet (default: the stored template)')
-    .action(callsManager(async () => (await import('../commands/inventory-plan.ts')).planInventory));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-plan.ts')).planInventory));
   return withExamples(withOutput(withCluster(withFile(command))), [
     'cke-client inventory plan -f template.yaml   # a preview, before you run inventory set',
     'cke-client inventory plan',
@@ -48,9 +48,9 @@ function runInventoryCommand(): Command {
     .option(
       '--approve <fingerprint>',
       'also remove the nodes whose removal needs approval; inventory plan shows the fingerprint',
-      fingerprint,
+      fingerprintArgument,
     )
-    .action(callsManager(async () => (await import('../commands/inventory-run.ts')).runInventory));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-run.ts')).runInventory));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client inventory run',
     'cke-client inventory run --approve 3f9c2a71d04be85c6a10',
@@ -60,7 +60,7 @@ function runInventoryCommand(): Command {
 function showInventoryCommand(): Command {
   const command = new Command('show')
     .description('show the source, the schedule and the result of the last run')
-    .action(callsManager(async () => (await import('../commands/inventory-show.ts')).showInventory));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-show.ts')).showInventory));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client inventory show',
     'cke-client inventory show --output json | jq -r .template   # the stored template',
@@ -71,13 +71,13 @@ function pauseInventoryCommand(): Command {
   const command = new Command('pause')
     .description('stop querying the inventory until you run inventory resume')
     .requiredOption('-r, --reason <text>', 'shown to others while the inventory is paused')
-    .action(callsManager(async () => (await import('../commands/inventory-pause.ts')).pauseInventory));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-pause.ts')).pauseInventory));
   return withExamples(withOutput(withCluster(command)), ['cke-client inventory pause --reason "rack 7 moves"']);
 }
 
 function resumeInventoryCommand(): Command {
   const command = new Command('resume')
     .description('resume querying the inventory')
-    .action(callsManager(async () => (await import('../commands/inventory-pause.ts')).resumeInventory));
+    .action(lazySessionAction(async () => (await import('../commands/inventory-pause.ts')).resumeInventory));
   return withExamples(withOutput(withCluster(command)), ['cke-client inventory resume']);
 }

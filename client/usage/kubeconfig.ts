@@ -1,9 +1,9 @@
 import { Command, Option } from 'commander';
 import { adminDefaults } from '../../cluster/certificates/catalogue.ts';
-import { boundAdministrators } from '../../cluster/declaration/defaults.ts';
-import { apiAddress } from '../arguments.ts';
+import { administratorsGroup } from '../../cluster/declaration/defaults.ts';
+import { apiAddressArgument } from '../arguments.ts';
 import { lifetimeHours, withCluster, withExamples } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function kubeconfigCommand(): Command {
   const command = new Command('kubeconfig')
@@ -12,7 +12,7 @@ export function kubeconfigCommand(): Command {
     .addOption(
       new Option(
         '--group <name>',
-        `group of the user; may be repeated (default: ${boundAdministrators}, or system:masters if cluster.yaml has "defaults: 1")`,
+        `group of the user; may be repeated (default: ${administratorsGroup}, or system:masters if cluster.yaml has "defaults: 1")`,
       ).argParser(collect),
     )
     .addOption(
@@ -20,8 +20,8 @@ export function kubeconfigCommand(): Command {
         .argParser(lifetimeHours)
         .default(adminDefaults.ttlHours, '2h'),
     )
-    .option('--server <url>', 'address of the API server (default: the first control plane)', apiAddress)
-    .action(callsManager(async () => (await import('../commands/kubeconfig.ts')).issueKubeconfig));
+    .option('--server <url>', 'address of the API server (default: the first control plane)', apiAddressArgument)
+    .action(lazySessionAction(async () => (await import('../commands/kubeconfig.ts')).issueKubeconfig));
   return withExamples(withCluster(command), [
     'umask 077; cke-client kubeconfig > admin.kubeconfig',
     'kubectl --kubeconfig <(cke-client kubeconfig) get nodes',

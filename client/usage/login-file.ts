@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { personRoles } from '../../activities/vault/person-roles.ts';
 import { durationHours, tokenNote, withConfig, withExamples } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 /** The longest lifetime of a login that Vault allows, in days. */
 const longestDays = 30;
@@ -37,7 +37,7 @@ permissions of its role. Without --role, the file grants all permissions. ${toke
       '--people <settings>',
       'settings file that lists the ports through which people connect; those ports accept only logins that have a role',
     )
-    .action(calls(async () => (await import('../commands/login-file.ts')).printLoginFile));
+    .action(lazyAction(async () => (await import('../commands/login-file.ts')).printLoginFile));
   return withExamples(withVaultToken(withConfig(command)), [
     'echo "$token" | docker compose run --rm -T login-file alice --ssh alice@manager.example.com --vault-token-stdin > login.cke',
     'cke-client login-file alice --ca /etc/cke/ca --ttl 7d > login.cke',

@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError } from 'commander';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { withFile } from '../given-file.ts';
 import { withExamples, withYes } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function newCommand(): Command {
   const command = new Command('new')
@@ -18,7 +18,7 @@ The command also shows the SSH host keys of the servers, and writes the keys int
     .option('--workers <address...>', 'IP addresses of the other nodes', addAddresses)
     .option('--ssh-user <name>', 'user for the SSH login to the nodes')
     .option('--no-host-keys', 'do not ask the servers for their SSH host keys')
-    .action(calls(async () => (await import('../commands/new.ts')).writeDeclaration));
+    .action(lazyAction(async () => (await import('../commands/new.ts')).writeDeclaration));
   withYes(command, 'trust the SSH host keys that the servers present now, without asking');
   return withExamples(withFile(command), [
     'cke-client new',

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
 import { withCluster, withConfig, withExamples, withOutput, withYes } from '../options.ts';
-import { calls, callsManager } from './action.ts';
+import { lazyAction, lazySessionAction } from './action.ts';
 
 export function nodesCommand(): Command {
   const command = new Command('nodes')
     .description('list the nodes and their current state; prepare servers for the first apply')
-    .action(callsManager(async () => (await import('../commands/nodes.ts')).showNodes));
+    .action(lazySessionAction(async () => (await import('../commands/nodes.ts')).showNodes));
   command.addCommand(prepareNodesCommand());
   return withExamples(withOutput(withCluster(command)), [
     'cke-client nodes',
@@ -31,7 +31,7 @@ Finally, it shows the SSH host keys that are missing from the file, and adds the
     .argument('[nodes...]', 'names of nodes (default: all declared nodes)')
     .option('--ssh-key <file>', 'private key to log in with, if init has not stored a key in Vault yet')
     .option('--upgrade-runtime', 'also upgrade containerd 1.x; nodes in service are drained first, one at a time')
-    .action(calls(async () => (await import('../commands/nodes-prepare.ts')).prepareServers));
+    .action(lazyAction(async () => (await import('../commands/nodes-prepare.ts')).prepareServers));
   withYes(command, 'apply the fixes without asking');
   return withExamples(withOutput(withConfig(withFile(command))), [
     'cke-client nodes prepare cluster.yaml',

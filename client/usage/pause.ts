@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function pauseCommand(): Command {
   const command = new Command('pause')
     .description('stop changing the cluster until you run resume; the cluster is still observed')
     .requiredOption('-r, --reason <text>', 'shown to others during the pause')
     .option('--node <name>', 'pause only this node, for example while you work on it')
-    .action(callsManager(async () => (await import('../commands/pause.ts')).pauseClusterOrNode));
+    .action(lazySessionAction(async () => (await import('../commands/pause.ts')).pauseClusterOrNode));
   withWait(command, { habit: 'waits', help: 'do not wait until the running steps are finished' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client pause --reason "storage maintenance until 14:00"',

@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
 import { withLost } from '../lost-machines.ts';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function planCommand(): Command {
   const command = new Command('plan')
@@ -12,7 +12,7 @@ export function planCommand(): Command {
       '--out <plan>',
       'save the plan to a file; apply --plan then runs exactly this plan, or refuses if it is out of date',
     )
-    .action(calls(async () => (await import('../commands/plan.ts')).previewPlan));
+    .action(lazyAction(async () => (await import('../commands/plan.ts')).previewPlan));
   return withExamples(withOutput(withCluster(withFile(withLost(command)))), [
     'cke-client plan cluster.yaml',
     'cke-client plan cluster.yaml --out plan.json',

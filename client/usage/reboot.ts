@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 import { pauseQueueCommand, resumeQueueCommand } from './machine-queue.ts';
 
 export function rebootCommand(): Command {
@@ -10,7 +10,7 @@ export function rebootCommand(): Command {
     .option('--all', 'all nodes of the cluster')
     .addOption(new Option('--role <role>', 'only nodes with this role').choices(['worker', 'control-plane']))
     .option('-l, --selector <key=value,…>', 'only nodes with these labels in the declaration', labelsOf)
-    .action(callsManager(async () => (await import('../commands/reboot.ts')).askForReboots));
+    .action(lazySessionAction(async () => (await import('../commands/reboot.ts')).askForReboots));
   const subcommands = [
     listRebootsCommand(),
     waitForRebootsCommand(),
@@ -30,7 +30,7 @@ export function rebootCommand(): Command {
 function listRebootsCommand(): Command {
   const command = new Command('list')
     .description('list the nodes in the reboot queue, the oldest request first')
-    .action(callsManager(async () => (await import('../commands/reboots.ts')).listReboots));
+    .action(lazySessionAction(async () => (await import('../commands/reboots.ts')).listReboots));
   return withExamples(withOutput(withCluster(command)), ['cke-client reboot list']);
 }
 
@@ -38,7 +38,7 @@ function waitForRebootsCommand(): Command {
   const command = new Command('wait')
     .description('wait until nodes are rebooted')
     .argument('[nodes...]', 'names of nodes (default: all in the queue)')
-    .action(callsManager(async () => (await import('../commands/reboots.ts')).waitForReboots));
+    .action(lazySessionAction(async () => (await import('../commands/reboots.ts')).waitForReboots));
   return withExamples(withCluster(command), ['cke-client reboot wait', 'cke-client reboot wait worker-1']);
 }
 
@@ -46,7 +46,7 @@ function cancelRebootsCommand(): Command {
   const command = new Command('cancel')
     .description('take nodes out of the reboot queue')
     .argument('<nodes...>', 'names of nodes')
-    .action(callsManager(async () => (await import('../commands/reboots.ts')).cancelReboots));
+    .action(lazySessionAction(async () => (await import('../commands/reboots.ts')).cancelReboots));
   return withExamples(withOutput(withCluster(command)), ['cke-client reboot cancel worker-1']);
 }
 

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function reconcileCommand(): Command {
   const command = new Command('reconcile')
     .description('compare the cluster with its declaration now, and fix the differences')
-    .action(callsManager(async () => (await import('../commands/reconcile.ts')).reconcile));
+    .action(lazySessionAction(async () => (await import('../commands/reconcile.ts')).reconcile));
   withWait(command, { habit: 'returns', help: 'show progress and wait until the operation ends' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client reconcile --wait',

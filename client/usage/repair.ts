@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 import { pauseQueueCommand, resumeQueueCommand } from './machine-queue.ts';
 
 /** `cke-client repair`: manages the repair queue. Reconcile repairs the queued machines with commands from the declaration. */
@@ -27,7 +27,7 @@ function addCommand(): Command {
     .argument('<machines...>', 'names of nodes, or addresses of machines outside of the cluster')
     .requiredOption('--operation <name>', 'operation in repair.repair_procedures')
     .option('--machine-type <type>', 'type of the machines; needed when several procedures have this operation')
-    .action(callsManager(async () => (await import('../commands/repair.ts')).askForRepairs));
+    .action(lazySessionAction(async () => (await import('../commands/repair.ts')).askForRepairs));
   withWait(command, { habit: 'returns', help: 'wait until all repairs are over' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client repair add worker-1 --operation unreachable',
@@ -38,7 +38,7 @@ function addCommand(): Command {
 function listRepairsCommand(): Command {
   const command = new Command('list')
     .description('list repairs, including finished ones')
-    .action(callsManager(async () => (await import('../commands/repairs.ts')).listRepairs));
+    .action(lazySessionAction(async () => (await import('../commands/repairs.ts')).listRepairs));
   return withExamples(withOutput(withCluster(command)), ['cke-client repair list']);
 }
 
@@ -46,7 +46,7 @@ function waitForRepairsCommand(): Command {
   const command = new Command('wait')
     .description('wait until repairs are finished')
     .argument('[machines...]', 'names of nodes, or addresses (default: all unfinished repairs)')
-    .action(callsManager(async () => (await import('../commands/repairs.ts')).waitForRepairs));
+    .action(lazySessionAction(async () => (await import('../commands/repairs.ts')).waitForRepairs));
   return withExamples(withCluster(command), ['cke-client repair wait', 'cke-client repair wait worker-1']);
 }
 
@@ -54,7 +54,7 @@ function cancelRepairsCommand(): Command {
   const command = new Command('cancel')
     .description('cancel unfinished repairs; a running command continues')
     .argument('<machines...>', 'names of nodes, or addresses')
-    .action(callsManager(async () => (await import('../commands/repairs.ts')).cancelRepairs));
+    .action(lazySessionAction(async () => (await import('../commands/repairs.ts')).cancelRepairs));
   return withExamples(withOutput(withCluster(command)), ['cke-client repair cancel worker-1']);
 }
 
@@ -62,7 +62,7 @@ function deleteRepairsCommand(): Command {
   const command = new Command('delete')
     .description('delete the entries of finished repairs')
     .argument('[machines...]', 'names of nodes, or addresses (default: all finished repairs)')
-    .action(callsManager(async () => (await import('../commands/repairs.ts')).deleteRepairs));
+    .action(lazySessionAction(async () => (await import('../commands/repairs.ts')).deleteRepairs));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client repair delete',
     'cke-client repair delete worker-1',

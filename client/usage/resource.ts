@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { withSources } from '../given-file.ts';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client resource …`: Kubernetes objects that the manager applies and maintains. */
 export function resourceCommand(): Command {
@@ -25,7 +25,7 @@ function setResourcesCommand(): Command {
     .usage('[options] <source...>')
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
     .option('--prune', 'delete defined objects that are not in the sources')
-    .action(callsManager(async () => (await import('../commands/resource-set.ts')).setResources));
+    .action(lazySessionAction(async () => (await import('../commands/resource-set.ts')).setResources));
   withWait(command, { habit: 'returns', help: 'show progress and wait until the objects are applied' });
   return withExamples(withOutput(withCluster(withSources(command))), [
     'cke-client resource set manifests/ --wait',
@@ -40,14 +40,14 @@ function diffResourcesCommand(): Command {
     .usage('[options] <source...>')
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
     .option('--prune', 'also list defined objects that are not in the sources')
-    .action(callsManager(async () => (await import('../commands/resource-diff.ts')).diffResources));
+    .action(lazySessionAction(async () => (await import('../commands/resource-diff.ts')).diffResources));
   return withExamples(withOutput(withCluster(withSources(command))), ['cke-client resource diff manifests/ --prune']);
 }
 
 function listResourcesCommand(): Command {
   const command = new Command('list')
     .description('list the defined objects, and whether each was applied')
-    .action(callsManager(async () => (await import('../commands/resource-list.ts')).listResources));
+    .action(lazySessionAction(async () => (await import('../commands/resource-list.ts')).listResources));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client resource list',
     'cke-client resource list --output json | jq -r \'.[] | select(.state == "refused").because\'',
@@ -59,7 +59,7 @@ function getResourceCommand(): Command {
     .description('print the definition of an object, without the data of a Secret')
     .argument('<kind>', 'e.g. Deployment, or Widget.example.com')
     .argument('<name>', '[NAMESPACE/]NAME')
-    .action(callsManager(async () => (await import('../commands/resource-get.ts')).getResource));
+    .action(lazySessionAction(async () => (await import('../commands/resource-get.ts')).getResource));
   return withExamples(withOutput(withCluster(command)), ['cke-client resource get deployment web/api']);
 }
 
@@ -72,7 +72,7 @@ function deleteResourceCommand(): Command {
       '-f, --file <source...>',
       'delete all objects in these files or directories (- for standard input), instead of naming one object',
     )
-    .action(callsManager(async () => (await import('../commands/resource-delete.ts')).deleteResources));
+    .action(lazySessionAction(async () => (await import('../commands/resource-delete.ts')).deleteResources));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client resource delete deployment web/api',
     'cke-client resource delete --file manifests/',

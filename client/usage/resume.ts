@@ -1,12 +1,12 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function resumeCommand(): Command {
   const command = new Command('resume')
     .description('end the pause of the cluster or of a node')
     .option('--node <name>', 'end the pause of this node')
-    .action(callsManager(async () => (await import('../commands/resume.ts')).resumeClusterOrNode));
+    .action(lazySessionAction(async () => (await import('../commands/resume.ts')).resumeClusterOrNode));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client resume',
     'cke-client resume --cluster prod',

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client secrets …`: how Secrets are encrypted in etcd. */
 export function secretsCommand(): Command {
@@ -15,7 +15,7 @@ function rotateKeyCommand(): Command {
     .description(
       're-encrypt Secrets with a new key, or switch to the declared provider; Secrets stay readable throughout',
     )
-    .action(callsManager(async () => (await import('../commands/secrets.ts')).rotateKey));
+    .action(lazySessionAction(async () => (await import('../commands/secrets.ts')).rotateKey));
   withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client secrets rotate-key',
@@ -26,6 +26,6 @@ function rotateKeyCommand(): Command {
 function secretsStatusCommand(): Command {
   const command = new Command('status')
     .description('show which key encrypts Secrets, and the progress of a rotation')
-    .action(callsManager(async () => (await import('../commands/secrets.ts')).showEncryption));
+    .action(lazySessionAction(async () => (await import('../commands/secrets.ts')).showEncryption));
   return withExamples(withOutput(withCluster(command)), ['cke-client secrets status --output json']);
 }

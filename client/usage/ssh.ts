@@ -1,8 +1,8 @@
 import { Command } from 'commander';
-import { hostKey } from '../arguments.ts';
+import { hostKeyArgument } from '../arguments.ts';
 import { tokenNote, withCluster, withExamples, withOutput } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client ssh …`: the SSH login to the nodes. */
 export function sshCommand(): Command {
@@ -17,7 +17,7 @@ function rotateSshKeyCommand(): Command {
     .description(
       `replace the SSH key that logs in to the nodes: add a new key, test it, switch to it, and remove the old key\n\n${tokenNote}`,
     )
-    .action(callsManager(async () => (await import('../commands/ssh-rotate-key.ts')).rotateLoginKey));
+    .action(lazySessionAction(async () => (await import('../commands/ssh-rotate-key.ts')).rotateLoginKey));
   return withExamples(withOutput(withCluster(withVaultToken(command))), [
     'cke-client ssh rotate-key',
     'cke-client ssh rotate-key --vault-token-stdin < ~/.vault-token',
@@ -28,8 +28,8 @@ function acceptHostKeyCommand(): Command {
   const command = new Command('accept-host-key')
     .description('accept the new host key of a node that was reinstalled')
     .argument('<node>', 'name of the node')
-    .argument('<key>', 'the node’s new host key: SHA256:…, or a public key line in quotes', hostKey)
-    .action(callsManager(async () => (await import('../commands/ssh-accept-host-key.ts')).acceptHostKey));
+    .argument('<key>', 'the node’s new host key: SHA256:…, or a public key line in quotes', hostKeyArgument)
+    .action(lazySessionAction(async () => (await import('../commands/ssh-accept-host-key.ts')).acceptHostKey));
   return withExamples(withOutput(withCluster(command)), [
     'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub   # on the console of the node',
     'cke-client ssh accept-host-key worker-3 SHA256:n4VJq0mNQ7oMHNM9P3pYj2sVxQdIuT1kR8wA6bCzLfE',

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function statusCommand(): Command {
   const command = new Command('status')
     .description('show the state of the cluster and of each node, and any blockers')
     .option('-w, --watch', 'refresh every 2 s, until Ctrl-C')
-    .action(callsManager(async () => (await import('../commands/status.ts')).showStatus));
+    .action(lazySessionAction(async () => (await import('../commands/status.ts')).showStatus));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client status',
     'cke-client status --watch',

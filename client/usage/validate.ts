@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
 import { withExamples, withOutput } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function validateCommand(): Command {
   const command = new Command('validate')
     .description('check a declaration and report all problems at once; needs no server')
     .usage('[options] <file>')
     .argument('[file]', 'cluster.yaml, or - for standard input')
-    .action(calls(async () => (await import('../commands/validate.ts')).validate));
+    .action(lazyAction(async () => (await import('../commands/validate.ts')).validate));
   return withExamples(withOutput(withFile(command)), [
     'cke-client validate cluster.yaml',
     'cke-client validate cluster.yaml --output json',

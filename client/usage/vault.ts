@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { tokenNote, withCluster, withConfig, withExamples, withYes } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 /** `cke-client vault …`: the manager's own access to Vault. */
 export function vaultCommand(): Command {
@@ -16,7 +16,7 @@ export function vaultCommand(): Command {
 function rotateSecretIdCommand(): Command {
   const command = new Command('rotate-secret-id')
     .description('replace the secret-id of this machine, and destroy the old one')
-    .action(callsManager(async () => (await import('../commands/vault.ts')).rotateSecretId));
+    .action(lazySessionAction(async () => (await import('../commands/vault.ts')).rotateSecretId));
   return withExamples(withCluster(command), ['cke-client vault rotate-secret-id --cluster prod']);
 }
 
@@ -30,7 +30,7 @@ Use this command if a secret-id may have been stolen. The thief may have created
 
 ${tokenNote}`,
     )
-    .action(callsManager(async () => (await import('../commands/vault-revoke-access.ts')).revokeAccess));
+    .action(lazySessionAction(async () => (await import('../commands/vault-revoke-access.ts')).revokeAccess));
   command.option(
     '--login <person>',
     "revoke only this person's logins; applies to all clusters unless --cluster is given",
@@ -48,6 +48,6 @@ function rotatePayloadKeyCommand(): Command {
     .description(
       `encrypt payloads for Temporal with a new key; old keys are kept, to decrypt old payloads\n\n${tokenNote}`,
     )
-    .action(callsManager(async () => (await import('../commands/vault.ts')).rotatePayloadKeyOf));
+    .action(lazySessionAction(async () => (await import('../commands/vault.ts')).runPayloadKeyRotation));
   return withExamples(withConfig(withVaultToken(command)), ['cke-client vault rotate-payload-key']);
 }

@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { withExamples, withOutput } from '../options.ts';
-import { calls } from './action.ts';
+import { lazyAction } from './action.ts';
 
 export function versionsCommand(): Command {
   const command = new Command('versions')
     .description('list the Kubernetes versions with their end of support and their requirements; needs no server')
-    .action(calls(async () => (await import('../commands/versions.ts')).showVersions));
+    .action(lazyAction(async () => (await import('../commands/versions.ts')).showVersions));
   return withExamples(withOutput(command), [
     'cke-client versions',
     "cke-client versions --output json | jq -r '.[] | select(.daysLeft > 60).tested'",

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { withConfig, withExamples } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function webUiCommand(): Command {
   const command = new Command('web-ui')
@@ -8,7 +8,7 @@ export function webUiCommand(): Command {
     .description(
       "print a link to Temporal's Web UI. Temporal's data is encrypted; a browser that opens the link shows it decrypted for 12 hours",
     )
-    .action(callsManager(async () => (await import('../commands/web-ui.ts')).printLink));
+    .action(lazySessionAction(async () => (await import('../commands/web-ui.ts')).printLink));
   return withExamples(withConfig(command), [
     'cke-client web-ui',
     'temporal workflow list --codec-endpoint "$(cke-client web-ui)"',

@@ -1,12 +1,12 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput } from '../options.ts';
-import { callsManager } from './action.ts';
+import { lazySessionAction } from './action.ts';
 
 export function whyCommand(): Command {
   const command = new Command('why')
     .description('show everything that is known about one node')
     .argument('<node>', 'Kubernetes name of the node')
-    .action(callsManager(async () => (await import('../commands/why.ts')).explainNode));
+    .action(lazySessionAction(async () => (await import('../commands/why.ts')).explainNode));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client why worker-1',
     'cke-client why cp-2 --output json',

@@ -2,8 +2,8 @@ import { CkeError } from '../errors.ts';
 import { apiServiceAddress, clusterDomain } from '../declaration/cluster-addresses.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { addressNumber } from '../declaration/subnet.ts';
-import { pluginAuthority, type Authority, type CertificateKind, type CertificateRequest } from './certificate.ts';
-import { signature } from './trust.ts';
+import { kmsPluginAuthority, type Authority, type CertificateKind, type CertificateRequest } from './certificate.ts';
+import { signingIssuerFields } from './trust.ts';
 
 /**
  * The user name with which API servers authenticate to kubelets. The user must be bound to the ClusterRole `system:kubelet-api-admin` or
@@ -48,7 +48,7 @@ export type CatalogueEntry =
  */
 export function certificateRequest(entry: CatalogueEntry): CertificateRequest {
   const request = identityRequest(entry);
-  return { ...request, ...signature(entry.declaration.trust, request.authority) };
+  return { ...request, ...signingIssuerFields(entry.declaration.trust, request.authority) };
 }
 
 function identityRequest(entry: CatalogueEntry): CertificateRequest {
@@ -102,7 +102,7 @@ const clients: Record<ClientKind, Identity> = {
   'apiserver-kubelet-client': { authority: 'kubernetes', commonName: kubeletClientUser },
   'kube-proxy': { ...systemUser('system:kube-proxy'), organizations: ['system:node-proxier'] },
   'front-proxy': { authority: 'kubernetes-aggregation', commonName: frontProxyUser },
-  'vault-kms': { authority: pluginAuthority, commonName: kmsUser },
+  'vault-kms': { authority: kmsPluginAuthority, commonName: kmsUser },
 };
 
 function systemUser(name: string): Identity {
@@ -172,8 +172,8 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
   const ours = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
-  if (ours) throw refusedName(user, 'a name that is not root, kube-apiserver or etcd-rivers');
-  demandSubjectName(user);
+  if (ours) throw invalidSubjectNameError(user, 'a name that is not root, kube-apiserver or etcd-rivers');
+  requireSubjectName(user);
   if (!(ttlHours > 0 && ttlHours <= longestHours)) throw lifetimeOutOfBounds(ttlHours, longestHours);
   const identity: Identity = { authority: 'etcd-client', commonName: user };
   return { ...clientCertificate(identity), kind: 'etcd-user', ...shortLifetime(ttlHours) };
@@ -183,7 +183,7 @@ function adminCertificate(entry: Extract<CatalogueEntry, { kind: 'admin' }>): Ce
   const { user = adminDefaults.user, groups = adminDefaults.groups, ttlHours = adminDefaults.ttlHours } = entry;
   if (!(ttlHours > 0 && ttlHours <= adminDefaults.maximumTtlHours))
     throw lifetimeOutOfBounds(ttlHours, adminDefaults.maximumTtlHours);
-  for (const name of [user, ...groups]) demandSubjectName(name);
+  for (const name of [user, ...groups]) requireSubjectName(name);
   const identity: Identity = { authority: 'kubernetes', commonName: user, organizations: [...groups] };
   return { ...clientCertificate(identity), kind: 'admin', ...shortLifetime(ttlHours) };
 }
@@ -192,14 +192,14 @@ function adminCertificate(entry: Extract<CatalogueEntry, { kind: 'admin' }>): Ce
  * Names that begin with `system:` are refused, except `system:masters`: a name such as `system:node:…` would impersonate a component. A
  * `*` is refused because Vault would read it as a wildcard.
  */
-function demandSubjectName(name: string): void {
+function requireSubjectName(name: string): void {
   const reserved = name.startsWith('system:') && name !== 'system:masters';
   if (!reserved && /^[A-Za-z0-9][A-Za-z0-9:._@/-]{0,63}$/.test(name)) return;
   const characters = 'up to 64 letters, digits and : . _ @ / -';
-  throw refusedName(name, `${characters}, not beginning with "system:" (except system:masters)`);
+  throw invalidSubjectNameError(name, `${characters}, not beginning with "system:" (except system:masters)`);
 }
 
-function refusedName(name: string, want: string): CkeError {
+function invalidSubjectNameError(name: string, want: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: 'a user or group cannot be put into a certificate',

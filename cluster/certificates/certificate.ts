@@ -12,9 +12,9 @@ export const authorities = [
  * The CA that issues certificates only for vault-kms, the API server's KMS plugin. Vault verifies these certificates when the plugin logs
  * in. The CA exists only if Vault has been set up for the Secrets encryption provider `kms`.
  */
-export const pluginAuthority = 'vault-kms' as const;
+export const kmsPluginAuthority = 'vault-kms' as const;
 
-export type Authority = (typeof authorities)[number] | typeof pluginAuthority;
+export type Authority = (typeof authorities)[number] | typeof kmsPluginAuthority;
 
 export const certificateKinds = [
   'etcd-server',

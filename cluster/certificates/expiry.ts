@@ -28,7 +28,7 @@ export function wantedGeneration(
   return Math.max(1, ...matching.map(({ generation }) => generation));
 }
 
-export interface Renewal {
+export interface RenewalInput {
   /** The certificates that one node holds for one component. */
   certificates: readonly IssuedCertificate[];
   node: string;
@@ -53,7 +53,7 @@ export function whyRenew({
   renewBeforeHours,
   lifetimeHours,
   rotations = [],
-}: Renewal): string | undefined {
+}: RenewalInput): string | undefined {
   if (certificates.length === 0) return undefined;
   const now = Date.parse(at);
   const early = certificates.find(({ notBefore }) => Date.parse(notBefore) > now);
@@ -79,7 +79,7 @@ export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, rene
   Date.parse(notAfter) - renewBeforeHours * hour;
 
 /**
- * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `overdue` means that half of the
+ * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `describeOverdueCertificate` means that half of the
  * renewal window has passed, so operators are warned.
  */
 export function expiryStateOf(
@@ -94,7 +94,7 @@ export function expiryStateOf(
 }
 
 /** Describes the overdue or expired certificate that ends first. Returns undefined if no certificate is overdue or expired. */
-export function overdue(
+export function describeOverdueCertificate(
   certificates: readonly IssuedCertificate[],
   at: string,
   renewBeforeHours: number,

@@ -21,7 +21,7 @@ export function heldCertificates(
 }
 
 /** The certificates of all components on all observed nodes of the declaration. */
-export function allHeld({
+export function allHeldCertificates({
   declaration,
   observation,
 }: {

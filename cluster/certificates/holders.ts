@@ -4,7 +4,7 @@ import type { CertificateKind } from './certificate.ts';
 /** The holder of a certificate: a component on the nodes, this program (`worker`), people, or applications and webhooks in the cluster. */
 export type Holder = Component | 'worker' | 'people' | 'applications' | 'webhooks';
 
-export interface Holding {
+export interface CertificateLocation {
   holder: Holder;
   /**
    * Where the certificate is kept. Each entry is a path on the node without the extension (`.crt`, `.key`), the path of a kubeconfig, or a
@@ -17,30 +17,34 @@ export interface Holding {
 const pki = '/etc/kubernetes/pki';
 
 /** Where each kind of certificate is kept. The private keys on nodes are readable only by root, and every component reads them as root. */
-export const holdings: Record<CertificateKind, Holding> = {
-  'etcd-server': on('etcd', '/etc/etcd/pki/server'),
-  'etcd-peer': on('etcd', '/etc/etcd/pki/peer'),
-  'apiserver-etcd-client': on('kube-apiserver', `${pki}/apiserver-etcd-client`),
-  'etcd-rivers': on('etcd-rivers', '/etc/rivers/etcd-rivers/client'),
+export const certificateLocations: Record<CertificateKind, CertificateLocation> = {
+  'etcd-server': locationOnNode('etcd', '/etc/etcd/pki/server'),
+  'etcd-peer': locationOnNode('etcd', '/etc/etcd/pki/peer'),
+  'apiserver-etcd-client': locationOnNode('kube-apiserver', `${pki}/apiserver-etcd-client`),
+  'etcd-rivers': locationOnNode('etcd-rivers', '/etc/rivers/etcd-rivers/client'),
   'etcd-root': { holder: 'worker', places: ['memory of the worker'], lifetime: '2 hours' },
-  apiserver: on('kube-apiserver', `${pki}/apiserver`),
-  'apiserver-kubelet-client': on('kube-apiserver', `${pki}/apiserver-kubelet-client`),
-  'controller-manager': on(
+  apiserver: locationOnNode('kube-apiserver', `${pki}/apiserver`),
+  'apiserver-kubelet-client': locationOnNode('kube-apiserver', `${pki}/apiserver-kubelet-client`),
+  'controller-manager': locationOnNode(
     'kube-controller-manager',
     '/etc/kubernetes/controller-manager/controller-manager',
     '/etc/kubernetes/controller-manager/kubeconfig',
   ),
-  scheduler: on('kube-scheduler', '/etc/kubernetes/scheduler/scheduler', '/etc/kubernetes/scheduler/kubeconfig'),
-  kubelet: on('kubelet', `${pki}/kubelet`, '/etc/kubernetes/kubelet/kubeconfig'),
-  'kube-proxy': on('kube-proxy', '/etc/kubernetes/proxy/kubeconfig'),
-  'front-proxy': on('kube-apiserver', `${pki}/aggregation`),
+  scheduler: locationOnNode(
+    'kube-scheduler',
+    '/etc/kubernetes/scheduler/scheduler',
+    '/etc/kubernetes/scheduler/kubeconfig',
+  ),
+  kubelet: locationOnNode('kubelet', `${pki}/kubelet`, '/etc/kubernetes/kubelet/kubeconfig'),
+  'kube-proxy': locationOnNode('kube-proxy', '/etc/kubernetes/proxy/kubeconfig'),
+  'front-proxy': locationOnNode('kube-apiserver', `${pki}/aggregation`),
   webhook: { holder: 'webhooks', places: ['Secret of the webhook’s Service'], lifetime: 'declared' },
   'etcd-user': { holder: 'applications', places: ['output of cke-client'], lifetime: 'as asked' },
   admin: { holder: 'people', places: ['kubeconfig that cke-client prints'], lifetime: 'as asked' },
-  'vault-kms': on('vault-kms', '/etc/kubernetes/vault-kms/client'),
+  'vault-kms': locationOnNode('vault-kms', '/etc/kubernetes/vault-kms/client'),
 };
 
-function on(holder: Component, ...places: string[]): Holding {
+function locationOnNode(holder: Component, ...places: string[]): CertificateLocation {
   return { holder, places, lifetime: 'declared' };
 }
 
@@ -48,6 +52,6 @@ function on(holder: Component, ...places: string[]): Holding {
  * How a component picks up a new certificate. etcd reads its certificate files at each handshake, and the API server watches its files.
  * All other components read their files only at startup, so they need a restart.
  */
-export function takesUp(component: Component): 'reload' | 'restart' {
+export function certificateReloadMethod(component: Component): 'reload' | 'restart' {
   return component === 'etcd' || component === 'kube-apiserver' ? 'reload' : 'restart';
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { converged, seen } from '../decide/testing/fleet.ts';
+import { converged, requireObservedNode } from '../decide/testing/fleet.ts';
 import { secondsUntilRenewal } from './next-renewal.ts';
 
 const hour = 3_600_000;
@@ -9,11 +9,11 @@ function rest(...hours: number[]): number {
   const facts = converged();
   const { declaration, observation } = facts;
   for (const node of Object.keys(observation.nodes))
-    for (const container of Object.values(seen(facts, node).containers)) container.certificates = [];
+    for (const container of Object.values(requireObservedNode(facts, node).containers)) container.certificates = [];
   for (const [index, each] of hours.entries()) {
     const ends = Date.parse(observation.at) + (each + declaration.certificates.renew_before_hours) * hour;
     const notAfter = new Date(ends).toISOString();
-    const container = seen(facts, `cp-${index + 1}`).containers.etcd;
+    const container = requireObservedNode(facts, `cp-${index + 1}`).containers.etcd;
     if (container) container.certificates = [{ kind: 'etcd-peer', serial: '01', notBefore: observation.at, notAfter }];
   }
   return secondsUntilRenewal(facts);

@@ -1,7 +1,7 @@
 import type { Declaration } from '../declaration/declaration.ts';
 import type { Observation } from '../observation.ts';
 import { lifetimesOf, renewsAt } from './expiry.ts';
-import { allHeld } from './held.ts';
+import { allHeldCertificates } from './held.ts';
 
 /**
  * Returns the seconds (at least 1) until the next certificate must be renewed, or Infinity if no renewal is ahead. Certificates that are
@@ -10,7 +10,7 @@ import { allHeld } from './held.ts';
 export function secondsUntilRenewal(seen: { declaration: Declaration; observation: Observation }): number {
   const { renewBeforeHours } = lifetimesOf(seen.declaration);
   const now = Date.parse(seen.observation.at);
-  const times = allHeld(seen).map(({ certificate }) => renewsAt(certificate, renewBeforeHours));
+  const times = allHeldCertificates(seen).map(({ certificate }) => renewsAt(certificate, renewBeforeHours));
   const next = Math.min(Infinity, ...times.filter((time) => time > now));
   return Math.max(1, Math.ceil((next - now) / 1000));
 }

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { byVault, declare } from '../decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../decide/testing/fleet.ts';
 import { CkeError } from '../errors.ts';
-import { demandRotatable } from './rotatable.ts';
+import { requireRotatable } from './rotatable.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
 /** Returns the error for a request to rotate `of`, or undefined if the rotation is allowed. */
 function refusal(of: Rotatable, encryption: string): CkeError['complaint'] | undefined {
   try {
-    demandRotatable(declare({ encryption }), of);
+    requireRotatable(declare({ encryption }), of);
     return undefined;
   } catch (error) {
     if (error instanceof CkeError) return error.complaint;
@@ -16,7 +16,7 @@ function refusal(of: Rotatable, encryption: string): CkeError['complaint'] | und
 }
 
 test.each(rotatables)('with the provider kms, %s may be rotated', (of) => {
-  expect(refusal(of, byVault)).toBeUndefined();
+  expect(refusal(of, vaultKmsEncryption)).toBeUndefined();
 });
 
 test.each(['', '{provider: secretbox}', '{provider: none}'])(

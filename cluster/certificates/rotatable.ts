@@ -1,15 +1,15 @@
 import { CkeError } from '../errors.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { wrapsByVault } from '../declaration/encryption-provider.ts';
-import { pluginAuthority } from './certificate.ts';
+import { usesKmsProvider } from '../declaration/encryption-provider.ts';
+import { kmsPluginAuthority } from './certificate.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
 /**
  * Refuses to rotate the CA of vault-kms unless the Secrets encryption provider is `kms`. No other provider uses that CA.
  * @throws CkeError RotationRefused
  */
-export function demandRotatable(declaration: Pick<Declaration, 'name' | 'secrets_encryption'>, of: Rotatable): void {
-  if (of !== pluginAuthority || wrapsByVault(declaration)) return;
+export function requireRotatable(declaration: Pick<Declaration, 'name' | 'secrets_encryption'>, of: Rotatable): void {
+  if (of !== kmsPluginAuthority || usesKmsProvider(declaration)) return;
   const { name, secrets_encryption } = declaration;
   throw new CkeError({
     code: 'RotationRefused',

@@ -41,15 +41,23 @@ interface Signer {
 const signers: ReadonlyMap<string, Signer> = new Map([
   [
     'kubernetes.io/kube-apiserver-client',
-    { usage: 'client', flag: 'kube-apiserver-client', rules: [noAdministrator, clientUsages] },
+    { usage: 'client', flag: 'kube-apiserver-client', rules: [validateNoMastersGroup, validateClientUsages] },
   ],
   [
     'kubernetes.io/kube-apiserver-client-kubelet',
-    { usage: 'client', flag: 'kubelet-client', rules: [nodeSubject, withoutNames, exactUsages('client auth')] },
+    {
+      usage: 'client',
+      flag: 'kubelet-client',
+      rules: [validateNodeSubject, validateNoSans, exactUsagesValidator('client auth')],
+    },
   ],
   [
     'kubernetes.io/kubelet-serving',
-    { usage: 'server', flag: 'kubelet-serving', rules: [nodeSubject, namesOfServer, exactUsages('server auth')] },
+    {
+      usage: 'server',
+      flag: 'kubelet-serving',
+      rules: [validateNodeSubject, validateServerSans, exactUsagesValidator('server auth')],
+    },
   ],
 ]);
 
@@ -70,7 +78,7 @@ export function whyNotSigned(request: SigningRequest): string | undefined {
 }
 
 /** The shortest lifetime that the Kubernetes API accepts: twice the five minutes by which a certificate is backdated. */
-const shortestSeconds = 600;
+const minLifetimeSeconds = 600;
 
 /** Returns the requested lifetime in seconds, capped at the lifetime of the cluster's own certificates. */
 export function secondsToLive(
@@ -78,7 +86,7 @@ export function secondsToLive(
   { certificates }: Pick<Declaration, 'certificates'>,
 ): number {
   const longest = Math.round(certificates.lifetime_hours * 3600);
-  return Math.min(longest, Math.max(shortestSeconds, expirationSeconds ?? longest));
+  return Math.min(longest, Math.max(minLifetimeSeconds, expirationSeconds ?? longest));
 }
 
 /**
@@ -95,13 +103,13 @@ export function isSignedByControllerManager({ options }: Declaration, signer: st
  * Refuses the group `system:masters`. The API server refuses such requests too, unless its CertificateSubjectRestriction admission plug-in
  * is disabled.
  */
-function noAdministrator({ organizations }: SigningRequest): string | undefined {
+function validateNoMastersGroup({ organizations }: SigningRequest): string | undefined {
   return organizations.includes('system:masters')
     ? 'a signing request cannot obtain the group system:masters; cke-client kubeconfig grants that group for a limited time'
     : undefined;
 }
 
-function clientUsages({ usages }: SigningRequest): string | undefined {
+function validateClientUsages({ usages }: SigningRequest): string | undefined {
   const allowed = ['client auth', 'digital signature', 'key encipherment'];
   const other = usages.find((usage) => !allowed.includes(usage));
   if (other !== undefined) return `usage "${other}" is not allowed, only ${listed(allowed)}`;
@@ -109,7 +117,7 @@ function clientUsages({ usages }: SigningRequest): string | undefined {
 }
 
 /** Allows `key encipherment` in addition to the required usages, because kubelets with an RSA key request it. */
-function exactUsages(purpose: 'client auth' | 'server auth') {
+function exactUsagesValidator(purpose: 'client auth' | 'server auth') {
   const required = [purpose, 'digital signature'];
   const allowed = [...required, 'key encipherment'];
   return ({ usages }: SigningRequest): string | undefined =>
@@ -118,7 +126,7 @@ function exactUsages(purpose: 'client auth' | 'server auth') {
       : `usages are ${listed(usages)}, but must be ${listed(required)}, with or without "key encipherment"`;
 }
 
-function nodeSubject({ commonName, organizations }: SigningRequest): string | undefined {
+function validateNodeSubject({ commonName, organizations }: SigningRequest): string | undefined {
   if (organizations.join() !== 'system:nodes')
     return `organizations are ${listed(organizations)}, but must be "system:nodes" alone`;
   return commonName.startsWith('system:node:')
@@ -126,12 +134,12 @@ function nodeSubject({ commonName, organizations }: SigningRequest): string | un
     : `common name "${commonName}" does not begin with system:node:`;
 }
 
-function withoutNames(request: SigningRequest): string | undefined {
+function validateNoSans(request: SigningRequest): string | undefined {
   const names = [request.dnsNames, request.ipAddresses, request.emailAddresses, request.uris].flat();
   return names.length === 0 ? undefined : `subjectAltNames are not allowed, but the request has "${names[0]}"`;
 }
 
-function namesOfServer({ dnsNames, ipAddresses, emailAddresses, uris }: SigningRequest): string | undefined {
+function validateServerSans({ dnsNames, ipAddresses, emailAddresses, uris }: SigningRequest): string | undefined {
   const [other] = [...emailAddresses, ...uris];
   if (other !== undefined) return `subjectAltNames must be DNS names or IP addresses, but the request has "${other}"`;
   return dnsNames.length + ipAddresses.length > 0 ? undefined : 'the request has no DNS name and no IP address';

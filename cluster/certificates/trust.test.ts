@@ -3,11 +3,11 @@ import { describe, expect, test } from 'vitest';
 import {
   trustAfterStage,
   openRotations,
-  signature,
+  signingIssuerFields,
   signingIssuer,
   tokenSigner,
   trustedIssuers,
-  turnedBack,
+  rolledBackRotation,
   type AuthorityTrust,
   type Rotation,
 } from './trust.ts';
@@ -66,37 +66,39 @@ describe('rolling back a rotation', () => {
     ['reissue', 'reissue', ['root-1', 'root-2']],
     ['overlap', 'reissue', ['root-1', 'root-2']],
   ] as const)('a rollback in the stage %s continues with the stage %s', (stage, next, trusted) => {
-    const back = turnedBack({ ...begun, stage }, at);
+    const back = rolledBackRotation({ ...begun, stage }, at);
     expect(back?.stage).toBe(next);
     expect(back && inForce(back)).toEqual({ signs: 'root-1', trusted });
   });
 
   test('a rollback is impossible once the old CA is being dropped', () => {
-    expect(turnedBack({ ...begun, stage: 'drop-old' }, at)).toBeUndefined();
+    expect(rolledBackRotation({ ...begun, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
   test('after a rollback, new certificates are marked with the abandoned CA, until the CA of a later rotation takes over signing', () => {
-    const back = turnedBack({ ...begun, stage: 'reissue' }, at);
+    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, at);
     if (back === undefined) throw new Error('the rollback was refused');
     const mark = { issuer: 'root-1', insteadOf: 'root-2' };
-    expect(signature({ kubernetes: back }, 'kubernetes')).toEqual(mark);
+    expect(signingIssuerFields({ kubernetes: back }, 'kubernetes')).toEqual(mark);
     const settled = trustAfterStage('kubernetes', { ...back, stage: 'drop-old' }, at);
-    expect(signature({ kubernetes: settled }, 'kubernetes')).toEqual(mark);
+    expect(signingIssuerFields({ kubernetes: settled }, 'kubernetes')).toEqual(mark);
     const next = { ...begun, to: 'root-3', insteadOf: 'root-2' };
-    expect(signature({ kubernetes: next }, 'kubernetes')).toEqual(mark);
-    expect(signature({ kubernetes: { ...next, stage: 'reissue' } }, 'kubernetes')).toEqual({ issuer: 'root-3' });
+    expect(signingIssuerFields({ kubernetes: next }, 'kubernetes')).toEqual(mark);
+    expect(signingIssuerFields({ kubernetes: { ...next, stage: 'reissue' } }, 'kubernetes')).toEqual({
+      issuer: 'root-3',
+    });
     const done = trustAfterStage('kubernetes', { ...next, stage: 'drop-old' }, at);
     expect(done).toEqual({ stage: 'settled', issuer: 'root-3' });
   });
 
   test('a rollback in the stage trust-both changes no certificates, because the new CA has signed nothing yet', () => {
-    const back = turnedBack(begun, at);
-    expect(back && signature({ kubernetes: back }, 'kubernetes')).toEqual({ issuer: 'root-1' });
+    const back = rolledBackRotation(begun, at);
+    expect(back && signingIssuerFields({ kubernetes: back }, 'kubernetes')).toEqual({ issuer: 'root-1' });
   });
 
   test('a second rollback changes nothing', () => {
-    const back = turnedBack({ ...begun, stage: 'reissue' }, at);
-    expect(back && turnedBack(back, at)).toBe(back);
+    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, at);
+    expect(back && rolledBackRotation(back, at)).toBe(back);
   });
 });
 
@@ -131,7 +133,7 @@ describe('whatever the order in which nodes change, do any two of them trust eac
       const wanted = wantedOf(trust);
       if (one.kind === 'bring') peers[one.node] = wanted;
       else if (trust.stage === 'settled') continue;
-      else if (one.kind === 'turn back') trust = turnedBack(trust, at) ?? trust;
+      else if (one.kind === 'turn back') trust = rolledBackRotation(trust, at) ?? trust;
       else if (mayAdvance(peers, wanted)) trust = trustAfterStage('kubernetes', trust, at);
       const odd = peers.find(({ shows }) => peers.some(({ trusts }) => !trusts.includes(shows)));
       if (odd) return odd;

@@ -1,13 +1,13 @@
-import { authorities, pluginAuthority } from './certificate.ts';
+import { authorities, kmsPluginAuthority } from './certificate.ts';
 
 /** The key pair that signs service-account tokens. It is not a CA, but is rotated in the same stages. */
 export const tokenSigner = 'service-account-signer';
 
 /**
  * All CAs and keys that can be rotated. The CA of vault-kms can be rotated only if the Secrets encryption provider is `kms` (see
- * `demandRotatable`).
+ * `requireRotatable`).
  */
-export const rotatables = [...authorities, tokenSigner, pluginAuthority] as const;
+export const rotatables = [...authorities, tokenSigner, kmsPluginAuthority] as const;
 
 export type Rotatable = (typeof rotatables)[number];
 
@@ -73,11 +73,14 @@ export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): 
 
 /** The issuer that signs; undefined if the CA was never rotated. */
 export function signingIssuer(trust: ClusterTrust | undefined, of: Rotatable): string | undefined {
-  return signature(trust, of).issuer;
+  return signingIssuerFields(trust, of).issuer;
 }
 
 /** Returns the signing issuer and, after a rollback, the dropped issuer (`insteadOf`). The result is empty if the CA was never rotated. */
-export function signature(trust: ClusterTrust | undefined, of: Rotatable): { issuer?: string; insteadOf?: string } {
+export function signingIssuerFields(
+  trust: ClusterTrust | undefined,
+  of: Rotatable,
+): { issuer?: string; insteadOf?: string } {
   const one = trust?.[of];
   if (one === undefined) return {};
   const mark = one.insteadOf === undefined ? {} : { insteadOf: one.insteadOf };
@@ -104,11 +107,11 @@ export function trustAfterStage(of: Rotatable, rotation: Rotation, at: string): 
     case 'overlap':
       return { ...rotation, stage: 'drop-old', since: at };
     case 'drop-old':
-      return settledOn(rotation);
+      return trustAfterRotation(rotation);
   }
 }
 
-function settledOn({ to: issuer, direction, insteadOf }: Rotation): AuthorityTrust {
+function trustAfterRotation({ to: issuer, direction, insteadOf }: Rotation): AuthorityTrust {
   const marked = direction === 'back' && insteadOf !== undefined;
   return { stage: 'settled', issuer, ...(marked && { insteadOf }) };
 }
@@ -117,7 +120,7 @@ function settledOn({ to: issuer, direction, insteadOf }: Rotation): AuthorityTru
  * Rolls a rotation back: the old issuer issues the certificates again, then the new issuer is dropped. Returns undefined once the stage
  * `drop-old` has begun, since some verifiers may not trust the old issuer any more. `at` is RFC 3339.
  */
-export function turnedBack(rotation: Rotation, at: string): Rotation | undefined {
+export function rolledBackRotation(rotation: Rotation, at: string): Rotation | undefined {
   const { from, to, stage, direction } = rotation;
   if (direction === 'back') return rotation;
   if (stage === 'drop-old') return undefined;

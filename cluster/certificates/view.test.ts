@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { byVault, converged, declare, seen } from '../decide/testing/fleet.ts';
-import { isAlarming, viewCertificates, type CertificatesView } from './view.ts';
+import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../decide/testing/fleet.ts';
+import { certificatesNeedAttention, viewCertificates, type CertificatesView } from './view.ts';
 
 /** The view on 2026-01-01. Certificates are renewed 30 days before expiry, and need attention from 15 days before expiry. */
 function viewWith(notAfter: string): CertificatesView {
-  const facts = converged(declare({ encryption: byVault }));
-  const container = seen(facts, 'cp-2').containers['vault-kms'];
+  const facts = converged(declare({ encryption: vaultKmsEncryption }));
+  const container = requireObservedNode(facts, 'cp-2').containers['vault-kms'];
   if (container === undefined) throw new Error('no plugin');
   const issued = { kind: 'vault-kms' as const, serial: '01', notBefore: '2025-12-01T00:00:00Z', notAfter };
   container.certificates = [issued];
@@ -37,7 +37,7 @@ test.each([
 ])('a certificate is %s if it expires at %s; needs attention: %s', (state, notAfter, look) => {
   const view = viewWith(notAfter);
   expect(view.certificates[0]?.state).toBe(state);
-  expect(isAlarming(view)).toBe(look === 'yes');
+  expect(certificatesNeedAttention(view)).toBe(look === 'yes');
 });
 
 test('a node whose certificates can’t be observed is listed, and needs attention', () => {
@@ -45,6 +45,6 @@ test('a node whose certificates can’t be observed is listed, and needs attenti
   facts.observation.nodes['worker-2'] = { state: 'unreachable', code: 'NodeUnreachable', because: 'no route to host' };
   const view = viewCertificates(facts);
   expect(view.unknown).toEqual([{ node: 'worker-2', because: 'no route to host' }]);
-  expect(isAlarming(view)).toBe(true);
-  expect(isAlarming(viewCertificates(facts, { node: 'worker-1' }))).toBe(false);
+  expect(certificatesNeedAttention(view)).toBe(true);
+  expect(certificatesNeedAttention(viewCertificates(facts, { node: 'worker-1' }))).toBe(false);
 });

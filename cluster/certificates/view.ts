@@ -2,7 +2,7 @@ import { componentsOf } from '../components/component-spec.ts';
 import { parseSpec } from '../components/drift.ts';
 import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { whyUnseen, type Observation } from '../observation.ts';
+import { whyNotObserved, type Observation } from '../observation.ts';
 import type { CertificateKind, CertificateRequest } from './certificate.ts';
 import { lifetimesOf, renewsAt, expiryStateOf } from './expiry.ts';
 import { heldCertificates } from './held.ts';
@@ -33,7 +33,7 @@ export interface CertificatesView {
   unknown: { node: string; because: string }[];
 }
 
-export interface Scope {
+export interface CertificateScope {
   kind?: CertificateKind;
   node?: string;
 }
@@ -44,7 +44,10 @@ interface ObservedCluster {
 }
 
 /** Lists the certificates that the nodes hold. `scope` can limit the list to one node or one kind. This function is pure. */
-export function viewCertificates({ declaration, observation }: ObservedCluster, scope: Scope = {}): CertificatesView {
+export function viewCertificates(
+  { declaration, observation }: ObservedCluster,
+  scope: CertificateScope = {},
+): CertificatesView {
   const nodes = declaration.nodes.filter(({ name }) => (scope.node ?? name) === name);
   const certificates = nodes.flatMap((node) =>
     componentsOf(declaration, node).flatMap((component) =>
@@ -53,7 +56,7 @@ export function viewCertificates({ declaration, observation }: ObservedCluster, 
   );
   const unknown = nodes.flatMap(({ name }) => {
     const seen = observation.nodes[name];
-    return seen?.state === 'observed' ? [] : [{ node: name, because: whyUnseen(seen) }];
+    return seen?.state === 'observed' ? [] : [{ node: name, because: whyNotObserved(seen) }];
   });
   return {
     cluster: declaration.name,
@@ -93,6 +96,9 @@ function subjectOf(request: CertificateRequest | undefined): string {
 }
 
 /** Whether the certificates need an operator's attention: a certificate is overdue or expired, or a node could not be observed. */
-export function isAlarming({ certificates, unknown }: Pick<CertificatesView, 'certificates' | 'unknown'>): boolean {
+export function certificatesNeedAttention({
+  certificates,
+  unknown,
+}: Pick<CertificatesView, 'certificates' | 'unknown'>): boolean {
   return unknown.length > 0 || certificates.some(({ state }) => state === 'overdue' || state === 'expired');
 }

@@ -1,7 +1,7 @@
 import type { Declaration } from '../declaration/declaration.ts';
 import { flagOf } from '../declaration/extra-args.ts';
 import type { KubeApiOptions } from '../declaration/service-options.ts';
-import { rulesOf } from '../declaration/minors.ts';
+import { kubernetesMinorFacts } from '../declaration/minors.ts';
 import { textFile } from './files.ts';
 import type { FileSpec } from './spec.ts';
 import { blockYaml } from './yaml-text.ts';
@@ -23,7 +23,7 @@ export function authenticationArgs(options: KubeApiOptions): string[] {
 export function authenticationFiles({ options, kubernetes_version }: Declaration): FileSpec[] {
   if (userConfiguresAuthentication(options['kube-api'])) return [];
   const text = blockYaml({
-    apiVersion: `apiserver.config.k8s.io/${rulesOf(kubernetes_version).authentication}`,
+    apiVersion: `apiserver.config.k8s.io/${kubernetesMinorFacts(kubernetes_version).authentication}`,
     kind: 'AuthenticationConfiguration',
     anonymous: { enabled: true, conditions: ['/livez', '/readyz', '/healthz'].map((at) => ({ path: at })) },
   });

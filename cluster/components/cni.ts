@@ -5,16 +5,16 @@ import { optionsOf } from '../declaration/pools.ts';
 export const cniProgramDirectory = '/opt/cni/bin';
 
 /** The plug-ins that the CNI project publishes. Any other plug-in is installed by the network add-on that uses it. */
-export const publishedPrograms =
+export const upstreamCniPlugins =
   'bandwidth bridge dhcp dummy firewall host-device host-local ipvlan loopback macvlan portmap ptp sbr static tap tuning vlan vrf'.split(
     ' ',
   );
 
-/** Returns the plug-ins from `publishedPrograms` that a node's CNI configuration uses. No pod can start on the node without them. */
+/** Returns the plug-ins from `upstreamCniPlugins` that a node's CNI configuration uses. No pod can start on the node without them. */
 export function declaredCniPrograms({ declaration, node }: Omit<CniInput, 'podCidr'>): string[] {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;
   const named = file === undefined ? [] : typesIn(JSON.parse(file.content));
-  return publishedPrograms.filter((program) => named.includes(program));
+  return upstreamCniPlugins.filter((program) => named.includes(program));
 }
 
 /** Returns the `type` fields of a CNI configuration at any depth. They name the plug-in programs, including IPAM plug-ins. */

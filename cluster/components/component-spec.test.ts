@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Declaration } from '../declaration/declaration.ts';
 import { accepted, document, nodes, options, withKms } from '../declaration/testing/minimal.ts';
-import { components, namingOf, type Component } from './component.ts';
+import { components, componentInfo, type Component } from './component.ts';
 import { componentSpec, componentsOf } from './component-spec.ts';
 import type { EtcdMembershipSpec } from './etcd.ts';
 import { specText, type ComponentSpec } from './spec.ts';
@@ -126,7 +126,10 @@ describe('what the user adds', () => {
     const args = isProxy ? '' : 'extra_args: ["--v=7"], ';
     const binds =
       'extra_binds: [{source: /srv/a, destination: /a, read_only: true, propagation: rslave, selinux_label: z}]';
-    const own = spec(declare(options(namingOf[component].options, `${args}${binds}, extra_env: {TZ: UTC}`)), component);
+    const own = spec(
+      declare(options(componentInfo[component].options, `${args}${binds}, extra_env: {TZ: UTC}`)),
+      component,
+    );
     const plain = spec(declare(), component);
     expect(own.container).toEqual({
       ...plain.container,

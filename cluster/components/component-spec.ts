@@ -1,8 +1,8 @@
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { optionsOf } from '../declaration/pools.ts';
-import { components, namingOf, type Component } from './component.ts';
+import { components, componentInfo, type Component } from './component.ts';
 import { containerOf } from './container.ts';
-import type { ComponentDefinition, ComponentPlace, ComponentSwitches } from './definition.ts';
+import type { ComponentDefinition, ComponentContext, ComponentSwitches } from './definition.ts';
 import { etcdRivers } from './etcd-rivers.ts';
 import { etcd } from './etcd.ts';
 import { kubeApiserver } from './kube-apiserver.ts';
@@ -13,9 +13,9 @@ import { kubelet } from './kubelet.ts';
 import { rivers } from './rivers.ts';
 import type { ComponentSpec } from './spec.ts';
 import { vaultKms } from './vault-kms.ts';
-import { walled } from './walls.ts';
+import { hardenedSpec } from './walls.ts';
 
-export const definitions: Record<Component, ComponentDefinition> = {
+export const componentDefinitions: Record<Component, ComponentDefinition> = {
   rivers,
   'etcd-rivers': etcdRivers,
   etcd,
@@ -31,23 +31,27 @@ export const definitions: Record<Component, ComponentDefinition> = {
  * Returns the desired spec of a component's container on a node. The spec contains no secrets. Equal declarations produce equal specs.
  * @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms
  */
-export function componentSpec({ component, ...place }: ComponentPlace & { component: Component }): ComponentSpec {
+export function componentSpec({ component, ...place }: ComponentContext & { component: Component }): ComponentSpec {
   const { declaration, node } = place;
-  const { container, ...files } = definitions[component].parts(place);
-  const { image, options } = namingOf[component];
+  const { container, ...files } = componentDefinitions[component].parts(place);
+  const { image, options } = componentInfo[component];
   const params = { ...declaration.options, ...optionsOf(declaration, node) }[options];
   const spec = { component, container: containerOf(container, { image: declaration.images[image], params }), ...files };
-  return walled(spec, declaration.defaults);
+  return hardenedSpec(spec, declaration.defaults);
 }
 
 /** The components that a node runs, in the order in which they are started. */
 export function componentsOf(declaration: ComponentSwitches, node: NodeDeclaration): Component[] {
-  return components.filter((component) => runs(declaration, node, component));
+  return components.filter((component) => shouldRunComponent(declaration, node, component));
 }
 
 /** Whether a node should run this component. */
-export function runs(declaration: ComponentSwitches, node: NodeDeclaration, component: Component): boolean {
-  const rule = definitions[component].runs;
+export function shouldRunComponent(
+  declaration: ComponentSwitches,
+  node: NodeDeclaration,
+  component: Component,
+): boolean {
+  const rule = componentDefinitions[component].runs;
   if (rule !== 'always') return rule(declaration, node);
-  return node.control_plane || namingOf[component].runsOn === 'every node';
+  return node.control_plane || componentInfo[component].runsOn === 'every node';
 }

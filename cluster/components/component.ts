@@ -2,7 +2,7 @@ import type { imagesSchema } from '../declaration/image-schema.ts';
 import type { Images } from '../declaration/images.ts';
 import type { Options } from '../declaration/service-options.ts';
 
-interface Naming {
+interface ComponentInfo {
   /** Where the component runs, unless `runs` in its definition chooses other nodes. */
   runsOn: 'every node' | 'control planes';
   /** The component's field of `options` in cluster.yaml. */
@@ -18,7 +18,7 @@ interface Naming {
  * CKE, so that CKE's runbooks still work. `definitions` (component-spec.ts) describes each container, and `decide()` determines when to
  * start it.
  */
-export const namingOf = {
+export const componentInfo = {
   rivers: { runsOn: 'every node', options: 'rivers', image: 'rivers', ports: [16443] },
   'etcd-rivers': { runsOn: 'control planes', options: 'etcd-rivers', image: 'rivers', ports: [12379] },
   etcd: { runsOn: 'control planes', options: 'etcd', image: 'etcd', ports: [2379, 2380] },
@@ -33,9 +33,9 @@ export const namingOf = {
   'kube-scheduler': { runsOn: 'control planes', options: 'kube-scheduler', image: 'kube-scheduler', ports: [10259] },
   kubelet: { runsOn: 'every node', options: 'kubelet', image: 'kubelet', ports: [10250, 10248] },
   'kube-proxy': { runsOn: 'every node', options: 'kube-proxy', image: 'kube-proxy', ports: [10249] },
-} as const satisfies Record<string, Naming>;
+} as const satisfies Record<string, ComponentInfo>;
 
-export type Component = keyof typeof namingOf;
+export type Component = keyof typeof componentInfo;
 
 /** All components, in the order in which they start. */
-export const components = Object.keys(namingOf) as Component[];
+export const components = Object.keys(componentInfo) as Component[];

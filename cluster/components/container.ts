@@ -59,6 +59,6 @@ export function bind(
 }
 
 /** A read-only mount of the directory that holds a component's files. The container does not start if the directory is missing. */
-export function fileRoot(root: '/etc/kubernetes' | '/etc/etcd' | '/etc/rivers'): BindMount {
+export function fileRootMount(root: '/etc/kubernetes' | '/etc/etcd' | '/etc/rivers'): BindMount {
   return bind(root, { access: 'ro', source_kind: 'required' });
 }

@@ -14,18 +14,18 @@ export interface ComponentDefinition {
    */
   runs: 'always' | ((declaration: ComponentSwitches, node: NodeDeclaration) => boolean);
   /** @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms */
-  parts(place: ComponentPlace): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
+  parts(place: ComponentContext): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
   /**
    * A component without a health port counts as healthy while its container runs. etcd and API servers are exceptions: they have their own
    * health checks.
    */
-  healthPort: 'none' | ((place: Pick<ComponentPlace, 'declaration' | 'node'>) => HealthPort);
+  healthPort: 'none' | ((place: Pick<ComponentContext, 'declaration' | 'node'>) => HealthPort);
 }
 
 /** The parts of a declaration that turn components on and off. */
 export type ComponentSwitches = Pick<Declaration, 'options' | 'secrets_encryption'>;
 
-export interface ComponentPlace {
+export interface ComponentContext {
   declaration: Declaration;
   node: NodeDeclaration;
   /** How the etcd member is started; absent for other components. */
@@ -45,11 +45,11 @@ export interface HealthPort {
 }
 
 /** Returns `node` if a port that listens on `address` is reachable only from the node itself, and `network` otherwise. */
-export function reachOf(address: Json | undefined): HealthPort['from'] {
+export function reachabilityOf(address: Json | undefined): HealthPort['from'] {
   return typeof address === 'string' && /^(127\.|localhost|\[?::1\b)/u.test(address) ? 'node' : 'network';
 }
 
 /** The health port of a component that listens with TLS on the address in `--bind-address`. */
 export function tlsHealthPort(port: number, { extra_args }: { extra_args: readonly string[] }): HealthPort {
-  return { scheme: 'https', port, path: '/healthz', from: reachOf(flagValue(extra_args, 'bind-address')) };
+  return { scheme: 'https', port, path: '/healthz', from: reachabilityOf(flagValue(extra_args, 'bind-address')) };
 }

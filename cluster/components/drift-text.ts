@@ -1,5 +1,5 @@
 /** Formats a value for use in a sentence. Long values are truncated. */
-export function quoted(text: string): string {
+export function shortValueText(text: string): string {
   return text === '' ? '""' : shorten(text, 60);
 }
 
@@ -9,7 +9,7 @@ export function shorten(text: string, maxLength: number): string {
 }
 
 /** Lists the first three names, followed by the number of remaining names. */
-export function list(names: string[]): string {
+export function shortList(names: string[]): string {
   const shown = names.slice(0, 3).join(', ');
   return names.length > 3 ? `${shown} and ${names.length - 3} more` : shown;
 }
@@ -32,9 +32,9 @@ export function listDrift(
   const changes = gone.map((entry) => {
     const partner = added.findIndex((other) => nameOf(other) === nameOf(entry));
     const to = partner < 0 ? undefined : added.splice(partner, 1)[0];
-    return to === undefined ? `${quoted(entry)} removed` : `${quoted(entry)} → ${quoted(to)}`;
+    return to === undefined ? `${shortValueText(entry)} removed` : `${shortValueText(entry)} → ${shortValueText(to)}`;
   });
-  return [`${field}: ${list([...changes, ...added.map((entry) => `${quoted(entry)} added`)])}`];
+  return [`${field}: ${shortList([...changes, ...added.map((entry) => `${shortValueText(entry)} added`)])}`];
 }
 
 /** Returns `entries` minus `removed`. Each entry of `removed` removes at most one occurrence. */

@@ -1,5 +1,5 @@
 import { canonicalJson } from '../canonical.ts';
-import { list, listDrift, quoted, shorten } from './drift-text.ts';
+import { shortList, listDrift, shortValueText, shorten } from './drift-text.ts';
 import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
@@ -79,7 +79,7 @@ function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[]
 }
 
 function scalarDrift(field: string, current: string | number, wanted: string | number): string[] {
-  return current === wanted ? [] : [`${field}: ${quoted(String(current))} → ${quoted(String(wanted))}`];
+  return current === wanted ? [] : [`${field}: ${shortValueText(String(current))} → ${shortValueText(String(wanted))}`];
 }
 
 function capabilityText({ capabilities }: ContainerSpec): string {
@@ -94,7 +94,7 @@ function argumentName(argument: string): string {
 function envDrift(current: Record<string, string>, wanted: Record<string, string>): string[] {
   const names = new Set([...Object.keys(current), ...Object.keys(wanted)]);
   const changed = [...names].filter((name) => current[name] !== wanted[name]);
-  return changed.length === 0 ? [] : [`env: ${list(changed)} changed`];
+  return changed.length === 0 ? [] : [`env: ${shortList(changed)} changed`];
 }
 
 function mountText({ source, destination, access, propagation, source_kind }: BindMount): string {

@@ -1,6 +1,6 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { fileRoot } from './container.ts';
+import { fileRootMount } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
 import { anyAddress, endpoint, ports } from './endpoint.ts';
 import { authorityFile, certificatePair } from './files.ts';
@@ -46,7 +46,7 @@ export const etcd: ComponentDefinition = {
         args: [...memberArgs(node), ...tlsArgs, ...corruptionArgs, ...initialArgs(node, membership)],
         mounts: [
           { source: data, destination: '/var/lib/etcd', access: 'rw', source_kind: 'required' },
-          fileRoot('/etc/etcd'),
+          fileRootMount('/etc/etcd'),
         ],
         restart: membership.start === 'settled' ? 'always' : 'no',
         stop_seconds: 30,

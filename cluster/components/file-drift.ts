@@ -1,5 +1,5 @@
 import { canonicalJson } from '../canonical.ts';
-import { list, listDrift, quoted } from './drift-text.ts';
+import { shortList, listDrift, shortValueText } from './drift-text.ts';
 import type { FileSpec } from './spec.ts';
 
 /** Describes how a set of files has changed, with one entry per changed file, such as `file <path>: maxPods 110 → 50`. */
@@ -38,13 +38,13 @@ function fieldDrift(current: object, wanted: object, ignored: string[]): string 
     if (canonicalJson([before]) === canonicalJson([after])) return [];
     return [`${field} ${valueText(before)} → ${valueText(after)}`];
   });
-  return changes.length === 0 ? undefined : list(changes);
+  return changes.length === 0 ? undefined : shortList(changes);
 }
 
 function valueText(value: unknown): string {
   if (value === undefined) return 'none';
-  if (Array.isArray(value)) return quoted(value.join(','));
-  return quoted(typeof value === 'string' ? value : JSON.stringify(value));
+  if (Array.isArray(value)) return shortValueText(value.join(','));
+  return shortValueText(typeof value === 'string' ? value : JSON.stringify(value));
 }
 
 /**

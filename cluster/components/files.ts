@@ -1,5 +1,5 @@
 import type { Authority, CertificateRequest } from '../certificates/certificate.ts';
-import { signature, tokenSigner, trustedIssuers } from '../certificates/trust.ts';
+import { signingIssuerFields, tokenSigner, trustedIssuers } from '../certificates/trust.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { riversUrl } from './endpoint.ts';
 import type { FileSpec } from './spec.ts';
@@ -26,7 +26,7 @@ export function tokenVerifierFile(path: string, { trust }: Pick<Declaration, 'tr
 
 /** The private key that signs service-account tokens. */
 export function tokenSignerFile(path: string, { trust }: Pick<Declaration, 'trust'>): FileSpec {
-  const { issuer, ...mark } = signature(trust, tokenSigner);
+  const { issuer, ...mark } = signingIssuerFields(trust, tokenSigner);
   const keys = issuer === undefined ? {} : { keys: [issuer], ...mark };
   return { path, mode: '0600', content: 'service-account', part: 'private', ...keys };
 }

@@ -1,7 +1,7 @@
 import { flagValue } from '../declaration/extra-args.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { ServiceParams } from '../declaration/service-options.ts';
-import { fileRoot, type ContainerParts } from './container.ts';
+import { fileRootMount, type ContainerParts } from './container.ts';
 import { endpoint } from './endpoint.ts';
 
 interface ProxyConfiguration {
@@ -24,7 +24,7 @@ export const proxyContainer = (configuration: string): ContainerParts => ({
   binary: 'haproxy',
   args: ['-db', '-f', configuration],
   extraArgs: 'into its configuration',
-  mounts: [fileRoot('/etc/rivers')],
+  mounts: [fileRootMount('/etc/rivers')],
 });
 
 /**
@@ -83,7 +83,7 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     `  http-check expect rstatus ^(${check.status})$`,
     // A check fails if its TLS handshake takes longer than `inter`. To tolerate slow handshakes, an upstream is marked down only
     // after four failed checks in a row.
-    `  default-server check check-ssl verify required ca-file ${check.authority} verifyhost ${check.host}${client(check)}` +
+    `  default-server check check-ssl verify required ca-file ${check.authority} verifyhost ${check.host}${clientCertificateOption(check)}` +
       ` inter ${settings.interval} fastinter 250ms fall 4 rise 1`,
     ...upstreams.map((node) => `  server ${node.name} ${at(node)}`),
     // Backup servers, used when no check passes. Their names can't collide with node names, which have no underscore.
@@ -92,7 +92,7 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
   ].join('\n');
 }
 
-function client({ certificate }: ProxyConfiguration['check']): string {
+function clientCertificateOption({ certificate }: ProxyConfiguration['check']): string {
   return certificate === undefined ? '' : ` crt ${certificate}`;
 }
 

@@ -1,5 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { definitions } from './component-spec.ts';
+import { componentDefinitions } from './component-spec.ts';
 import type { Component } from './component.ts';
 import type { HealthPort } from './definition.ts';
 
@@ -11,6 +11,6 @@ export function healthPortOf(
   node: NodeDeclaration,
   component: Component,
 ): HealthPort | undefined {
-  const { healthPort } = definitions[component];
+  const { healthPort } = componentDefinitions[component];
   return healthPort === 'none' ? undefined : healthPort({ declaration, node });
 }

@@ -7,7 +7,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { admissionArgs, admissionFiles } from './admission.ts';
 import { auditArgs, auditFiles, auditMounts } from './audit.ts';
 import { authenticationArgs, authenticationFiles } from './authentication.ts';
-import { fileRoot } from './container.ts';
+import { fileRootMount } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
 import { anyAddress, ports } from './endpoint.ts';
 import { authorityFile, certificatePair, tokenSignerFile, tokenVerifierFile } from './files.ts';
@@ -38,9 +38,9 @@ export const kubeApiserver: ComponentDefinition = {
           ...authenticationArgs(options),
           ...auditArgs(options),
           ...admissionArgs(declaration),
-          ...drainArgs(declaration),
+          ...gracefulShutdownArgs(declaration),
         ],
-        mounts: [fileRoot('/etc/kubernetes'), ...auditMounts(options), ...kmsMounts(ciphers)],
+        mounts: [fileRootMount('/etc/kubernetes'), ...auditMounts(options), ...kmsMounts(ciphers)],
         tmpfs: ['/run/kubernetes'],
         stop_seconds: 30 + shutdownDelaySeconds(declaration),
       },
@@ -80,16 +80,16 @@ function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclarati
  * Returns the flags for a graceful shutdown. A stopping API server reports not ready but keeps serving for a few seconds, so that clients
  * can move to other API servers (A-01).
  */
-function drainArgs(declaration: Declaration): string[] {
+function gracefulShutdownArgs(declaration: Declaration): string[] {
   const seconds = shutdownDelaySeconds(declaration);
-  return [endWatches, ...(seconds === 0 ? [] : [`--shutdown-delay-duration=${seconds}s`])];
+  return [watchTerminationFlag, ...(seconds === 0 ? [] : [`--shutdown-delay-duration=${seconds}s`])];
 }
 
 /**
  * Pods keep watches open through the Service default/kubernetes. Without this flag, a stopping API server would wait for those watches
  * until its shutdown deadline.
  */
-const endWatches = '--shutdown-watch-termination-grace-period=5s';
+const watchTerminationFlag = '--shutdown-watch-termination-grace-period=5s';
 
 /**
  * How many seconds a stopping API server keeps serving. If the cluster has only one API server, the delay is 0, because clients have no

@@ -1,6 +1,6 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { fileRoot } from './container.ts';
+import { fileRootMount } from './container.ts';
 import { type ComponentDefinition, tlsHealthPort } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { authorityFile, certificatePair, kubeconfigFile, tokenSignerFile } from './files.ts';
@@ -23,7 +23,7 @@ export const kubeControllerManager: ComponentDefinition = {
       container: {
         binary: 'kube-controller-manager',
         args: [...args(declaration), ...nodeCidrArgs(declaration)],
-        mounts: [fileRoot('/etc/kubernetes')],
+        mounts: [fileRootMount('/etc/kubernetes')],
       },
       root: '/etc/kubernetes',
       files: [

@@ -3,8 +3,8 @@ import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts
 import { optionsOf } from '../declaration/pools.ts';
 import type { KubeProxyOptions } from '../declaration/service-options.ts';
 import { configText } from './component-config.ts';
-import { bind, fileRoot } from './container.ts';
-import { reachOf, type ComponentDefinition } from './definition.ts';
+import { bind, fileRootMount } from './container.ts';
+import { reachabilityOf, type ComponentDefinition } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { kubeconfigFile, textFile } from './files.ts';
 
@@ -17,7 +17,7 @@ export const kubeProxy: ComponentDefinition = {
   runs: ({ options }) => !options['kube-proxy'].disable,
   healthPort({ declaration, node }) {
     const address = optionsOf(declaration, node)['kube-proxy'].config?.['metricsBindAddress'];
-    return { scheme: 'http', port: ports.proxyHealth, path: '/healthz', from: reachOf(address) };
+    return { scheme: 'http', port: ports.proxyHealth, path: '/healthz', from: reachabilityOf(address) };
   },
   parts({ declaration, node }) {
     const options = optionsOf(declaration, node)['kube-proxy'];
@@ -25,7 +25,7 @@ export const kubeProxy: ComponentDefinition = {
       container: {
         binary: 'kube-proxy',
         args: [`--config=${configuration}`],
-        mounts: [fileRoot('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
+        mounts: [fileRootMount('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
         tmpfs: ['/run'],
         // In the published image `iptables` is a wrapper that writes to the root filesystem. On its first call, the wrapper points its
         // symlinks to the iptables variant that the host uses.

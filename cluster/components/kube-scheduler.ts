@@ -1,6 +1,6 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
 import { configText } from './component-config.ts';
-import { fileRoot } from './container.ts';
+import { fileRootMount } from './container.ts';
 import { type ComponentDefinition, tlsHealthPort } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { certificatePair, kubeconfigFile, textFile } from './files.ts';
@@ -37,7 +37,7 @@ export const kubeScheduler: ComponentDefinition = {
           `--tls-private-key-file=${pair}.key`,
           '--tls-min-version=VersionTLS12',
         ],
-        mounts: [fileRoot('/etc/kubernetes')],
+        mounts: [fileRootMount('/etc/kubernetes')],
       },
       root: '/etc/kubernetes',
       files: [

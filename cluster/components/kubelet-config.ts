@@ -56,7 +56,7 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
  * A comment that is appended to the `resolvConf` line of a kubelet's configuration if the path was detected on the node rather than
  * declared by the user.
  */
-export const foundOnNode = '# found on the node';
+export const detectedResolvConfComment = '# found on the node';
 
 /**
  * Returns the kubelet's files with `resolvConf` added to the configuration. The argument `resolvConf` is the detected path of the file
@@ -74,7 +74,7 @@ export function withResolvConf(
 ): FileSpec[] {
   const flag = flagValue(container.command, 'resolv-conf');
   if (flag === undefined && resolvConf === '/etc/resolv.conf') return files;
-  const value = flag === undefined ? `${resolvConf} ${foundOnNode}` : JSON.stringify(flag);
+  const value = flag === undefined ? `${resolvConf} ${detectedResolvConfComment}` : JSON.stringify(flag);
   return files.map((file) =>
     file.path !== kubeletPaths.configuration || file.content !== 'text' || /^resolvConf:/mu.test(file.text)
       ? file

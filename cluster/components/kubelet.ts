@@ -1,7 +1,7 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
 import { flagValue } from '../declaration/extra-args.ts';
-import { bind, fileRoot } from './container.ts';
-import { reachOf, type ComponentDefinition } from './definition.ts';
+import { bind, fileRootMount } from './container.ts';
+import { reachabilityOf, type ComponentDefinition } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { authorityFile, certificatePair, kubeconfigFile, textFile } from './files.ts';
 import { kubeletConfigText, kubeletPaths as paths } from './kubelet-config.ts';
@@ -18,7 +18,7 @@ export const kubelet: ComponentDefinition = {
   healthPort({ declaration, node }) {
     const { extra_args, config } = optionsOf(declaration, node).kubelet;
     const address = flagValue(extra_args, 'healthz-bind-address') ?? config?.['healthzBindAddress'];
-    return { scheme: 'http', port: ports.kubeletHealth, path: '/healthz', from: reachOf(address) };
+    return { scheme: 'http', port: ports.kubeletHealth, path: '/healthz', from: reachabilityOf(address) };
   },
   parts({ declaration, node }) {
     const { private_registries: registries } = declaration;
@@ -71,7 +71,7 @@ const shared = (path: string, propagation: 'shared' | 'rshared'): BindMount => (
 });
 
 const hostMounts: BindMount[] = [
-  fileRoot('/etc/kubernetes'),
+  fileRootMount('/etc/kubernetes'),
   readOnly('/etc/machine-id', 'required'),
   readOnly('/etc/os-release', 'required'),
   readOnly('/opt/cni/bin', 'created'),

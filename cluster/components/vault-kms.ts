@@ -1,6 +1,6 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
-import { wrapsByVault } from '../declaration/encryption-provider.ts';
-import { bind, fileRoot } from './container.ts';
+import { usesKmsProvider } from '../declaration/encryption-provider.ts';
+import { bind, fileRootMount } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
 import { ports } from './endpoint.ts';
 import { certificatePair, textFile } from './files.ts';
@@ -37,7 +37,7 @@ export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vaul
  * Vault to start.
  */
 export const vaultKms: ComponentDefinition = {
-  runs: (declaration, node) => node.control_plane && wrapsByVault(declaration),
+  runs: (declaration, node) => node.control_plane && usesKmsProvider(declaration),
   // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so it
   // still works if a firewall blocks the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),
@@ -63,7 +63,7 @@ export const vaultKms: ComponentDefinition = {
           '--disable-v1=true',
         ],
         env: vault.ca === undefined ? {} : { VAULT_CACERT: authority },
-        mounts: [fileRoot('/etc/kubernetes'), kmsSocketMount('rw')],
+        mounts: [fileRootMount('/etc/kubernetes'), kmsSocketMount('rw')],
         tmpfs: ['/tmp'],
       },
       root: '/etc/kubernetes',

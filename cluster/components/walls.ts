@@ -6,11 +6,13 @@ import type { BindMount, ComponentSpec } from './spec.ts';
  * Restricts which host files the container sees and which capabilities it has. The restrictions depend on `generation`, the version of the
  * default settings that the cluster declares in `defaults`.
  */
-export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
+export function hardenedSpec(spec: ComponentSpec, generation: number): ComponentSpec {
   const { visibleFiles, capabilities } = defaultsOf(generation);
   if (visibleFiles === 'of all components') return spec;
   const kept = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
-  const mounts = spec.container.mounts.flatMap((mount) => (mount.destination === spec.root ? ownFiles(spec) : [mount]));
+  const mounts = spec.container.mounts.flatMap((mount) =>
+    mount.destination === spec.root ? ownFileMounts(spec) : [mount],
+  );
   return {
     ...spec,
     container: { ...spec.container, mounts, ...(kept !== 'as Docker has them' && { capabilities: kept }) },
@@ -22,7 +24,7 @@ export function walled(spec: ComponentSpec, generation: number): ComponentSpec {
  * Both mounts are needed for the container to see renewed certificates. Other components' symlinks in these folders dangle inside the
  * container.
  */
-function ownFiles({ root, component, files }: ComponentSpec): BindMount[] {
+function ownFileMounts({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));
   return [`${root}/.sets/${component}`, ...new Set(folders)].map((path) =>
     bind(path, { access: 'ro', source_kind: 'required' }),

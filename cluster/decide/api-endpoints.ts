@@ -1,5 +1,5 @@
 import { controlPlanes } from '../declaration/nodes.ts';
-import { isOut } from '../away.ts';
+import { isOutOfService } from '../away.ts';
 import type { Step } from '../steps/step.ts';
 import type { Facts, Placement } from './facts.ts';
 import { conditionOf, isRunning } from './placement.ts';
@@ -35,7 +35,7 @@ export function endpointSteps(
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed') return [];
   const healthy = all.filter((one) => one.condition === 'healthy' && one !== next);
-  const staying = healthy.filter(({ node }) => !isOut({ declaration, observation }, node.name));
+  const staying = healthy.filter(({ node }) => !isOutOfService({ declaration, observation }, node.name));
   const serving = (staying.length > 0 ? staying : healthy).map(({ node }) => node.address);
   const others = controlPlanes(declaration)
     .map(({ address }) => address)

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { enrolled } from '../declaration/enrolled.ts';
-import { converged, declare, declared, seen } from './testing/fleet.ts';
-import { says, steps } from './testing/decided.ts';
+import { toEnrolledNode } from '../declaration/enrolled.ts';
+import { converged, declare, declared, requireObservedNode } from './testing/fleet.ts';
+import { planReasons, steps } from './testing/decided.ts';
 import {
   all,
-  aside,
-  dying,
+  setAsideStep,
+  crashLooping,
   endpoints,
-  gone,
+  missingContainer,
   outdated,
   starting,
   stopped,
@@ -23,7 +23,7 @@ const unobserved: Change = (facts) => {
   facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers that it is ready' };
   return facts;
 };
-const none = all(unobserved, gone('kube-apiserver', ...every));
+const none = all(unobserved, missingContainer('kube-apiserver', ...every));
 
 test.each<[question: string, change: Change, expected: string[]]>([
   [
@@ -101,7 +101,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
   ],
   [
     'an outdated API server keeps crashing but is still in the endpoints: it is withdrawn first, since it may recover',
-    all(outdated('kube-apiserver', 'cp-3'), dying('kube-apiserver', 'cp-3')),
+    all(outdated('kube-apiserver', 'cp-3'), crashLooping('kube-apiserver', 'cp-3')),
     ['endpoints ready cp-1 cp-2 | not ready cp-3'],
   ],
   [
@@ -118,7 +118,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     'two are outdated and in a crash loop: these API servers are replaced one at a time, since each may recover',
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
-      dying('kube-apiserver', 'cp-1', 'cp-2'),
+      crashLooping('kube-apiserver', 'cp-1', 'cp-2'),
       endpoints(['cp-3'], ['cp-1', 'cp-2']),
     ),
     ['run kube-apiserver on cp-1'],
@@ -128,23 +128,23 @@ test.each<[question: string, change: Change, expected: string[]]>([
     all(
       outdated('kube-apiserver', 'cp-1', 'cp-2'),
       unhealthy('kube-apiserver', 'cp-1'),
-      dying('kube-apiserver', 'cp-2'),
+      crashLooping('kube-apiserver', 'cp-2'),
       endpoints(['cp-3'], ['cp-1', 'cp-2']),
     ),
     ['run kube-apiserver on cp-2'],
   ],
   [
     'all API servers are outdated and keep crashing: none can be withdrawn, but they are still replaced one at a time',
-    all(outdated('kube-apiserver', ...every), dying('kube-apiserver', ...every), unobserved),
+    all(outdated('kube-apiserver', ...every), crashLooping('kube-apiserver', ...every), unobserved),
     ['run kube-apiserver on cp-1'],
   ],
   [
     'all API servers are outdated and keep crashing, and the image is missing on cp-1: cp-2’s server is replaced',
     all(
       outdated('kube-apiserver', ...every),
-      dying('kube-apiserver', ...every),
+      crashLooping('kube-apiserver', ...every),
       unobserved,
-      aside('run-component', 'cp-1', 'kube-apiserver', 'ImageMissing'),
+      setAsideStep('run-component', 'cp-1', 'kube-apiserver', 'ImageMissing'),
     ),
     ['run kube-apiserver on cp-2'],
   ],
@@ -153,7 +153,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     all(
       outdated('kube-apiserver', 'cp-3'),
       unhealthy('kube-apiserver', 'cp-3'),
-      gone('kube-apiserver', 'cp-1'),
+      missingContainer('kube-apiserver', 'cp-1'),
       endpoints(['cp-2'], ['cp-1', 'cp-3']),
     ),
     ['run kube-apiserver on cp-1'],
@@ -184,8 +184,8 @@ test('departing API servers are withdrawn from the endpoints before the only rem
 test('the endpoints can’t be observed: the only declared API server is not replaced until all departing servers are gone (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   facts.observation.kubernetes = { state: 'unobservable', because: 'it does not answer' };
-  const former = seen(facts, 'worker-1');
-  const { 'kube-apiserver': server } = seen(facts, 'cp-1').containers;
+  const former = requireObservedNode(facts, 'worker-1');
+  const { 'kube-apiserver': server } = requireObservedNode(facts, 'cp-1').containers;
   expect(steps(facts)).toContain('run kube-apiserver on cp-1 (outage)');
   former.containers = { ...former.containers, ...(server && { 'kube-apiserver': server }) };
   expect(steps(facts).join()).not.toContain('run kube-apiserver');
@@ -194,14 +194,14 @@ test('the endpoints can’t be observed: the only declared API server is not rep
 describe('a new spec that crashes', () => {
   const tried = all(
     outdated('kube-apiserver', 'cp-2', 'cp-3'),
-    dying('kube-apiserver', 'cp-1'),
+    crashLooping('kube-apiserver', 'cp-1'),
     endpoints(['cp-2', 'cp-3'], ['cp-1']),
   );
 
   test('is not tried on a second node, and its last log line is shown', () => {
     const facts = tried(converged());
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain(
+    expect(planReasons(facts)).toContain(
       'kube-apiserver on cp-1 has been restarted 4 times; its last log line: Error: unknown flag: --no-such-flag',
     );
   });
@@ -214,7 +214,7 @@ describe('a new spec that crashes', () => {
   test('the declaration is corrected: the crashing API server is replaced at once', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-1'),
-      dying('kube-apiserver', 'cp-1'),
+      crashLooping('kube-apiserver', 'cp-1'),
       endpoints(['cp-2', 'cp-3'], ['cp-1']),
     )(converged());
     expect(steps(facts)).toEqual(['run kube-apiserver on cp-1']);
@@ -225,7 +225,7 @@ describe('a new spec that crashes', () => {
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
       endpoints(['cp-2', 'cp-3'], ['cp-1']),
       unreachable('cp-1'),
-      aside('run-component', 'cp-1', 'kube-apiserver'),
+      setAsideStep('run-component', 'cp-1', 'kube-apiserver'),
     )(converged());
     expect(steps(facts)).toEqual([]);
   });
@@ -239,14 +239,14 @@ describe('an incomplete observation', () => {
       unreachable('cp-1'),
     )(converged());
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain("cp-1 can't be observed; no API server is stopped until all can be observed");
+    expect(planReasons(facts)).toContain("cp-1 can't be observed; no API server is stopped until all can be observed");
   });
 
   test('Kubernetes can’t be observed: no API server can be withdrawn, so none is stopped', () => {
     const facts = outdated('kube-apiserver', ...every)(converged());
     facts.observation.kubernetes = { state: 'unobservable', because: 'the look timed out' };
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain("Kubernetes can't be observed: the look timed out");
+    expect(planReasons(facts)).toContain("Kubernetes can't be observed: the look timed out");
   });
 });
 
@@ -258,10 +258,10 @@ describe('a single control plane', () => {
 });
 
 test('a control plane is lost for good: no upgrade continues, but missing containers elsewhere are created', () => {
-  const facts = all(gone('kubelet', 'worker-1'), unreachable('cp-3'))(converged());
+  const facts = all(missingContainer('kubelet', 'worker-1'), unreachable('cp-3'))(converged());
   const { kubernetes, records } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
   kubernetes.nodes = kubernetes.nodes.filter(({ name }) => name !== 'cp-3');
-  records.nodes = { 'cp-3': enrolled(declared(facts, 'cp-3')) };
+  records.nodes = { 'cp-3': toEnrolledNode(declared(facts, 'cp-3')) };
   expect(steps(facts).join()).toContain('run kubelet on worker-1');
 });

@@ -7,7 +7,7 @@ import { kubernetesNode } from '../view.ts';
 import { lacksApproval } from './approvals.ts';
 import { firstReason, type Block, type Blocks } from './blocks.ts';
 import { isControlPlaneHeld } from './leases.ts';
-import { withoutForKeyChange } from './encryption.ts';
+import { excludedFromKeyChange } from './encryption.ts';
 import { mayOthersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
 import {
   combine,
@@ -23,8 +23,8 @@ import {
 import { hasWantedSpec, runTarget } from './placement.ts';
 import { recoverInTurn } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
-import { isOlderMinor, runningIn, whyTooFar } from './version-skew.ts';
-import { whyNoWayBack } from './way-back.ts';
+import { isOlderMinor, componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
+import { apiServerDowngradeBlocker } from './way-back.ts';
 
 /**
  * Starts all missing API servers at once. Recovers failed API servers one at a time, unless a rule in `blocks.recovery` forbids it.
@@ -35,7 +35,7 @@ export const apiServers =
   (blocks: Blocks & { recovery: Block[] }): PhaseRule =>
   (facts) => {
     const all = apiServerPlacements(facts);
-    const noWayBack = whyNoWayBack(facts);
+    const noWayBack = apiServerDowngradeBlocker(facts);
     if (noWayBack) return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [noWayBack] };
     const blockNewSpec = firstReason(facts, blocks.newSpec);
     const blockReplacement = firstReason(facts, blocks.replacement);
@@ -69,12 +69,12 @@ function replaceNext(facts: Facts, all: Placement[], free: Placement[]): Contrib
   const replacement = replace(facts, next);
   // The API server stays in the endpoints while its replacement waits for approval or for a paused node.
   const isPutOff = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
-  const steps = endpointSteps(facts, all, isPutOff || isAlone(facts) ? undefined : next);
+  const steps = endpointSteps(facts, all, isPutOff || hasSingleControlPlane(facts) ? undefined : next);
   if (isPutOff || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
-  return { ...nothing, steps, held: isAlone(facts) ? [holdBack(next, othersMayServe)] : [] };
+  return { ...nothing, steps, held: hasSingleControlPlane(facts) ? [holdBack(next, awaitingWithdrawalReason)] : [] };
 }
 
-const othersMayServe =
+const awaitingWithdrawalReason =
   'this will be the only API server; waiting until the API servers that are being removed are withdrawn from the endpoints';
 
 /**
@@ -93,7 +93,7 @@ export function apiServerPlacements(facts: Facts): Placement[] {
 /** A-01, A-02: an API server is stopped only while all others are known to be healthy. */
 export const untilAllApiServersServe: Block = (facts) => () => {
   const all = apiServerPlacements(facts);
-  const without = withoutForKeyChange(facts);
+  const without = excludedFromKeyChange(facts);
   const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
   if (unseen.length > 0)
     return `${unseen.join(', ')} can't be observed; no API server is stopped until all can be observed`;
@@ -114,7 +114,7 @@ export const untilKubernetesIsObserved: Block = (facts) => () =>
 /** S-01, S-02: blocks an API server upgrade that would leave a running component too many minor versions behind. */
 export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
-  const because = to && whyTooFar(to, runningIn(observation, readImage));
+  const because = to && whySkewTooLarge(to, componentVersionsIn(observation, readImage));
   return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
 };
 
@@ -129,7 +129,7 @@ export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => st
     (one) => !hasWantedSpec(one) && isOlderMinor(versionOfImage(imageOf(facts, one.container)), wanted),
   );
   const hidden = missingControlPlanes(facts).find((name) => mayBeOlder(facts, name, wanted));
-  const unseen = hidden !== undefined && !hasFollowed(facts, wanted) ? hidden : undefined;
+  const unseen = hidden !== undefined && !areApiServersKnownUpgraded(facts, wanted) ? hidden : undefined;
   return ({ component }) => {
     if (old) return `${component} must not be newer than the API server on ${old.node.name}`;
     return unseen && `${component} must not be newer than the API server on ${unseen}, which can't be observed`;
@@ -151,9 +151,11 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
  * servers already runs that version. Such a component could start only after every API server was upgraded, and API servers are never
  * downgraded (S-03, S-04). Also returns true if no such component was ever started.
  */
-function hasFollowed({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
+function areApiServersKnownUpgraded({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
   const { kubernetes } = observation;
-  const followers = runningIn(observation, readImage).filter(({ component }) => following.includes(component));
+  const followers = componentVersionsIn(observation, readImage).filter(({ component }) =>
+    upgradedAfterApiServers.includes(component),
+  );
   if (followers.length === 0) return kubernetes.state === 'observed' && kubernetes.nodes.length === 0;
   return followers.some(({ version }) => {
     const is = parseVersion(version ?? '');
@@ -161,9 +163,9 @@ function hasFollowed({ observation, readImage }: Facts, wanted: Version | undefi
   });
 }
 
-const following: Component[] = ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
+const upgradedAfterApiServers: Component[] = ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
 
-const isAlone = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
+const hasSingleControlPlane = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 
 /**
  * Whether the API server may be stopped now. If the declaration has only one API server, that server is never withdrawn from the
@@ -171,11 +173,11 @@ const isAlone = ({ declaration }: Facts): boolean => controlPlanes(declaration).
  * be withdrawn first.
  */
 function mayBeStopped(facts: Facts, next: Placement): boolean {
-  return isAlone(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
+  return hasSingleControlPlane(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
 }
 
 function replace(facts: Facts, next: Placement): Step {
-  const disruption = isAlone(facts) ? 'outage' : 'restart';
+  const disruption = hasSingleControlPlane(facts) ? 'outage' : 'restart';
   return { kind: 'run-component', component: 'kube-apiserver', targets: [runTarget(next)], disruption };
 }
 

@@ -1,4 +1,4 @@
-import { describeSubject, unasked, type PendingApproval } from '../approval.ts';
+import { describeSubject, noApprovalAnswers, type PendingApproval } from '../approval.ts';
 import type { ApprovalReason, ApprovalPolicy } from '../declaration/maintenance.ts';
 import type { Blocker } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
@@ -9,7 +9,7 @@ import { startTarget } from './placement.ts';
 import { risksOf, type Risk } from './risk.ts';
 
 /** The result of the approval check: steps that may run now, approval requests that are still open, and blockers for rejected requests. */
-export interface Asked {
+export interface ApprovalCheck {
   steps: Step[];
   pending: PendingApproval[];
   blockers: Blocker[];
@@ -24,8 +24,8 @@ type Answer =
  * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17). Each remaining step is annotated
  * with its risk and with the approvals that allow it.
  */
-export function askForApproval(facts: Facts, steps: Step[]): Asked {
-  const all = steps.map((step) => askForStep(facts, step));
+export function askForApproval(facts: Facts, steps: Step[]): ApprovalCheck {
+  const all = steps.map((step) => checkStepApproval(facts, step));
   return {
     steps: all.flatMap((asked) => asked.steps),
     pending: mergeRequests(all.flatMap((asked) => asked.pending)),
@@ -35,11 +35,11 @@ export function askForApproval(facts: Facts, steps: Step[]): Asked {
 
 /** Whether at least one target of a step lacks a required approval. */
 export function lacksApproval(facts: Facts, step: Step): boolean {
-  const { pending, blockers } = askForStep(facts, step);
+  const { pending, blockers } = checkStepApproval(facts, step);
   return pending.length + blockers.length > 0;
 }
 
-function askForStep(facts: Facts, step: Step): Asked {
+function checkStepApproval(facts: Facts, step: Step): ApprovalCheck {
   const targets = targetsOf(step);
   const answers = targets.map((target) => ({ target, ...answerFor(facts, step, target) }));
   const risky = answers.some((one) => one.answer !== 'yes' || one.risk !== undefined);
@@ -56,11 +56,13 @@ function targetsOf(step: Step): Target[] {
 }
 
 function answerFor(facts: Facts, step: Step, target: Target): Answer {
-  const { revision, fingerprintOf, stateOf } = facts.approvals ?? unasked;
+  const { revision, fingerprintOf, stateOf } = facts.approvals ?? noApprovalAnswers;
   const risks = risksOf(step, target, facts);
   const policy = policyInForce(facts).required_for;
   const required = risks.filter(({ risk, asked }) => asked === 'always' || policy.includes(risk));
-  const questions = required.map((one) => question(one, target, fingerprintOf({ ...one.subject, revision }), revision));
+  const questions = required.map((one) =>
+    approvalRequestFor(one, target, fingerprintOf({ ...one.subject, revision }), revision),
+  );
   for (const one of questions) {
     const found = stateOf(one.fingerprint);
     if (found.state === 'rejected') return { answer: 'no', blocker: rejectionBlocker(one, found) };
@@ -96,13 +98,13 @@ export function openPolicyChange(facts: Facts): PendingApproval[] {
   return change !== undefined && stateOfChange(facts, change) === 'open' ? [change] : [];
 }
 
-const stateOfChange = ({ approvals = unasked }: Pick<Facts, 'approvals'>, { fingerprint }: PendingApproval) =>
+const stateOfChange = ({ approvals = noApprovalAnswers }: Pick<Facts, 'approvals'>, { fingerprint }: PendingApproval) =>
   approvals.stateOf(fingerprint).state;
 
-function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declaration' | 'approvals'>) {
+function policyChange({ declaration, approvals = noApprovalAnswers }: Pick<Facts, 'declaration' | 'approvals'>) {
   const { policy: standing, revision, fingerprintOf } = approvals;
   if (standing?.by_another_person !== true) return undefined;
-  const [before, after] = [standing, declaration.approvals].map(demands);
+  const [before, after] = [standing, declaration.approvals].map(policyRequirements);
   const dropped = (before ?? []).filter((one) => !after?.includes(one));
   if (dropped.length === 0) return undefined;
   const subject = {
@@ -119,12 +121,12 @@ function policyChange({ declaration, approvals = unasked }: Pick<Facts, 'declara
 }
 
 /** Lists the requirements of a policy. The request to approve a weaker policy names the dropped requirements with these strings. */
-export const demands = ({ required_for: reasons, by_another_person: byAnother }: ApprovalPolicy): string[] => [
-  ...reasons,
-  ...(byAnother === true ? ['another person'] : []),
-];
+export const policyRequirements = ({
+  required_for: reasons,
+  by_another_person: byAnother,
+}: ApprovalPolicy): string[] => [...reasons, ...(byAnother === true ? ['another person'] : [])];
 
-function question(
+function approvalRequestFor(
   { risk, subject, because, askedBy }: Risk,
   { node }: Target,
   fingerprint: string,

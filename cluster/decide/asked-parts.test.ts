@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document, fleet, options } from '../declaration/testing/minimal.ts';
-import { partsAskedAbout } from './asked-parts.ts';
+import { declarationPartsBehind } from './asked-parts.ts';
 
 const before = {
   ...fleet(1, 2),
@@ -12,7 +12,7 @@ const before = {
 function isAbout(question: { kind: string; target?: string; from?: string }, fields: Record<string, string>): boolean {
   const [is, was] = [accepted(document({ ...before, ...fields })), accepted(document(before))];
   const subject = { target: '10.0.0.1', from: '', to: '', revision: 2, ...question };
-  return partsAskedAbout(subject).some((part) => JSON.stringify(part(is)) !== JSON.stringify(part(was)));
+  return declarationPartsBehind(subject).some((part) => JSON.stringify(part(is)) !== JSON.stringify(part(was)));
 }
 
 test.each([

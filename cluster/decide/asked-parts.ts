@@ -2,7 +2,7 @@ import type { ApprovalSubject } from '../approval.ts';
 import { componentSpec } from '../components/component-spec.ts';
 import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { demands } from './approvals.ts';
+import { policyRequirements } from './approvals.ts';
 import { productOf } from './risk.ts';
 
 type PartSelector = (declaration: Declaration) => unknown;
@@ -16,7 +16,7 @@ const membership = { start: 'settled', directory: '' } as const;
  * Returns selectors for the parts of a declaration that can cause the given approval request. The person who last changed one of these
  * parts counts as the requester. Other people can therefore edit the rest of the declaration without becoming requesters. Pure.
  */
-export function partsAskedAbout({ kind, target, from }: ApprovalSubject): PartSelector[] {
+export function declarationPartsBehind({ kind, target, from }: ApprovalSubject): PartSelector[] {
   const onNode = (part: (declaration: Declaration, node: Declaration['nodes'][number]) => unknown): PartSelector[] => [
     (declaration) => declaration.nodes.filter(({ name }) => name === target).map((node) => part(declaration, node)),
   ];
@@ -25,7 +25,9 @@ export function partsAskedAbout({ kind, target, from }: ApprovalSubject): PartSe
 
   switch (kind) {
     case 'change-approvals':
-      return from.split(', ').map((demand) => (declaration) => demands(declaration.approvals).includes(demand));
+      return from
+        .split(', ')
+        .map((demand) => (declaration) => policyRequirements(declaration.approvals).includes(demand));
     case 'remove-node':
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':

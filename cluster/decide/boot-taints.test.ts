@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import { converged, declare } from './testing/fleet.ts';
-import { looks, stopped } from './testing/situations.ts';
+import { patchContainers, stopped } from './testing/situations.ts';
 
 const options = '  kubelet: {boot_taints: [{key: booting, effect: NoExecute}]}';
 
@@ -15,7 +15,7 @@ test.each([
   [
     'boot taints are not applied when a running kubelet is replaced',
     options,
-    looks('kubelet', ['worker-1'], { spec: '{}' }),
+    patchContainers('kubelet', ['worker-1'], { spec: '{}' }),
     undefined,
   ],
   [

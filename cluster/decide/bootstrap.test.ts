@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { declare, prepared, seen, untouched, converged } from './testing/fleet.ts';
-import { aside, brief, unreachable } from './testing/situations.ts';
+import { declare, prepared, requireObservedNode, untouched, converged } from './testing/fleet.ts';
+import { setAsideStep, summarizeSteps, unreachable } from './testing/situations.ts';
 
-const planOf = (facts: Facts) => ({ ...decide(facts), brief: brief(decide(facts), facts) });
+const planOf = (facts: Facts) => ({ ...decide(facts), brief: summarizeSteps(decide(facts), facts) });
 
 describe('a new cluster', () => {
   test('new machines are prepared, and nothing else is done', () => {
@@ -31,8 +31,8 @@ describe('a new cluster', () => {
 
   test('a worker is broken (its preflight fails): it delays no other node', () => {
     const facts = prepared();
-    seen(facts, 'worker-2').preflight = ['swap is on'];
-    const plan = planOf(aside('prepare-nodes', 'worker-2', undefined, 'PreflightFailed')(facts));
+    requireObservedNode(facts, 'worker-2').preflight = ['swap is on'];
+    const plan = planOf(setAsideStep('prepare-nodes', 'worker-2', undefined, 'PreflightFailed')(facts));
     expect(plan.brief).toContain('bootstrap-etcd cp-1 cp-2 cp-3');
     expect(plan.brief.join()).not.toContain('worker-2');
     expect(plan.blockers.map(({ code, node }) => [code, node])).toEqual([['PreflightFailed', 'worker-2']]);
@@ -40,7 +40,7 @@ describe('a new cluster', () => {
 
   test('one control plane is not prepared yet: etcd waits for it', () => {
     const facts = prepared();
-    seen(facts, 'cp-3').preflight = 'unknown';
+    requireObservedNode(facts, 'cp-3').preflight = 'unknown';
     const plan = planOf(facts);
     expect(plan.brief.join()).not.toContain('bootstrap-etcd');
     expect(plan.waits.map(({ on }) => on)).toContain('etcd on cp-3');
@@ -105,7 +105,7 @@ describe('an existing etcd cluster', () => {
     'the records are lost and a data directory is %s: etcd is not bootstrapped',
     (state) => {
       const facts = prepared();
-      seen(facts, 'cp-2').etcdDirectory = state;
+      requireObservedNode(facts, 'cp-2').etcdDirectory = state;
       const plan = planOf(facts);
       expect(plan.brief.join()).not.toContain('bootstrap-etcd');
       expect(plan.blockers.map(({ gate }) => gate)).toContain('W-04');

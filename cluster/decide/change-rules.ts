@@ -1,5 +1,5 @@
 import { controlPlanes, controlPlaneNames } from '../declaration/nodes.ts';
-import { majorityProblems, tooFewStayProblems } from '../declaration/changes.ts';
+import { majorityProblems, remainingQuorumProblems } from '../declaration/changes.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { problemAt, type Problem } from '../declaration/problem.ts';
 import { quorum } from '../etcd/quorum.ts';
@@ -73,7 +73,7 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
   const after = controlPlaneNames(wished);
-  return tooFewStayProblems({
+  return remainingQuorumProblems({
     present: voters.length,
     what: 'members of etcd',
     leaving: voters.flatMap(({ node }) => (after.includes(node) ? [] : node)).toSorted(),

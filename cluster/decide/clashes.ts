@@ -14,7 +14,7 @@ export function withoutClashes(facts: Facts, steps: Step[]): Step[] {
 }
 
 /** Whether a step disrupts the control plane or changes etcd's members. Such steps run one at a time. */
-export const takesFromControlPlane = (facts: Facts, step: Step): boolean => rankOf(facts, step) !== undefined;
+export const disruptsControlPlane = (facts: Facts, step: Step): boolean => rankOf(facts, step) !== undefined;
 
 const sortKey = (facts: Facts, step: Step): number => rankOf(facts, step) ?? Infinity;
 

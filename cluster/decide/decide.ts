@@ -12,21 +12,27 @@ import {
 } from './api-servers.ts';
 import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
-import { dnsServes } from './dns.ts';
-import { withoutLeased } from './leases.ts';
-import { openExclusions, secretsEncryption } from './encryption.ts';
+import { reportDnsHealth } from './dns.ts';
+import { withoutStepsOnPausedNodes } from './leases.ts';
+import { pendingExclusionApprovals, secretsEncryption } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
 import { combine, type Contribution, type Facts, type PhaseRule } from './facts.ts';
 import { kmsPlugins, untilKmsPluginServes } from './kms-plugins.ts';
-import { firstApiServer, kubelets, kubeProxies, leaderElected, untilOthersRun } from './kubernetes-components.ts';
+import {
+  waitForFirstApiServer,
+  kubelets,
+  kubeProxies,
+  rollOutLeaderElected,
+  untilOthersRun,
+} from './kubernetes-components.ts';
 import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
 import { planOf } from './plan-of.ts';
 import { prepare } from './prepare.ts';
-import { rollOutEtcdRivers, rollOutRivers, untilOtherApiServersServe, whileItMayRecover } from './proxies.ts';
+import { rollOutEtcdRivers, rollOutRivers, untilOtherApiServersServe, whileEtcdRiversMayRecover } from './proxies.ts';
 import { reachability } from './reachability.ts';
-import { openDeletions, userResources } from './resources.ts';
+import { pendingDeletionApprovals, userResources } from './resources.ts';
 import { reboots } from './reboots.ts';
 import { untilEtcdRiversServes } from './recovering-api-servers.ts';
 import { repairs } from './repairs.ts';
@@ -57,7 +63,7 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   // 3. Run rivers: all other components reach the API servers through it.
   rivers: rollOutRivers,
   // 4. Run etcd-rivers, on one control plane at a time: during the restart, the local API server cannot reach etcd (A-02).
-  'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileItMayRecover], replacement: [untilOtherApiServersServe] }),
+  'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileEtcdRiversMayRecover], replacement: [untilOtherApiServersServe] }),
   // 5. Run the KMS plugin, on one node at a time. It comes before the API servers, which need it to encrypt and decrypt Secrets.
   'vault-kms': kmsPlugins,
   // 6. Renew certificates that need no restart: an expired certificate may be the reason why etcd or an API server is unhealthy.
@@ -71,7 +77,7 @@ const beforeEtcd: Rules<BeforeEtcd> = {
 // 9. `decideEtcd`: change or restart one member at a time, while all others are in sync (I-03, E-06).
 // 10. `departures`: drain and clean nodes that have left the declaration.
 
-const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
+const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 11. Run API servers, one at a time. Each is removed from the Service endpoints first, and is stopped only while all others are healthy
   //     (A-01, A-02).
   'kube-apiserver': apiServers({
@@ -81,10 +87,10 @@ const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   }),
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
   kubernetesObservability,
-  firstApiServer,
+  waitForFirstApiServer,
   // 13. Once an API server is healthy, run controller manager and scheduler. One instance of each holds the lease (A-04).
-  'kube-controller-manager': leaderElected('kube-controller-manager', oneAtATime),
-  'kube-scheduler': leaderElected('kube-scheduler', oneAtATime),
+  'kube-controller-manager': rollOutLeaderElected('kube-controller-manager', oneAtATime),
+  'kube-scheduler': rollOutLeaderElected('kube-scheduler', oneAtATime),
   // 14. Once an API server is healthy, run kubelet and kube-proxy. If the declaration requests it, drain a node before upgrading its
   //     kubelet.
   kubelet: kubelets({
@@ -103,7 +109,7 @@ const onceEtcdServes: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   cniConfigurations,
   // 17. Report nodes that are not Ready, and report when cluster DNS is not working.
   readiness,
-  dnsServes,
+  reportDnsHealth,
 };
 
 /** Plans the next steps. No other function plans steps. It is pure and synchronous, and returns a plan for every input. */
@@ -116,7 +122,7 @@ export function decide(given: Facts): Plan {
     ...evaluate(beforeEtcd, facts),
     etcd,
     leaving,
-    ...(etcd.serves === 'yes' ? evaluate(onceEtcdServes, facts) : []),
+    ...(etcd.serves === 'yes' ? evaluate(afterEtcdIsAvailable, facts) : []),
   ]);
   // 18. Repair a machine once all other steps on it are done, or have failed.
   const repairing = repairs(facts, withoutSetAside(facts, work.steps));
@@ -124,7 +130,7 @@ export function decide(given: Facts): Plan {
   const rebooting = reboots(facts, [...work.steps, ...repairing.steps]);
   const all = combine([work, repairing, rebooting]);
   // 20. Drop steps that have failed in this operation, and steps on paused nodes.
-  const spared = withoutLeased(facts, withoutSetAside(facts, all.steps));
+  const spared = withoutStepsOnPausedNodes(facts, withoutSetAside(facts, all.steps));
   // 21. Drop steps that still need approval, and request that approval.
   const asked = askForApproval(facts, spared.steps);
   return planOf(facts, {
@@ -137,8 +143,8 @@ export function decide(given: Facts): Plan {
       ...openPolicyChange(facts),
       ...(facts.approvals?.ofCampaigns ?? []),
       ...asked.pending,
-      ...openExclusions(facts),
-      ...(etcd.serves === 'yes' ? openDeletions(facts) : []),
+      ...pendingExclusionApprovals(facts),
+      ...(etcd.serves === 'yes' ? pendingDeletionApprovals(facts) : []),
     ],
     notes: [...leaving.notes, ...repairing.notes, ...rebooting.notes, ...spared.notes],
   });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { resized, switchedOff } from './testing/membership.ts';
-import { brief, unhealthy, unreachable, type Change } from './testing/situations.ts';
+import { summarizeSteps, unhealthy, unreachable, type Change } from './testing/situations.ts';
 
 /** A cluster whose `worker-2` is no longer declared. `change` sets the pods left on the node and the state of its drain. */
 function left(
@@ -31,7 +31,7 @@ function left(
   return { ...facts, declaration };
 }
 
-const onWorker = (facts: Facts) => brief(decide(facts), facts).filter((line) => line.includes('worker-2'));
+const onWorker = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => line.includes('worker-2'));
 const notReadyFor =
   (seconds: number): Change =>
   (facts) => {
@@ -139,7 +139,7 @@ describe('a node that was removed from the declaration', () => {
 describe('the Kubernetes components of a leaving control plane whose etcd member is not removed yet', () => {
   const leaving = () => resized({ from: 5, to: 3, leaves: ['cp-4', 'cp-5'] });
   const stops = (facts: Facts) =>
-    brief(decide(facts), facts).filter((line) => line.includes('cp-4') && line.startsWith('stop'));
+    summarizeSteps(decide(facts), facts).filter((line) => line.includes('cp-4') && line.startsWith('stop'));
 
   test('they are removed when no client is routed to the node and the declared API servers are healthy', () => {
     expect(stops(leaving())).toEqual([

@@ -1,7 +1,7 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
 import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
-import { whyUnseen } from '../observation.ts';
+import { whyNotObserved } from '../observation.ts';
 import type { DepartingNode, DrainRecord, KubernetesNode, Observation } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
@@ -14,7 +14,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 const evictionPauseSeconds = 5;
 
 /** Seconds between two eviction attempts once the drain has exceeded its time limit. An overdue drain is reported, but continues. */
-const latePauseSeconds = 30;
+const overdueEvictionPauseSeconds = 30;
 
 /** Seconds that a drain may take, as set in the declaration's `reboot` or `repair` section. */
 export function drainSeconds(limits: EvictionLimits | undefined): number {
@@ -36,8 +36,9 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
   const found = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
-  const acts = found.filter(isAct);
-  const targets = (kind: Act['kind']): Target[] => acts.filter((act) => act.kind === kind).map(({ target }) => target);
+  const acts = found.filter(isDepartureAction);
+  const targets = (kind: DepartureAction['kind']): Target[] =>
+    acts.filter((act) => act.kind === kind).map(({ target }) => target);
   const steps: Step[] = (['drain-node', 'remove-node', 'delete-node-object'] as const).flatMap((kind): Step[] => {
     const of = targets(kind);
     if (of.length === 0) return [];
@@ -54,32 +55,37 @@ export function departures(facts: Facts): Contribution & { notes: string[] } {
   };
 }
 
-export interface Act {
+export interface DepartureAction {
   kind: 'drain-node' | 'remove-node' | 'delete-node-object';
   target: Target;
 }
 
-export type Stage = { blockers?: Blocker[] } & (
-  Act | { kind: 'wait'; waits: Wait[] } | { kind: 'held'; held: Contribution['held'] } | { kind: 'note'; note: string }
+export type DepartureStage = { blockers?: Blocker[] } & (
+  | DepartureAction
+  | { kind: 'wait'; waits: Wait[] }
+  | { kind: 'held'; held: Contribution['held'] }
+  | { kind: 'note'; note: string }
 );
 
-const isAct = (stage: Stage): stage is Act & { blockers?: Blocker[] } => 'target' in stage;
+const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { blockers?: Blocker[] } =>
+  'target' in stage;
 
-function departure(facts: Facts, name: string, { seen }: DepartingNode): Stage {
+function departure(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
   const { observation } = facts;
   if (observation.kubernetes.state !== 'observed') return held(name, `Kubernetes can't be observed`);
   const live = kubernetesNode(observation, name);
-  const undrained = live !== undefined && mayBeDrained(observation, live, seen) ? drain(facts, name) : undefined;
+  const undrained =
+    live !== undefined && mayBeDrained(observation, live, seen) ? nextDrainStage(facts, name) : undefined;
   if (undrained) return undrained;
   const because = 'it has left the declaration';
   if (seen.state === 'observed') {
-    const whyNot = whyNotWithdrawn(facts, name) ?? whyEtcdStays(observation, name);
+    const whyNot = whyNotWithdrawn(facts, name) ?? whyEtcdBlocksRemoval(observation, name);
     return whyNot === undefined ? { kind: 'remove-node', target: { node: name, because } } : held(name, whyNot);
   }
   if (live) return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
   return {
     kind: 'note',
-    note: `${name} has left and can't be reached (${whyUnseen(seen)}): its containers and files will be removed once it is reachable`,
+    note: `${name} has left and can't be reached (${whyNotObserved(seen)}): its containers and files will be removed once it is reachable`,
   };
 }
 
@@ -101,17 +107,17 @@ export function mayBeDrained(
  * W-08: nothing is removed from a node until its etcd member has left the member list and the member's data directory has been moved to
  * the trash.
  */
-function whyEtcdStays({ records }: Observation, name: string): string | undefined {
+function whyEtcdBlocksRemoval({ records }: Observation, name: string): string | undefined {
   const membership = records.etcd.state === 'never' ? undefined : records.etcd.memberships[name];
   return membership && `waiting for its etcd member ${membership.memberId ?? ''} to be removed`;
 }
 
 /** The next step of a drain; undefined when the node is empty. */
-export function drain(
+export function nextDrainStage(
   facts: Facts,
   name: string,
   limits: EvictionLimits | undefined = facts.declaration.reboot,
-): Stage | undefined {
+): DepartureStage | undefined {
   const { kubernetes, records, at } = facts.observation;
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];
   const record = records.drains?.[name];
@@ -122,7 +128,10 @@ export function drain(
   const spent = secondsBetween(record.since, at);
   const limit = drainSeconds(limits);
   const late = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
-  const pause = Math.max(late.length > 0 ? latePauseSeconds : evictionPauseSeconds, limits?.evict_interval ?? 0);
+  const pause = Math.max(
+    late.length > 0 ? overdueEvictionPauseSeconds : evictionPauseSeconds,
+    limits?.evict_interval ?? 0,
+  );
   if (secondsBetween(record.at, at) >= pause)
     return { kind: 'drain-node', target: { node: name, because: left }, blockers: late };
   const waits =
@@ -157,7 +166,7 @@ function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: Overdu
   };
 }
 
-function held(node: string, because: string): Stage {
+function held(node: string, because: string): DepartureStage {
   return {
     kind: 'held',
     held: [{ gate: 'departure', node, component: 'kubelet', because: `${node} is leaving the cluster: ${because}` }],

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { DnsHealth, IdlePod, PodCounts } from '../resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod, PodCounts } from '../resources/built-in/dns-health.ts';
 import { decide } from './decide.ts';
 import { forecast } from './forecast.ts';
 import { converged } from './testing/fleet.ts';
 
 const serving: PodCounts = { ready: 2, wanted: 2 };
-const pod = (change: Partial<IdlePod> = {}): IdlePod => ({
+const pod = (change: Partial<UnreadyPod> = {}): UnreadyPod => ({
   name: 'cluster-dns-1',
   node: 'worker-1',
   since: '2025-12-31T23:50:00Z',
@@ -39,7 +39,7 @@ test('the plan waits while no CoreDNS pod is ready yet', () => {
 });
 
 test('the plan waits while no CoreDNS pod exists yet', () => {
-  const idle: IdlePod = { name: 'cluster-dns', since: '2025-12-31T23:59:59Z', state: 'missing', because: 'not yet' };
+  const idle: UnreadyPod = { name: 'cluster-dns', since: '2025-12-31T23:59:59Z', state: 'missing', because: 'not yet' };
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle } })).toMatchObject({
     waits: [{ because: 'a pod of cluster-dns is missing: not yet', until: 'started' }],
     blockers: [],
@@ -53,7 +53,7 @@ test.each([
   ],
   ['pods "node-dns-x" is forbidden: exceeded quota: all', /^raise the ResourceQuota of kube-system/],
 ])('the blocker gives the reason and a fix when node-dns pods are refused: %s', (because, fix) => {
-  const idle: IdlePod = { name: 'node-dns', since: '2025-12-31T23:50:00Z', state: 'missing', because };
+  const idle: UnreadyPod = { name: 'node-dns', since: '2025-12-31T23:50:00Z', state: 'missing', because };
   const [blocker] = planWith({ nodes: { ready: 0, wanted: 6, idle } }).blockers;
   expect(blocker?.because).toContain(because);
   expect(blocker?.fix).toMatch(fix);
@@ -62,7 +62,7 @@ test.each([
 
 const missingProgram = 'plugin type="bridge" failed (add): failed to find plugin "bridge" in path [/opt/cni/bin]';
 
-test.each<[string, Partial<IdlePod>, RegExp]>([
+test.each<[string, Partial<UnreadyPod>, RegExp]>([
   ['keeps crashing', {}, /^kubectl --namespace kube-system logs cluster-dns-1 --all-containers --previous$/],
   [
     'has no image',

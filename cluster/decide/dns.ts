@@ -1,13 +1,13 @@
-import { cniProgramDirectory, publishedPrograms } from '../components/cni.ts';
+import { cniProgramDirectory, upstreamCniPlugins } from '../components/cni.ts';
 import type { Images } from '../declaration/images.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import type { DnsHealth, IdlePod } from '../resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod } from '../resources/built-in/dns-health.ts';
 import { kubernetesNode } from '../view.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /** Seconds that DNS may be without a ready pod before a blocker is reported. This allows time for pulling the images. */
-const patienceSeconds = 180;
+const dnsGraceSeconds = 180;
 
 interface DnsWorkload {
   name: string;
@@ -16,7 +16,7 @@ interface DnsWorkload {
   workload: string;
 }
 
-const parts: Record<keyof DnsHealth, DnsWorkload> = {
+const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
   cluster: {
     name: 'cluster DNS',
     trouble: 'cluster DNS is not working',
@@ -36,7 +36,7 @@ const parts: Record<keyof DnsHealth, DnsWorkload> = {
  * node, since pods query only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report
  * them.
  */
-export const dnsServes: PhaseRule = ({ declaration, observation }) => {
+export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.dns === undefined) return nothing;
   const { dns, outdatedObjects } = kubernetes;
@@ -48,27 +48,27 @@ export const dnsServes: PhaseRule = ({ declaration, observation }) => {
   for (const part of ['cluster', 'nodes'] as const) {
     const { idle } = dns[part];
     if (idle === undefined) continue;
-    const { name, trouble } = parts[part];
+    const { name, trouble } = dnsWorkloads[part];
     const because = describeIdlePod(idle);
-    if (secondsBetween(idle.since, at) < patienceSeconds) waits.push({ on: name, because, until: 'started' });
+    if (secondsBetween(idle.since, at) < dnsGraceSeconds) waits.push({ on: name, because, until: 'started' });
     else
       blockers.push({
         gate: 'dns-not-serving',
         code: 'NotHealthy',
         because: `${trouble}: ${because}`,
-        fix: fixFor(idle, parts[part], declaration.images),
+        fix: fixFor(idle, dnsWorkloads[part], declaration.images),
       });
   }
   return { ...nothing, waits, blockers };
 };
 
-function describeIdlePod({ name, node, state, because }: IdlePod): string {
+function describeIdlePod({ name, node, state, because }: UnreadyPod): string {
   if (state === 'missing') return `a pod of ${name} is missing: ${because}`;
   return `pod ${name}${node === undefined ? '' : ` on ${node}`}: ${because}`;
 }
 
 function fixFor(
-  { name, node = '', state, because }: IdlePod,
+  { name, node = '', state, because }: UnreadyPod,
   { image, workload }: DnsWorkload,
   images: Images,
 ): string {
@@ -88,7 +88,7 @@ function fixFor(
  * distributions.
  */
 function missingCniProgramFix(program: string, node: string, image: string | undefined): string {
-  if (!publishedPrograms.includes(program))
+  if (!upstreamCniPlugins.includes(program))
     return `restart the pod of the network plug-in on ${node}, which installs ${program}`;
   if (image === undefined) return `put ${program} into ${cniProgramDirectory} of ${node}`;
   const copy = `cd ${cniProgramDirectory}; for p in *; do [ -e /to/$p ] || cp $p /to/; done`;

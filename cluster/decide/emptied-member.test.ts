@@ -2,7 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { learner, resized, settledContainer } from './testing/membership.ts';
-import { all, brief, etcdDirectory, looks, stopped, unsynced, type Change } from './testing/situations.ts';
+import {
+  all,
+  summarizeSteps,
+  etcdDirectory,
+  patchContainers,
+  stopped,
+  unsynced,
+  type Change,
+} from './testing/situations.ts';
 
 const same: Change = (facts) => facts;
 const withPolicy =
@@ -13,7 +21,7 @@ const withPolicy =
   });
 const emptied = (change: Change = same) =>
   all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('empty', 'cp-2'), change)(resized({ from: 3, to: 3 }));
-const changes = (facts: Facts) => brief(decide(facts), facts).filter((line) => /etcd-member/.test(line));
+const changes = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
 
 describe('a voter whose data directory was emptied (W-05)', () => {
   test('is not started; recreating it needs approval, and the plan shows both the blocker and the request', () => {
@@ -75,7 +83,7 @@ test.each([
   const facts = all(
     stopped('etcd', ...lost),
     etcdDirectory('empty', ...lost),
-    looks('etcd', ['cp-1'], { upSeconds: 5 }),
+    patchContainers('etcd', ['cp-1'], { upSeconds: 5 }),
   )(resized({ from: 3, to: 3 }));
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
   const { waits, blockers } = decide(facts);

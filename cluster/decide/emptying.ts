@@ -1,7 +1,7 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
 import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
-import { drain, drainSeconds } from './departing.ts';
+import { nextDrainStage, drainSeconds } from './departing.ts';
 import type { Facts } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
@@ -13,14 +13,14 @@ interface DrainOptions {
 }
 
 /** The next step for a node that is drained before its machine is rebooted or repaired. */
-export type NextOfDrain = { next: 'machine' } | { next: 'evict' | 'wait' | 'give up'; because: string };
+export type DrainDecision = { next: 'machine' } | { next: 'evict' | 'wait' | 'give up'; because: string };
 
 /**
  * Decides how the drain before a reboot or repair continues. A drain that takes too long is abandoned, so that the node accepts pods again
  * until the next attempt.
  */
-export function nextOfDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): NextOfDrain {
-  const left = drain(facts, name, limits);
+export function decideDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): DrainDecision {
+  const left = nextDrainStage(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;
   const because =
     whyNotEmpty(facts, name) ??

@@ -5,12 +5,12 @@ import { componentSpec } from '../components/component-spec.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import { excludedNodes } from '../encryption/exclusion.ts';
 import { ciphersOf, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
-import { allServeWith } from '../encryption/serving.ts';
+import { cipherRolloutState } from '../encryption/serving.ts';
 import { subjectText } from '../approval.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged } from './testing/fleet.ts';
-import { brief, endpoints, unhealthy, unreachable } from './testing/situations.ts';
+import { summarizeSteps, endpoints, unhealthy, unreachable } from './testing/situations.ts';
 
 const masters = ['cp-1', 'cp-2', 'cp-3'];
 
@@ -45,7 +45,7 @@ const approved: ApprovalFacts = {
 function serving({ declaration, observation }: Facts, without: string[] = []) {
   const record = observation.records.encryption;
   if (record === undefined) throw new Error('no record');
-  return allServeWith({ declaration, observation, ciphers: ciphersOf(record), without });
+  return cipherRolloutState({ declaration, observation, ciphers: ciphersOf(record), without });
 }
 
 describe('reconciliation follows the encryption record', () => {
@@ -55,9 +55,9 @@ describe('reconciliation follows the encryption record', () => {
 
   test('a new key is added: one API server is withdrawn, then replaced, and the step says why', () => {
     const facts = cluster(at('adding'), [at(), at(), at()]);
-    expect(brief(decide(facts), facts)).toEqual(['endpoints ready cp-2 cp-3 | not ready cp-1']);
+    expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-2 cp-3 | not ready cp-1']);
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])(facts);
-    expect(brief(decide(withdrawn), withdrawn)).toEqual(['run kube-apiserver on cp-1 (restart)']);
+    expect(summarizeSteps(decide(withdrawn), withdrawn)).toEqual(['run kube-apiserver on cp-1 (restart)']);
     expect(JSON.stringify(decide(withdrawn).steps)).toContain('secretbox key-1,secretbox key-2,identity');
   });
 
@@ -136,7 +136,7 @@ describe('a control plane is off while the key is changed', () => {
   test('after approval, the key change continues on the other control planes', () => {
     const facts = { ...off('leading', 'adding'), approvals: approved };
     expect(decide(facts).pending).toBeUndefined();
-    expect(brief(decide(facts), facts)).toEqual(['endpoints ready cp-3 | not ready cp-1 cp-2']);
+    expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-3 | not ready cp-1 cp-2']);
     expect(excludedNodes({ ...facts, approvals: approved })).toEqual(['cp-2']);
   });
 

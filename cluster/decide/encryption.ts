@@ -1,6 +1,6 @@
-import { unasked, type PendingApproval } from '../approval.ts';
+import { noApprovalAnswers, type PendingApproval } from '../approval.ts';
 import { providerOf } from '../encryption/cipher.ts';
-import { excludedNodes, exclusionQuestions } from '../encryption/exclusion.ts';
+import { excludedNodes, exclusionApprovalRequests } from '../encryption/exclusion.ts';
 import { writingCipher } from '../encryption/key-change.ts';
 import type { Blocker } from '../plan.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
@@ -25,9 +25,9 @@ export const secretsEncryption: PhaseRule = ({ declaration, observation: { recor
 };
 
 /** Returns the open approval requests to exclude unobservable API servers from a change of the Secrets encryption key. */
-export function openExclusions(facts: Facts): PendingApproval[] {
-  const approvals = facts.approvals ?? unasked;
-  return exclusionQuestions({ ...facts, approvals }).filter(
+export function pendingExclusionApprovals(facts: Facts): PendingApproval[] {
+  const approvals = facts.approvals ?? noApprovalAnswers;
+  return exclusionApprovalRequests({ ...facts, approvals }).filter(
     ({ fingerprint }) => approvals.stateOf(fingerprint).state === 'open',
   );
 }
@@ -35,6 +35,6 @@ export function openExclusions(facts: Facts): PendingApproval[] {
 /**
  * Returns the control planes whose exclusion from a key change has been approved. The key change does not wait for their API servers.
  */
-export function withoutForKeyChange(facts: Facts): string[] {
-  return excludedNodes({ ...facts, approvals: facts.approvals ?? unasked });
+export function excludedFromKeyChange(facts: Facts): string[] {
+  return excludedNodes({ ...facts, approvals: facts.approvals ?? noApprovalAnswers });
 }

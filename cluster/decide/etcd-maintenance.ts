@@ -9,7 +9,7 @@ import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 import { isRunning, runTarget } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
-import { runningIn, whyTooFar } from './version-skew.ts';
+import { componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 
 type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
@@ -40,10 +40,11 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   const outdated = members.filter(
     ({ drift, aside, condition }) => isRunning(condition) && drift !== undefined && !aside,
   );
-  const [next] = outdated.toSorted((a, b) => rank(etcd, a) - rank(etcd, b));
+  const [next] = outdated.toSorted((a, b) => restartOrder(etcd, a) - restartOrder(etcd, b));
   if (next === undefined) return nothing;
   const verdict = mayRestartMember(declaration, etcd, next.node.name);
-  const because = verdict.kind === 'allowed' ? (whyNotNow(etcd, members, next) ?? whyTooNew(facts)) : verdict.because;
+  const because =
+    verdict.kind === 'allowed' ? (whyNotRestartMember(etcd, members, next) ?? whyTooNew(facts)) : verdict.because;
   if (because !== undefined)
     return {
       ...nothing,
@@ -57,7 +58,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
  */
 function whyTooNew({ declaration, observation, readImage }: Facts): string | undefined {
   const to = versionOfImage(declaration.images.etcd);
-  return to && whyTooFar(to, runningIn(observation, readImage));
+  return to && whySkewTooLarge(to, componentVersionsIn(observation, readImage));
 }
 
 function restart(etcd: Observed, next: Placement): Step {
@@ -68,7 +69,7 @@ function restart(etcd: Observed, next: Placement): Step {
 const memberOf = (etcd: Observed, { node }: Placement): EtcdMember | undefined =>
   etcd.members.find((member) => member.node === node.name);
 
-function rank(etcd: Observed, one: Placement): number {
+function restartOrder(etcd: Observed, one: Placement): number {
   const member = memberOf(etcd, one);
   if (member?.role === 'learner') return -1;
   if (member === undefined || member.sync === 'unsynced') return 0;
@@ -83,7 +84,7 @@ function rank(etcd: Observed, one: Placement): number {
  * A learner, or a member that is known to be out of sync, waits only while the new spec is failing or still starting elsewhere
  * (`whyUnproven`). A member that can't be observed does not get this exception, since it may be in sync.
  */
-function whyNotNow(etcd: Observed, members: Placement[], next: Placement): string | undefined {
+function whyNotRestartMember(etcd: Observed, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);
   const unproven = whyUnproven(members.filter((one) => one !== next));
   if (unproven !== undefined) return unproven;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { converged, declare } from './testing/fleet.ts';
 import { resized } from './testing/membership.ts';
-import { says, steps } from './testing/decided.ts';
+import { planReasons, steps } from './testing/decided.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 
@@ -110,7 +110,7 @@ test('without a quorum, leaving voters are started too, but only if their data d
   if (seen?.state !== 'observed') throw new Error('not there');
   seen.etcdDirectory = 'absent';
   expect(ofEtcd(facts)).toHaveLength(1);
-  expect(says(facts)).toContain('no member answers through a quorum');
+  expect(planReasons(facts)).toContain('no member answers through a quorum');
 });
 
 test.each<[string, (facts: Facts) => void]>([

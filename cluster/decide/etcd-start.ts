@@ -13,7 +13,7 @@ import {
   mayRecover,
   runTarget,
   startTarget,
-  type Standing,
+  type NodeContainer,
 } from './placement.ts';
 import { crashLoopBlocker, whyUnproven } from './rollout.ts';
 
@@ -24,8 +24,8 @@ import { crashLoopBlocker, whyUnproven } from './rollout.ts';
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one.condition) && hasMembership(facts, one));
-  const dead = down.flatMap((one) => failedMember(facts, one, members) ?? []);
-  const alive = down.filter((one) => failedMember(facts, one, members) === undefined);
+  const dead = down.flatMap((one) => dataDirectoryBlocker(facts, one, members) ?? []);
+  const alive = down.filter((one) => dataDirectoryBlocker(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
   // While the wanted spec is failing on another node, a member keeps its old spec, which has worked.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
@@ -43,13 +43,13 @@ export function startStopped(facts: Facts, members: Placement[]): Contribution {
  * Whether a stopped member's container may be started without being recreated. A container that was created for the member's first start
  * must be recreated: if its data directory has been emptied, it would bootstrap a new cluster (W-06).
  */
-export const mayStartUnchanged = (one: Standing): boolean =>
+export const mayStartUnchanged = (one: NodeContainer): boolean =>
   conditionOf(one.container) === 'stopped' && isSettledSpec(one.container?.spec ?? '');
 
 /** Starts a stopped member with its old spec, while the new one is failing elsewhere or awaits approval. */
-export const startUnchanged = (one: Standing): RestartEtcdMember => start(one, 'start');
+export const startUnchanged = (one: NodeContainer): RestartEtcdMember => start(one, 'start');
 
-function start(one: Standing, manner: 'start' | 'settle'): RestartEtcdMember {
+function start(one: NodeContainer, manner: 'start' | 'settle'): RestartEtcdMember {
   return { kind: 'restart-etcd-member', manner, target: startTarget(one), disruption: 'none' };
 }
 
@@ -82,7 +82,7 @@ function startAgain(one: Placement): Step {
   };
 }
 
-function failedMember(facts: Facts, { node }: Placement, members: Placement[]): Blocker | undefined {
+function dataDirectoryBlocker(facts: Facts, { node }: Placement, members: Placement[]): Blocker | undefined {
   const seen = usableNode(facts, node.name);
   if (seen === undefined) return undefined;
   const verdict = mayStartVoter({ directory: seen.etcdDirectory, spec: 'settled' });
@@ -121,7 +121,7 @@ function recoveryAdvice(facts: Facts, failed: string, members: Placement[]): str
  * Starts stopped members that are no longer declared. This is needed when etcd has no quorum: their votes count until they are removed. A
  * container that was created for the member's first start is recreated with the settled spec (W-06).
  */
-export function startLeaving({ declaration, observation, setAside }: Facts): Contribution {
+export function startUndeclaredMembers({ declaration, observation, setAside }: Facts): Contribution {
   const { departing = {}, nodes, records } = observation;
   if (records.etcd.state !== 'done') return nothing;
   const { memberships } = records.etcd;

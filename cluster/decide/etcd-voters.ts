@@ -7,7 +7,7 @@ import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } fro
  * Handles voters that are out of sync. A voter that has just started or did not respond in time causes a wait. Any other voter causes a
  * blocker.
  */
-export function unsyncedMembers(voters: EtcdMember[], placed: Placement[]): Contribution {
+export function reportUnsyncedVoters(voters: EtcdMember[], placed: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
   const waits: Wait[] = [];
   const blockers: Blocker[] = [];
@@ -47,7 +47,7 @@ function unsyncedBlocker({ id, node }: EtcdMember, because: string): Blocker {
 }
 
 /** Reports the alarms that etcd has raised (I-15). */
-export function alarmedMembers(members: EtcdMember[]): Blocker[] {
+export function alarmBlockers(members: EtcdMember[]): Blocker[] {
   return members
     .filter(({ alarms }) => alarms.length > 0)
     .map(({ node, id, alarms }) => ({

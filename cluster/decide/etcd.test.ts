@@ -4,12 +4,12 @@ import type { Facts } from './facts.ts';
 import { converged, declare } from './testing/fleet.ts';
 import {
   all,
-  aside,
-  brief,
-  dying,
+  setAsideStep,
+  summarizeSteps,
+  crashLooping,
   etcdDirectory,
-  gone,
-  members,
+  missingContainer,
+  patchMembers,
   outdated,
   starting,
   stopped,
@@ -19,7 +19,7 @@ import {
   type Change,
 } from './testing/situations.ts';
 
-const etcdSteps = (facts: Facts) => brief(decide(facts), facts).filter((line) => line.includes('etcd'));
+const etcdSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => line.includes('etcd'));
 const gates = (facts: Facts) =>
   decide(facts).blockers.map(({ gate, node }) => (node === undefined ? gate : `${gate} ${node}`));
 const lost: Change = (facts) => {
@@ -37,7 +37,7 @@ describe('members that have stopped', () => {
     ],
     [
       'a member whose container was removed is restarted',
-      all(gone('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
+      all(missingContainer('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       ['restart-etcd-member cp-2'],
     ],
     [
@@ -52,12 +52,12 @@ describe('members that have stopped', () => {
     ],
     [
       'a member that keeps crashing with the wanted spec is not restarted, because it would crash again',
-      all(dying('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
+      all(crashLooping('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       [],
     ],
     [
       'a member that keeps crashing with an outdated spec is restarted',
-      all(dying('etcd', 'cp-2'), outdated('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
+      all(crashLooping('etcd', 'cp-2'), outdated('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
       ['restart-etcd-member cp-2'],
     ],
     [
@@ -66,7 +66,7 @@ describe('members that have stopped', () => {
         stopped('etcd', 'cp-2'),
         unsynced('cp-2'),
         etcdDirectory('intact', 'cp-2'),
-        aside('restart-etcd-member', 'cp-2', 'etcd'),
+        setAsideStep('restart-etcd-member', 'cp-2', 'etcd'),
       ),
       [],
     ],
@@ -85,7 +85,7 @@ describe('members that have stopped', () => {
 
   test('a crashing member with an empty data directory is not started or restarted, even if its spec is outdated', () => {
     const facts = all(
-      dying('etcd', 'cp-2'),
+      crashLooping('etcd', 'cp-2'),
       outdated('etcd', 'cp-2'),
       unsynced('cp-2'),
       etcdDirectory('empty', 'cp-2'),
@@ -141,27 +141,27 @@ describe('members with an outdated spec', () => {
     ],
     [
       'no member is stopped while an up-to-date member can’t be observed',
-      all(outdated('etcd', 'cp-1', 'cp-2'), members(['cp-3'], { sync: 'unknown' })),
+      all(outdated('etcd', 'cp-1', 'cp-2'), patchMembers(['cp-3'], { sync: 'unknown' })),
       [],
     ],
     [
       'all three are outdated: a member that can’t be observed is not restarted first, because it may be in sync',
-      all(everywhere, members(['cp-3'], { sync: 'unknown' })),
+      all(everywhere, patchMembers(['cp-3'], { sync: 'unknown' })),
       [],
     ],
     [
       'a member that can’t be observed is restarted if it is the only outdated one and all others are in sync',
-      all(outdated('etcd', 'cp-3'), members(['cp-3'], { sync: 'unknown' })),
+      all(outdated('etcd', 'cp-3'), patchMembers(['cp-3'], { sync: 'unknown' })),
       ['restart-etcd-member cp-3 (restart)'],
     ],
     [
       'the new spec failed on one member: the other members keep the old spec',
-      all(everywhere, aside('restart-etcd-member', 'cp-2', 'etcd')),
+      all(everywhere, setAsideStep('restart-etcd-member', 'cp-2', 'etcd')),
       [],
     ],
     [
       'no member is stopped while a member is corrupt (I-15)',
-      all(everywhere, members(['cp-3'], { alarms: ['CORRUPT'] })),
+      all(everywhere, patchMembers(['cp-3'], { alarms: ['CORRUPT'] })),
       [],
     ],
   ])('%s', (_question, change, steps) => {
@@ -172,7 +172,7 @@ describe('members with an outdated spec', () => {
     const facts = converged(declare({ controlPlanes: 5 }));
     all(
       outdated('etcd', 'cp-1', 'cp-3', 'cp-4', 'cp-5'),
-      dying('etcd', 'cp-2'),
+      crashLooping('etcd', 'cp-2'),
       unsynced('cp-2'),
       etcdDirectory('intact', 'cp-2'),
     )(facts);
@@ -189,7 +189,7 @@ describe('members with an outdated spec', () => {
       outdated('etcd', 'cp-3'),
       unhealthy('etcd', 'cp-2'),
       unsynced('cp-2'),
-      members(['cp-3'], { sync: 'unknown', leader: 'unknown' }),
+      patchMembers(['cp-3'], { sync: 'unknown', leader: 'unknown' }),
     )(facts);
     expect(etcdSteps(facts)).toEqual([]);
   });
@@ -201,7 +201,7 @@ describe('members with an outdated spec', () => {
 
   test('API servers are outdated too: etcd is updated first, and no API server stops meanwhile (A-03)', () => {
     const facts = all(everywhere, outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'))(converged());
-    expect(brief(decide(facts), facts).filter((line) => line.includes('('))).toEqual([
+    expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('('))).toEqual([
       'restart-etcd-member cp-2 (restart)',
     ]);
   });

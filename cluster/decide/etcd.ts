@@ -4,8 +4,8 @@ import { bootstrapEtcd } from './etcd-bootstrap.ts';
 import { maintainEtcd } from './etcd-maintenance.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import { changeMembership } from './membership.ts';
-import { startLeaving, startStopped } from './etcd-start.ts';
-import { alarmedMembers, isComingUp, unsyncedMembers } from './etcd-voters.ts';
+import { startUndeclaredMembers, startStopped } from './etcd-start.ts';
+import { alarmBlockers, isComingUp, reportUnsyncedVoters } from './etcd-voters.ts';
 import type { EtcdRecord } from '../observation.ts';
 import { combine, nothing, placements, type Contribution, type Facts, type Placement } from './facts.ts';
 
@@ -25,23 +25,26 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const settled = members.filter(({ node }) => records.etcd.state === 'done' && isSettled(records.etcd, node.name));
   const start = startStopped(facts, settled);
   if (etcd.state === 'unobservable')
-    return { ...combine([start, startLeaving(facts), unobservable(etcd.because, members, start)]), serves: 'no' };
+    return {
+      ...combine([start, startUndeclaredMembers(facts), reportUnobservableEtcd(etcd.because, members, start)]),
+      serves: 'no',
+    };
   const voters = etcd.members.filter(({ role }) => role === 'voter');
   const serves = voters.filter(({ sync }) => sync === 'synced').length > voters.length / 2 ? 'yes' : 'no';
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
   const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
   // Without a quorum, members that are no longer declared also cause waits and blockers, because their votes are needed.
-  const unsynced = unsyncedMembers(serves === 'yes' ? staying : voters, members);
+  const unsynced = reportUnsyncedVoters(serves === 'yes' ? staying : voters, members);
   const explained = new Set(start.blockers.map(({ node }) => node));
   return {
-    ...combine([start, ...(serves === 'no' ? [startLeaving(facts)] : []), maintenance, membership, unsynced]),
+    ...combine([start, ...(serves === 'no' ? [startUndeclaredMembers(facts)] : []), maintenance, membership, unsynced]),
     blockers: [
       ...start.blockers,
       ...unsynced.blockers.filter(({ node }) => !explained.has(node)),
       ...maintenance.blockers,
       ...membership.blockers,
-      ...alarmedMembers(etcd.members),
+      ...alarmBlockers(etcd.members),
     ],
     serves,
   };
@@ -54,7 +57,7 @@ const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, nod
  * Handles the case that no member could be queried. The operation waits while a majority of the members may still come up. Otherwise a
  * blocker is reported.
  */
-function unobservable(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
+function reportUnobservableEtcd(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
   const because = `etcd can't be observed: ${reason}`;
   const able = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));
   if (able.length >= quorum(members.length) && able.some(isComingUp))

@@ -1,10 +1,10 @@
 import type { ApprovalFacts } from '../approval.ts';
 import type { componentSpec } from '../components/component-spec.ts';
 import { lifetimesOf, whyRenew } from '../certificates/expiry.ts';
-import { takesUp } from '../certificates/holders.ts';
+import { certificateReloadMethod } from '../certificates/holders.ts';
 import { heldCertificates } from '../certificates/held.ts';
 import type { Component } from '../components/component.ts';
-import { madeImage } from '../components/made-image.ts';
+import { imageFromSpecLabel } from '../components/made-image.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { memoByIdentity } from '../memo.ts';
@@ -36,12 +36,12 @@ export interface Facts {
   /** Compares a container with the wanted spec. A caller that compares the same containers repeatedly may pass a caching function. */
   compare?: Compare;
   /** Reads the image from a container's spec label. A caller may pass a caching function. */
-  readImage?: typeof madeImage;
+  readImage?: typeof imageFromSpecLabel;
   /** A cache of `placements` for one decision, since many rules need the same results. decide() begins with an empty map. */
-  looked?: Looked;
+  looked?: PlacementCache;
 }
 
-export type Looked = Map<Component, Map<NodeDeclaration, Placement | undefined>>;
+export type PlacementCache = Map<Component, Map<NodeDeclaration, Placement | undefined>>;
 
 /** How the spec in a container's label differs from the wanted spec; undefined when they are equal. */
 export type Compare = (wanted: Parameters<typeof componentSpec>[0], label: string | undefined) => string | undefined;
@@ -79,7 +79,7 @@ export function combine(all: Contribution[]): Contribution {
 }
 
 /** The image that a container was created from, according to its label. */
-export function imageOf({ readImage = madeImage }: Facts, container: ContainerObservation | undefined) {
+export function imageOf({ readImage = imageFromSpecLabel }: Facts, container: ContainerObservation | undefined) {
   return readImage(container?.spec);
 }
 
@@ -89,7 +89,7 @@ const asideByNode = memoByIdentity((all: SetAside[]) => Map.groupBy(all, ({ node
  * Returns the steps that have failed on a node in this operation. If `node` is undefined, returns the failed steps that belong to no
  * single node.
  */
-export function asideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | undefined): SetAside[] {
+export function setAsideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | undefined): SetAside[] {
   return setAside.length === 0 ? setAside : (asideByNode(setAside).get(node) ?? []);
 }
 
@@ -97,7 +97,7 @@ export function asideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | un
 export function usableNode(facts: Facts, name: string): ObservedNode | undefined {
   const seen = facts.observation.nodes[name];
   if (seen?.state !== 'observed') return undefined;
-  return asideOn(facts, name).some(({ step }) => step === 'prepare-nodes') ? undefined : seen;
+  return setAsideOn(facts, name).some(({ step }) => step === 'prepare-nodes') ? undefined : seen;
 }
 
 /**
@@ -142,7 +142,7 @@ export function placements(facts: Facts, component: Component, nodes: NodeDeclar
 }
 
 function placementOn(facts: Facts, component: Component, node: NodeDeclaration): Placement | undefined {
-  const aside = asideOn(facts, node.name).find(
+  const aside = setAsideOn(facts, node.name).find(
     (entry) => entry.component === component && entry.step !== 'renew-certificates',
   );
   const seen = usableNode(facts, node.name);
@@ -176,10 +176,10 @@ function differenceOf(facts: Facts, observed: ObservedContainer): Pick<Placement
       ...(observation.records.rotations && { rotations: observation.records.rotations }),
     });
   if (why === undefined) return { drift: undefined };
-  const hasFailed = asideOn(facts, node.name).some(
+  const hasFailed = setAsideOn(facts, node.name).some(
     (entry) => entry.step === 'renew-certificates' && entry.component === component && entry.code === 'NotHealthy',
   );
-  if (takesUp(component) === 'restart' || !isRunning(conditionOf(container))) return { drift: why };
+  if (certificateReloadMethod(component) === 'restart' || !isRunning(conditionOf(container))) return { drift: why };
   return hasFailed
     ? { drift: `${why}, and the component still uses the old certificate` }
     : { drift: undefined, renewal: why };

@@ -2,7 +2,7 @@ import type { ApprovalReason } from '../declaration/maintenance.ts';
 import { describeStep } from '../steps/step.ts';
 import type { Disruption } from '../steps/base.ts';
 import type { Phase, Plan } from '../plan.ts';
-import { unasked } from '../approval.ts';
+import { noApprovalAnswers } from '../approval.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { predict } from './predict.ts';
@@ -20,16 +20,16 @@ export interface ForecastRound {
 }
 
 /** Limits that keep the computation of a forecast within a few seconds: one for the rounds, and one for rounds multiplied by nodes. */
-const mostRounds = 20;
-const mostDecisions = 4_000;
+const maxForecastRounds = 20;
+const maxForecastNodeRounds = 4_000;
 
 function roundsFor({ declaration }: Facts): number {
-  return Math.max(2, Math.min(mostRounds, Math.floor(mostDecisions / declaration.nodes.length)));
+  return Math.max(2, Math.min(maxForecastRounds, Math.floor(maxForecastNodeRounds / declaration.nodes.length)));
 }
 
 /** Forecasts the next rounds by assuming that each step succeeds. The first round is the plan itself, and is left out. Pure. */
 export function forecast(facts: Facts): Forecast {
-  const approvals = { ...unasked, ...facts.approvals, stateOf: () => ({ state: 'approved' as const }) };
+  const approvals = { ...noApprovalAnswers, ...facts.approvals, stateOf: () => ({ state: 'approved' as const }) };
   const most = roundsFor(facts);
   const rounds: ForecastRound[] = [];
   const seen = new Set<string>();
@@ -37,19 +37,19 @@ export function forecast(facts: Facts): Forecast {
   let plan = decide({ ...facts, approvals });
   while (plan.steps.length > 0) {
     if (rounds.length > most)
-      return ended(rounds, `the forecast is limited to ${most} rounds; more rounds will follow`);
+      return forecastFrom(rounds, `the forecast is limited to ${most} rounds; more rounds will follow`);
     const round = roundOf(plan);
     const text = JSON.stringify(round);
-    if (seen.has(text)) return ended(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
+    if (seen.has(text)) return forecastFrom(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
     seen.add(text);
     rounds.push(round);
     for (const step of plan.steps) observation = predict(step, { declaration: facts.declaration, observation });
     plan = decide({ ...facts, observation, approvals });
   }
-  return ended(rounds, endOf(plan));
+  return forecastFrom(rounds, endOf(plan));
 }
 
-const ended = (rounds: ForecastRound[], ends: string): Forecast => ({ rounds: rounds.slice(1), ends });
+const forecastFrom = (rounds: ForecastRound[], ends: string): Forecast => ({ rounds: rounds.slice(1), ends });
 
 function roundOf({ phase, steps }: Plan): ForecastRound {
   return {

@@ -1,5 +1,5 @@
 import { canonicalJson } from '../canonical.ts';
-import { list } from '../components/drift-text.ts';
+import { shortList } from '../components/drift-text.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { flagValue } from '../declaration/extra-args.ts';
 import { optionsOf, poolOf } from '../declaration/pools.ts';
@@ -63,7 +63,7 @@ export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<Clu
   const alike = Map.groupBy(refused, ({ steps, from, to }) => canonicalJson([steps, from, to]));
   return [...alike.values()].flatMap((changes) => {
     const [first] = changes;
-    return first === undefined ? [] : [refusal(first, list(changes.map(({ node }) => node)))];
+    return first === undefined ? [] : [refusal(first, shortList(changes.map(({ node }) => node)))];
   });
 }
 

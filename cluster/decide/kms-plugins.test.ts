@@ -6,9 +6,17 @@ import type { Cipher } from '../encryption/cipher.ts';
 import { ciphersOf, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { says, steps } from './testing/decided.ts';
-import { byVault, converged, declare, seen } from './testing/fleet.ts';
-import { all, dying, endpoints, gone, looks, outdated, stopped } from './testing/situations.ts';
+import { planReasons, steps } from './testing/decided.ts';
+import { vaultKmsEncryption, converged, declare, requireObservedNode } from './testing/fleet.ts';
+import {
+  all,
+  crashLooping,
+  endpoints,
+  missingContainer,
+  patchContainers,
+  outdated,
+  stopped,
+} from './testing/situations.ts';
 
 const masters = ['cp-1', 'cp-2', 'cp-3'];
 
@@ -19,11 +27,14 @@ const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding')
 const leaving: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
 
 /** A cluster with this encryption record. Its API servers are configured for `given`; `encryption` is the declared setting. */
-function cluster(record: EncryptionRecord, { given = record, encryption = byVault } = {}): Facts {
-  const facts = converged(declare({ encryption: byVault }));
+function cluster(record: EncryptionRecord, { given = record, encryption = vaultKmsEncryption } = {}): Facts {
+  const facts = converged(declare({ encryption: vaultKmsEncryption }));
   facts.observation.records.encryption = record;
   for (const name of masters) {
-    const [server, node] = [seen(facts, name).containers['kube-apiserver'], nodeNamed(facts.declaration, name)];
+    const [server, node] = [
+      requireObservedNode(facts, name).containers['kube-apiserver'],
+      nodeNamed(facts.declaration, name),
+    ];
     if (server === undefined || node === undefined) throw new Error(name);
     const wanted = {
       declaration: facts.declaration,
@@ -33,7 +44,7 @@ function cluster(record: EncryptionRecord, { given = record, encryption = byVaul
     } as const;
     server.spec = canonicalJson(componentSpec(wanted));
   }
-  return encryption === byVault ? facts : { ...facts, declaration: declare({ encryption }) };
+  return encryption === vaultKmsEncryption ? facts : { ...facts, declaration: declare({ encryption }) };
 }
 
 const leftVault = '{provider: secretbox}';
@@ -44,7 +55,7 @@ describe('the KMS plugin', () => {
   });
 
   test('once declared, is started on every control plane before the encryption changes', () => {
-    const facts = gone('vault-kms', ...masters)(cluster(before));
+    const facts = missingContainer('vault-kms', ...masters)(cluster(before));
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
   });
 
@@ -53,7 +64,7 @@ describe('the KMS plugin', () => {
   });
 
   test('fails to log in to Vault: the plan waits without a blocker, and no API server is changed', () => {
-    const facts = dying('vault-kms', 'cp-1')(cluster(settled));
+    const facts = crashLooping('vault-kms', 'cp-1')(cluster(settled));
     const plan = decide(facts);
     expect(plan).toMatchObject({ steps: [], blockers: [] });
     expect(plan.waits.map(({ on }) => on)).toEqual(['vault-kms on cp-1']);
@@ -71,28 +82,31 @@ describe('an API server that needs the KMS plugin', () => {
   });
 
   test('is not withdrawn before the plugin is logged in, and the plan says what it waits for', () => {
-    const facts = dying('vault-kms', ...masters)(cluster(adding, { given: before }));
+    const facts = crashLooping('vault-kms', ...masters)(cluster(adding, { given: before }));
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain(
+    expect(planReasons(facts)).toContain(
       'waiting for vault-kms on cp-1: it is restarting; its last log line: Error: unknown flag',
     );
   });
 
   test('is not created, if missing, before the plugin is logged in', () => {
-    const facts = all(gone('kube-apiserver', 'cp-2'), dying('vault-kms', 'cp-2'))(cluster(settled));
+    const facts = all(missingContainer('kube-apiserver', 'cp-2'), crashLooping('vault-kms', 'cp-2'))(cluster(settled));
     expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
-    expect(says(facts)).toContain('waiting for vault-kms on cp-2');
+    expect(planReasons(facts)).toContain('waiting for vault-kms on cp-2');
   });
 
   test('is started after the plugins in a new cluster, together with the other API servers', () => {
-    const bare = all(gone('kube-apiserver', ...masters), gone('vault-kms', ...masters))(cluster(settled));
+    const bare = all(
+      missingContainer('kube-apiserver', ...masters),
+      missingContainer('vault-kms', ...masters),
+    )(cluster(settled));
     expect(steps(bare)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
-    const plugged = gone('kube-apiserver', ...masters)(cluster(settled));
+    const plugged = missingContainer('kube-apiserver', ...masters)(cluster(settled));
     expect(steps(plugged)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
   test('keeps running while the plugin is down, because it already has its keys', () => {
-    expect(steps(gone('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['run vault-kms on cp-2']);
+    expect(steps(missingContainer('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['run vault-kms on cp-2']);
   });
 });
 
@@ -100,16 +114,16 @@ describe('switching away from the kms provider', () => {
   test('the plugin stays while Secrets are written through it, even though it is no longer declared', () => {
     const facts = cluster(settled, { encryption: leftVault });
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
+    expect(planReasons(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
   });
 
   test('Vault was removed from the declaration too soon: missing containers can’t be recreated, and the plan says what to declare', () => {
     const facts = all(
-      gone('vault-kms', 'cp-1'),
-      gone('kube-apiserver', 'cp-1'),
+      missingContainer('vault-kms', 'cp-1'),
+      missingContainer('kube-apiserver', 'cp-1'),
     )(cluster(settled, { encryption: leftVault }));
     expect(steps(facts).join()).not.toContain('run kube-apiserver on cp-1');
-    expect(says(facts)).toContain('declare it again, with provider kms, until');
+    expect(planReasons(facts)).toContain('declare it again, with provider kms, until');
   });
 
   test('the plugin stays while an API server is still configured to use it', () => {
@@ -129,7 +143,7 @@ describe('switching away from the kms provider', () => {
   });
 
   test('the plugin is left alone even if its container has an outdated spec', () => {
-    const facts = looks('vault-kms', ['cp-1'], { spec: '{}' })(cluster(settled, { encryption: leftVault }));
+    const facts = patchContainers('vault-kms', ['cp-1'], { spec: '{}' })(cluster(settled, { encryption: leftVault }));
     expect(steps(facts)).toEqual([]);
   });
 });

@@ -1,13 +1,13 @@
-import { runs } from '../components/component-spec.ts';
+import { shouldRunComponent } from '../components/component-spec.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { kmsServerCipher } from '../encryption/cipher.ts';
 import { ciphersOf } from '../encryption/key-change.ts';
-import { givenCiphers } from '../encryption/serving.ts';
+import { configuredCiphers } from '../encryption/serving.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
 import { placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
-import { hasWantedSpec, sayHealth } from './placement.ts';
+import { hasWantedSpec, describeContainerHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /**
@@ -15,7 +15,9 @@ import { rollOut } from './rollout.ts';
  * Docker restarts it. This is reported as a wait, not as a crash loop.
  */
 export const kmsPlugins: PhaseRule = (facts) => {
-  const nodes = controlPlanes(facts.declaration).filter((node) => runs(facts.declaration, node, 'vault-kms'));
+  const nodes = controlPlanes(facts.declaration).filter((node) =>
+    shouldRunComponent(facts.declaration, node, 'vault-kms'),
+  );
   const { blockers, waits, ...rest } = rollOut(placements(facts, 'vault-kms', nodes), { atOnce: 1 });
   return { ...rest, blockers: [], waits: [...waits, ...blockers.map(asWait)] };
 };
@@ -32,12 +34,13 @@ export const untilKmsPluginServes: Block = (facts) => (server) => {
   const [plugin] = placements(facts, 'vault-kms', [node]);
   if (plugin?.condition === 'healthy' && hasWantedSpec(plugin)) return undefined;
   const lastLine = plugin?.container?.lastLog?.at(-1);
-  const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? sayHealth(plugin));
+  const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? describeContainerHealth(plugin));
   const logSuffix = lastLine === undefined ? '' : `; its last log line: ${lastLine}`;
   return `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
 };
 
-const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean => runs(declaration, node, 'vault-kms');
+const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean =>
+  shouldRunComponent(declaration, node, 'vault-kms');
 
 /** Vault's address is only in the declaration; without it the plugin can't be recreated. */
 const vaultUndeclaredHint =
@@ -46,7 +49,7 @@ const vaultUndeclaredHint =
 /** Whether the API server of this node uses the plugin, or is about to. If so, the plugin is kept even if it is no longer declared. */
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {
   const server = usableNode(facts, node.name)?.containers['kube-apiserver'];
-  const given = server && givenCiphers(server);
+  const given = server && configuredCiphers(server);
   return (node.control_plane && isPluginWanted(facts)) || (given?.split(',').includes(kmsServerCipher) ?? false);
 }
 

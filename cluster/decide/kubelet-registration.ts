@@ -12,14 +12,14 @@ const registrationSeconds = 60;
  * the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds. The first four waits total about 17 seconds, so after 25 seconds it is in the
  * longest backoff. The node is not Ready during that backoff.
  */
-const lateSeconds = 25;
+const csiNodeBackoffSeconds = 25;
 
 /**
  * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready. The limit prevents a
  * second restart: the Node object may still show the status from before the first restart, and a slow kubelet needs time to update that
  * status.
  */
-const freshSeconds = 30;
+const restartWindowSeconds = 30;
 
 /**
  * Restarts kubelets without a Node object (CKE: KubeletUnrecognized), and kubelets that registered too late and are now in a two-minute
@@ -35,7 +35,7 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
     ...lost.filter(isOlderThan(registrationSeconds)).map(restartOf('its Node object is gone')),
     ...running
       .filter(({ node }) => registeredTooLate(facts, node.name))
-      .filter(isOlderThan(lateSeconds))
+      .filter(isOlderThan(csiNodeBackoffSeconds))
       .map(restartOf('it registered its node too late to initialize its CSINode')),
   ];
   return {
@@ -51,7 +51,7 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
 function registeredTooLate({ observation }: Facts, name: string): boolean {
   const node = kubernetesNode(observation, name);
   if (node?.ready !== 'false' || !/failed to initialize CSINode.*not found/.test(node.readyMessage)) return false;
-  return secondsBetween(node.readySince ?? observation.at, observation.at) <= freshSeconds;
+  return secondsBetween(node.readySince ?? observation.at, observation.at) <= restartWindowSeconds;
 }
 
 const isOlderThan =

@@ -1,4 +1,4 @@
-import { runs } from '../components/component-spec.ts';
+import { shouldRunComponent } from '../components/component-spec.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { memoByIdentity } from '../memo.ts';
@@ -10,10 +10,10 @@ import { kubeletRegistration } from './kubelet-registration.ts';
 import { upgradeDrains } from './upgrade-drains.ts';
 import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut } from './rollout.ts';
-import { whyNoWayBack } from './way-back.ts';
+import { apiServerDowngradeBlocker } from './way-back.ts';
 
 /** Holds back the components that need an API server until one API server is healthy. */
-export const firstApiServer: PhaseRule = (facts) => {
+export const waitForFirstApiServer: PhaseRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
   const because = 'no API server is healthy yet';
@@ -27,13 +27,18 @@ export const firstApiServer: PhaseRule = (facts) => {
 const afterFirstApiServer =
   (rule: PhaseRule): PhaseRule =>
   (facts) =>
-    mayFollow(facts) ? rule(facts) : nothing;
+    mayRollOutApiClients(facts) ? rule(facts) : nothing;
 
 /** Cached, because four rules call this in each decision. */
-const mayFollow = memoByIdentity((facts: Facts) => someApiServerServes(facts) && whyNoWayBack(facts) === undefined);
+const mayRollOutApiClients = memoByIdentity(
+  (facts: Facts) => someApiServerServes(facts) && apiServerDowngradeBlocker(facts) === undefined,
+);
 
 /** Rolls out controller manager or scheduler, one control plane at a time. */
-export const leaderElected = (component: 'kube-controller-manager' | 'kube-scheduler', blocks: Blocks): PhaseRule =>
+export const rollOutLeaderElected = (
+  component: 'kube-controller-manager' | 'kube-scheduler',
+  blocks: Blocks,
+): PhaseRule =>
   afterFirstApiServer((facts) =>
     rollOut(placements(facts, component, controlPlanes(facts.declaration)), { atOnce: 1, ...limitsOf(facts, blocks) }),
   );
@@ -68,7 +73,7 @@ export const kubelets = (blocks: Blocks & { drain: Block[] }): PhaseRule =>
 export const kubeProxies = (blocks: Blocks): PhaseRule =>
   afterFirstApiServer((facts) => {
     const { declaration } = facts;
-    const nodes = declaration.nodes.filter((node) => runs(declaration, node, 'kube-proxy'));
+    const nodes = declaration.nodes.filter((node) => shouldRunComponent(declaration, node, 'kube-proxy'));
     const atOnce = declaration.update_strategy.max_concurrent_updates;
     return rollOutByPool(declaration, placements(facts, 'kube-proxy', nodes), { atOnce, ...limitsOf(facts, blocks) });
   });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import { converged } from './testing/fleet.ts';
 import { resized } from './testing/membership.ts';
-import { all, brief, outdated, stopped, type Change } from './testing/situations.ts';
+import { all, summarizeSteps, outdated, stopped, type Change } from './testing/situations.ts';
 
 const leased =
   (...names: string[]): Change =>
@@ -16,7 +16,7 @@ describe('a node that an operator has paused', () => {
   test('is left alone, and the plan names the person; the other nodes are maintained', () => {
     const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), leased('worker-1'))(converged());
     const { waits } = decide(facts);
-    expect(brief(decide(facts), facts)).toEqual(['start kubelet on worker-2']);
+    expect(summarizeSteps(decide(facts), facts)).toEqual(['start kubelet on worker-2']);
     expect(waits.map(({ because }) => because).join()).toMatch(
       /worker-1 is paused by alice.*a new disk.*resume --node/,
     );
@@ -34,17 +34,17 @@ describe('a node that an operator has paused', () => {
 
   test('no etcd member is added while a control plane is paused', () => {
     const facts = resized({ from: 3, to: 5 });
-    expect(brief(decide(facts), facts).join()).toContain('add-etcd-member');
+    expect(summarizeSteps(decide(facts), facts).join()).toContain('add-etcd-member');
     const held = leased('cp-1')(resized({ from: 3, to: 5 }));
-    expect(brief(decide(held), held).join()).not.toContain('etcd-member');
+    expect(summarizeSteps(decide(held), held).join()).not.toContain('etcd-member');
   });
 
   test('no other API server is withdrawn while a control plane is paused, because the paused one may stop at any time', () => {
     const upgrade = outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3');
     const free = upgrade(converged());
-    expect(brief(decide(free), free).join()).toMatch(/^endpoints ready/);
+    expect(summarizeSteps(decide(free), free).join()).toMatch(/^endpoints ready/);
     const facts = all(upgrade, leased('cp-1'))(converged());
-    expect(brief(decide(facts), facts)).toEqual([]);
+    expect(summarizeSteps(decide(facts), facts)).toEqual([]);
     expect(
       decide(facts)
         .waits.map(({ because }) => because)

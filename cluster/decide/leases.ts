@@ -2,8 +2,8 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import type { Wait } from '../plan.ts';
-import { isAway } from '../away.ts';
-import { takesFromControlPlane } from './clashes.ts';
+import { mayBePoweredOff } from '../away.ts';
+import { disruptsControlPlane } from './clashes.ts';
 import type { Facts } from './facts.ts';
 
 interface FilteredSteps {
@@ -15,14 +15,16 @@ interface FilteredSteps {
 /** Whether any control plane is paused, or is being rebooted or repaired. If so, no other control plane may be disrupted. */
 export function isControlPlaneHeld(facts: Facts): boolean {
   const { leases = {} } = facts.observation.records;
-  return controlPlanes(facts.declaration).some(({ name }) => leases[name] !== undefined || isAway(facts, name));
+  return controlPlanes(facts.declaration).some(
+    ({ name }) => leases[name] !== undefined || mayBePoweredOff(facts, name),
+  );
 }
 
 /**
  * Removes steps on paused nodes from the plan, and reports the pause. A paused control plane counts as down: no step may disrupt the other
  * control planes (E-07).
  */
-export function withoutLeased(facts: Facts, steps: Step[]): FilteredSteps {
+export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): FilteredSteps {
   const leases = Object.entries(facts.observation.records.leases ?? {});
   const protectsControlPlane = isControlPlaneHeld(facts);
   if (leases.length === 0 && !protectsControlPlane) return { steps, waits: [], notes: [] };
@@ -30,7 +32,7 @@ export function withoutLeased(facts: Facts, steps: Step[]): FilteredSteps {
   const left = steps.flatMap((step): Step[] => {
     // Repairs are exempt. The repair rule checks the other control planes itself, and a repair may be needed to recover a machine that
     // failed to reboot.
-    if (protectsControlPlane && step.kind !== 'repair-machine' && takesFromControlPlane(facts, step)) return [];
+    if (protectsControlPlane && step.kind !== 'repair-machine' && disruptsControlPlane(facts, step)) return [];
     if (!nodesOf(step).some((node) => names.has(node))) return [step];
     // A bootstrap needs all its members, so it is dropped entirely.
     if (!('targets' in step) || step.kind === 'bootstrap-etcd') return [];

@@ -3,8 +3,8 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { mayAddLearner } from '../etcd/addition.ts';
 import { stableSeconds, votersOf } from '../etcd/quorum.ts';
 import { isPrepared, usableNode, type Contribution } from './facts.ts';
-import { held, hasFailedChange, notYet, step, type MembershipContext } from './membership-change.ts';
-import { isGone } from './membership-retire.ts';
+import { held, hasFailedChange, reportRefusal, step, type MembershipContext } from './membership-change.ts';
+import { hasMembershipEnded } from './membership-retire.ts';
 
 /** Adds an etcd member for each declared control plane that has none, one member at a time. */
 export function addMissing({ facts, etcd, record }: MembershipContext): Contribution | undefined {
@@ -18,7 +18,7 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
       seen !== undefined &&
       isPrepared(seen) &&
       !hasFailedChange(facts, name) &&
-      (membership === undefined || !isGone({ facts, etcd }, name, membership))
+      (membership === undefined || !hasMembershipEnded({ facts, etcd }, name, membership))
     );
   });
   const [next] = ready;
@@ -35,7 +35,7 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
   // I-18: etcd already has more voters than declared, so a surplus member is removed before the missing one is added. This happens if the
   // declaration changes again during a replacement.
   if (verdict.kind === 'refused' && verdict.rule === 'I-18') return undefined;
-  if (verdict.kind !== 'allowed') return notYet(next.name, verdict);
+  if (verdict.kind !== 'allowed') return reportRefusal(next.name, verdict);
   const because = 'it is declared as a control plane and has no etcd member';
   return step({ kind: 'add-etcd-member', target: { node: next.name, because } });
 }

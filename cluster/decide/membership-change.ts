@@ -18,7 +18,7 @@ export interface MembershipContext {
 }
 
 /** Removes a member, unless a change of this member has failed in this operation. */
-export function removal(
+export function planMemberRemoval(
   { etcd, facts, record }: MembershipContext,
   member: EtcdMember,
   { manner, because }: { manner: RemovalManner; because: string },
@@ -28,16 +28,21 @@ export function removal(
   if (manner === 'learner') {
     const recorded = member.node === undefined ? undefined : record.memberships[member.node];
     const verdict = mayRemoveLearner({ etcd, memberId: member.id, recorded });
-    if (verdict.kind !== 'allowed') return notYet(node, verdict);
+    if (verdict.kind !== 'allowed') return reportRefusal(node, verdict);
   }
   return step({ kind: 'remove-etcd-member', manner, memberId: member.id, target: { node, because } });
 }
 
-const kinds: Step['kind'][] = ['add-etcd-member', 'settle-etcd-member', 'promote-etcd-member', 'remove-etcd-member'];
+const membershipStepKinds: Step['kind'][] = [
+  'add-etcd-member',
+  'settle-etcd-member',
+  'promote-etcd-member',
+  'remove-etcd-member',
+];
 
 /** Whether a step that changes the member on this node has failed in this operation. */
 export const hasFailedChange = ({ setAside }: Facts, node: string): boolean =>
-  setAside.some((entry) => entry.node === node && kinds.includes(entry.step));
+  setAside.some((entry) => entry.node === node && membershipStepKinds.includes(entry.step));
 
 type WithoutDisruption<S> = S extends Step ? Omit<S, 'disruption'> : never;
 
@@ -63,7 +68,7 @@ export const held = (node: string, because: string): Contribution => ({
  * Converts a refusal to a wait if it is temporary, to held work if it is due to I-15 (an alarm or an unfinished upgrade), and to a blocker
  * otherwise.
  */
-export function notYet(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
+export function reportRefusal(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
   if (verdict.kind === 'refused' && temporaryRules.includes(verdict.rule)) return wait(node, verdict.because);
   return verdict.rule === 'I-15' ? held(node, verdict.because) : blocked(node, verdict);
 }

@@ -2,7 +2,13 @@ import { memberLabel, votersOf } from '../etcd/quorum.ts';
 import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
 import { usableNode, type Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
-import { hasFailedChange, notYet, removal, step, type MembershipContext } from './membership-change.ts';
+import {
+  hasFailedChange,
+  reportRefusal,
+  planMemberRemoval,
+  step,
+  type MembershipContext,
+} from './membership-change.ts';
 import { conditionOf, isRunning } from './placement.ts';
 
 /**
@@ -29,15 +35,15 @@ export function removeFailed(input: MembershipContext): Contribution | undefined
   });
   const because = `it is not declared as a control plane any more, and down: ${member.because ?? 'no reason given'}`;
   return verdict.kind === 'allowed'
-    ? removal(input, member, { manner: 'failed-voter', because })
-    : notYet(memberLabel(member), verdict);
+    ? planMemberRemoval(input, member, { manner: 'failed-voter', because })
+    : reportRefusal(memberLabel(member), verdict);
 }
 
 /**
  * W-05: a declared voter that has lost its data is never started again. It is removed, and added again as a new member with a new
  * directory. If the approval policy lists `data-loss`, a person has to approve giving up the member's data.
  */
-export function removeEmptied({ facts, etcd, record }: MembershipContext): Contribution | undefined {
+export function removeVoterWithLostData({ facts, etcd, record }: MembershipContext): Contribution | undefined {
   const [member] = votersOf(etcd).filter(({ node, id, sync }) => {
     const seen = sync === 'unsynced' && node !== undefined ? usableNode(facts, node) : undefined;
     if (node === undefined || seen === undefined || record.memberships[node]?.memberId !== id) return false;

@@ -7,8 +7,8 @@ import {
   blocked,
   held,
   hasFailedChange,
-  notYet,
-  removal,
+  reportRefusal,
+  planMemberRemoval,
   step,
   wait,
   type MembershipContext,
@@ -20,16 +20,19 @@ import { whyUnproven } from './rollout.ts';
 const catchUpSeconds = 600;
 
 /** Promotes or removes a learner before any other member is changed: only one change may be in progress at a time (I-04). */
-export function guideLearner(input: MembershipContext, learner: EtcdMember): Contribution {
+export function advanceLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const { facts, etcd, record } = input;
   const { node } = learner;
   const membership = node === undefined ? undefined : record.memberships[node];
-  if (node === undefined || membership?.memberId !== learner.id) return strayLearner(input, learner);
+  if (node === undefined || membership?.memberId !== learner.id) return handleUnrecordedLearner(input, learner);
   const label = memberLabel(learner);
   if (!isControlPlane(facts.declaration, node))
-    return removal(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
+    return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
   if ((learner.sinceSeconds ?? 0) > catchUpSeconds && learner.sync !== 'synced')
-    return removal(input, learner, { manner: 'learner', because: `${label} has not caught up in ${catchUpSeconds} s` });
+    return planMemberRemoval(input, learner, {
+      manner: 'learner',
+      because: `${label} has not caught up in ${catchUpSeconds} s`,
+    });
   if (hasFailedChange(facts, node)) return nothing;
   const placed = input.members.find((one) => one.node.name === node);
   if (placed === undefined || usableNode(facts, node) === undefined)
@@ -38,7 +41,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
     return isRunning(placed.condition)
       ? wait(node, 'the learner has just been started')
       : step({ kind: 'add-etcd-member', target: { node, because: 'it was added and never started' } });
-  if (learner.sync !== 'synced') return catchingUp(input, learner, placed);
+  if (learner.sync !== 'synced') return handleLaggingLearner(input, learner, placed);
   const unproven = whyUnproven(input.members.filter((one) => one !== placed));
   if (membership.state === 'first-start')
     return unproven === undefined
@@ -53,7 +56,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
     directory: 'matches',
     caughtUpSeconds: learner.sinceSeconds ?? 0,
   });
-  if (verdict.kind !== 'allowed') return notYet(node, verdict);
+  if (verdict.kind !== 'allowed') return reportRefusal(node, verdict);
   return step({
     kind: 'promote-etcd-member',
     memberId: learner.id,
@@ -65,7 +68,7 @@ export function guideLearner(input: MembershipContext, learner: EtcdMember): Con
  * Handles a learner that has not caught up yet. If its first start was interrupted, it is removed, because another start would need a new
  * data directory.
  */
-function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
+function handleLaggingLearner(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
   const node = learner.node ?? '';
   const because = learner.because ?? 'the learner is catching up';
   if (isRunning(placed.condition) || placed.condition === 'restarting') return wait(node, because);
@@ -73,20 +76,23 @@ function catchingUp(input: MembershipContext, learner: EtcdMember, placed: Place
   const settled = input.record.memberships[node]?.state === 'settled';
   return settled
     ? nothing
-    : removal(input, learner, { manner: 'learner', because: `it was interrupted in its first start (it is ${state})` });
+    : planMemberRemoval(input, learner, {
+        manner: 'learner',
+        because: `it was interrupted in its first start (it is ${state})`,
+      });
 }
 
 /**
  * Handles a learner whose id is not recorded (I-13). Either somebody else added it, or this program added it and was interrupted before
  * recording the id.
  */
-function strayLearner(input: MembershipContext, learner: EtcdMember): Contribution {
+function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const label = memberLabel(learner);
   const isUnnamed = (membership: Membership | undefined) =>
     membership?.state === 'first-start' && membership.memberId === undefined;
   const own = learner.node === undefined ? undefined : input.record.memberships[learner.node];
   if (isUnnamed(own) && learner.name === '' && !isControlPlane(input.facts.declaration, learner.node))
-    return removal(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
+    return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
   const ours = Object.values(input.record.memberships).some(isUnnamed);
   if (ours && learner.node !== undefined && usableNode(input.facts, learner.node) === undefined)
     return held(learner.node, `${learner.node} can't be observed, so its learner is left unchanged for now`);

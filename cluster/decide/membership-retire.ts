@@ -5,9 +5,9 @@ import { isPrepared, usableNode, type Facts } from './facts.ts';
 import type { MembershipContext } from './membership-change.ts';
 
 /** Cleans up the containers and data of members that were removed from etcd. An unreachable node is cleaned later. */
-export function retire({ facts, etcd, record }: MembershipContext): Step[] {
+export function cleanUpRemovedMembers({ facts, etcd, record }: MembershipContext): Step[] {
   return Object.entries(record.memberships).flatMap(([node, membership]): Step[] => {
-    if (!isGone({ facts, etcd }, node, membership) || !canBeReached(facts, node)) return [];
+    if (!hasMembershipEnded({ facts, etcd }, node, membership) || !canBeReached(facts, node)) return [];
     const because = 'its member was removed from etcd';
     return [{ kind: 'retire-etcd-member', target: { node, because }, disruption: 'none' }];
   });
@@ -18,7 +18,7 @@ export function retire({ facts, etcd, record }: MembershipContext): Step[] {
  * longer a control plane. Returns false while etcd lists any member on the node, even with a different id: the recorded id may belong to a
  * former member.
  */
-export function isGone(
+export function hasMembershipEnded(
   { facts, etcd }: Pick<MembershipContext, 'facts' | 'etcd'>,
   node: string,
   { memberId, state }: Membership,

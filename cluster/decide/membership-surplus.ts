@@ -5,7 +5,14 @@ import type { EtcdMember } from '../observation.ts';
 import { isDeparted } from './departing.ts';
 import type { Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
-import { blocked, held, hasFailedChange, notYet, removal, type MembershipContext } from './membership-change.ts';
+import {
+  blocked,
+  held,
+  hasFailedChange,
+  reportRefusal,
+  planMemberRemoval,
+  type MembershipContext,
+} from './membership-change.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
@@ -36,9 +43,9 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
     staying: masters,
     stableSeconds: stableSeconds(etcd),
   });
-  if (verdict.kind !== 'allowed') return notYet(next.node, verdict);
+  if (verdict.kind !== 'allowed') return reportRefusal(next.node, verdict);
   const because = isDeparted(facts, next.node) ? 'it has left the declaration' : 'it is no longer a control plane';
-  return removal(input, next, { manner: 'healthy-voter', because });
+  return planMemberRemoval(input, next, { manner: 'healthy-voter', because });
 }
 
 const follower = (member: EtcdMember): EtcdMember => ({

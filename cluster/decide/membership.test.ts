@@ -5,19 +5,19 @@ import type { Facts } from './facts.ts';
 import { learner, resized, settledContainer, switchedOff } from './testing/membership.ts';
 import {
   all,
-  aside,
-  brief,
-  dying,
+  setAsideStep,
+  summarizeSteps,
+  crashLooping,
   endpoints,
   etcdDirectory,
-  members,
+  patchMembers,
   unreachable,
   unsynced,
   type Change,
 } from './testing/situations.ts';
 
 const same: Change = (facts) => facts;
-const changes = (facts: Facts) => brief(decide(facts), facts).filter((line) => /etcd-member/.test(line));
+const changes = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
 const sentences = (facts: Facts) => {
   const { blockers, waits } = decide(facts);
   return [...blockers.map(({ gate, because }) => `${gate}: ${because}`), ...waits.map(({ because }) => because)].join(
@@ -25,9 +25,9 @@ const sentences = (facts: Facts) => {
   );
 };
 const failed = (...names: string[]) =>
-  members(names, { sync: 'unsynced', because: 'it does not answer', leader: 'unknown' });
+  patchMembers(names, { sync: 'unsynced', because: 'it does not answer', leader: 'unknown' });
 
-const leads = (name: string) => members([name], { leader: 'leader' });
+const leads = (name: string) => patchMembers([name], { leader: 'leader' });
 
 const unobservable: Change = (facts) => {
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
@@ -65,7 +65,13 @@ describe('which member is added or removed next', () => {
     ],
     [
       'a member changed 4 s ago: the next membership change waits (I-04)',
-      { from: 3, to: 5, but: members(['cp-2'], { sinceSeconds: 4 }), steps: [], says: /for 4 s; .*10 s have passed/ },
+      {
+        from: 3,
+        to: 5,
+        but: patchMembers(['cp-2'], { sinceSeconds: 4 }),
+        steps: [],
+        says: /for 4 s; .*10 s have passed/,
+      },
     ],
     [
       'a learner was added but never started: its addition is resumed',
@@ -102,7 +108,7 @@ describe('which member is added or removed next', () => {
         but: all(
           learner('cp-4', { sync: 'unknown' }),
           unreachable('cp-4'),
-          aside('restart-etcd-member', 'cp-4', 'etcd'),
+          setAsideStep('restart-etcd-member', 'cp-4', 'etcd'),
         ),
         steps: [],
       },
@@ -148,7 +154,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), members(['cp-2'], { alarms: ['CORRUPT'] })),
+        but: all(failed('cp-2'), patchMembers(['cp-2'], { alarms: ['CORRUPT'] })),
         steps: ['remove-etcd-member cp-2'],
       },
     ],
@@ -158,7 +164,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), members(['cp-1'], { alarms: ['CORRUPT'] })),
+        but: all(failed('cp-2'), patchMembers(['cp-1'], { alarms: ['CORRUPT'] })),
         steps: [],
       },
     ],
@@ -168,7 +174,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), members(['cp-2'], { sinceSeconds: 3 })),
+        but: all(failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
         steps: [],
         says: /down for 3 s; its grace period is 10 s/,
       },
@@ -189,7 +195,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(learner('cp-4'), failed('cp-2'), members(['cp-2'], { sinceSeconds: 3 })),
+        but: all(learner('cp-4'), failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
         steps: ['settle-etcd-member cp-4'],
       },
     ],
@@ -264,7 +270,7 @@ describe('which member is added or removed next', () => {
     ],
     [
       'no member is added while etcd has an alarm (I-15)',
-      { from: 3, to: 5, but: members(['cp-2'], { alarms: ['NOSPACE'] }), steps: [], says: /NOSPACE/ },
+      { from: 3, to: 5, but: patchMembers(['cp-2'], { alarms: ['NOSPACE'] }), steps: [], says: /NOSPACE/ },
     ],
     ['no member is added while etcd can’t be observed', { from: 3, to: 5, but: unobservable, steps: [] }],
   ])('%s', (_question, { steps, says, but = same, ...fleet }) => {
@@ -278,7 +284,7 @@ test('a learner that has caught up is not recreated with a spec that crashes on 
   const facts = all(
     learner('cp-4'),
     settledContainer('cp-4'),
-    dying('etcd', 'cp-2'),
+    crashLooping('etcd', 'cp-2'),
     unsynced('cp-2'),
     etcdDirectory('intact', 'cp-2'),
   )(resized({ from: 3, to: 5 }));
@@ -305,7 +311,7 @@ describe('a settled learner (one that runs without bootstrap flags)', () => {
 
   test('gets no API server on its node before it is promoted', () => {
     const facts = settled()(resized({ from: 3, to: 5 }));
-    expect(brief(decide(facts), facts).filter((line) => line.includes('kube-apiserver'))).toEqual([]);
+    expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('kube-apiserver'))).toEqual([]);
   });
 });
 
@@ -323,6 +329,6 @@ describe('a member that was removed from etcd', () => {
 
   test('is retired before its host is cleaned up (W-08)', () => {
     const facts = removed('cp-4')(resized({ from: 4, to: 3 }));
-    expect(brief(decide(facts), facts).filter((line) => line.includes('remove-node'))).toEqual([]);
+    expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('remove-node'))).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 import { learnersOf, type ObservedEtcd } from '../etcd/quorum.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 import { addMissing } from './membership-add.ts';
-import { removeEmptied, removeFailed } from './membership-failed.ts';
+import { removeVoterWithLostData, removeFailed } from './membership-failed.ts';
 import type { MembershipContext } from './membership-change.ts';
-import { guideLearner } from './membership-learner.ts';
-import { retire } from './membership-retire.ts';
+import { advanceLearner } from './membership-learner.ts';
+import { cleanUpRemovedMembers } from './membership-retire.ts';
 import { removeSurplus } from './membership-surplus.ts';
 
 /**
@@ -16,14 +16,14 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
   const { etcd: record } = facts.observation.records;
   if (record.state !== 'done') return nothing;
   const input = { facts, etcd, record, members };
-  const left = retire(input);
+  const left = cleanUpRemovedMembers(input);
   const [learner] = learnersOf(etcd);
   const failed = removeFailed(input);
   const removesFailed = failed !== undefined && failed.steps.length > 0;
   const change =
     learner && !removesFailed
-      ? orRemoveEmptiedVoter(input, guideLearner(input, learner))
-      : (failed ?? removeEmptied(input) ?? addMissing(input) ?? removeSurplus(input) ?? nothing);
+      ? orRemoveVoterWithLostData(input, advanceLearner(input, learner))
+      : (failed ?? removeVoterWithLostData(input) ?? addMissing(input) ?? removeSurplus(input) ?? nothing);
   return { ...change, steps: [...left, ...change.steps] };
 }
 
@@ -31,7 +31,7 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
  * A learner may be waiting for a voter that has lost its data and can't come back. If no step is planned for the learner, this removes
  * that voter.
  */
-function orRemoveEmptiedVoter(input: MembershipContext, guided: Contribution): Contribution {
+function orRemoveVoterWithLostData(input: MembershipContext, guided: Contribution): Contribution {
   if (guided.steps.length > 0 || guided.blockers.some(({ gate }) => gate === 'I-13')) return guided;
-  return { ...guided, steps: removeEmptied(input)?.steps ?? [] };
+  return { ...guided, steps: removeVoterWithLostData(input)?.steps ?? [] };
 }

@@ -1,26 +1,26 @@
 import { controlPlanes, isControlPlane, nodeNamed } from '../declaration/nodes.ts';
-import { isAway, isOut } from '../away.ts';
+import { mayBePoweredOff, isOutOfService } from '../away.ts';
 import type { RepairRecord } from '../observation.ts';
-import { isUnderWay, machineName, repairQueue, repairStage } from '../repair.ts';
+import { isRepairInProgress, machineName, repairQueue, repairStage } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import { isReadyEndpoint, mayOthersBeReady } from './api-endpoints.ts';
 import { placements, type Facts } from './facts.ts';
 import type { WantedReboot } from './reboots.ts';
 
 /** A reason to wait: while Kubernetes can't be observed, it is unknown which pods are left on a node. */
-export const unseen = "Kubernetes can't be observed";
+export const kubernetesUnobservedReason = "Kubernetes can't be observed";
 
 /** Why no reboot may begin now. `others` are the runnable steps that all other rules have planned. */
-export function whyNoneBegins(facts: Facts, others: readonly Step[]): string | undefined {
+export function whyNoRebootMayBegin(facts: Facts, others: readonly Step[]): string | undefined {
   const { declaration, observation } = facts;
   const { rebootPause } = observation.records;
   if (rebootPause) return `${rebootPause.by} paused reboots at ${rebootPause.at}: ${rebootPause.because}`;
   const repair = repairQueue(observation.records).find((one) => isRepairActive(facts, one, others));
   if (repair) return `${machineName(declaration, repair.address)} is being repaired`;
   if (others.length > 0) return 'other work comes first';
-  if (observation.kubernetes.state !== 'observed') return unseen;
+  if (observation.kubernetes.state !== 'observed') return kubernetesUnobservedReason;
   const silent = declaration.nodes.filter(
-    ({ name }) => observation.nodes[name]?.state !== 'observed' && !isAway(facts, name),
+    ({ name }) => observation.nodes[name]?.state !== 'observed' && !mayBePoweredOff(facts, name),
   );
   const most = declaration.constraints.maximum_unreachable_nodes_for_reboot;
   if (silent.length <= most) return undefined;
@@ -32,7 +32,7 @@ export function whyNoneBegins(facts: Facts, others: readonly Step[]): string | u
 function isRepairActive(facts: Facts, repair: RepairRecord, others: readonly Step[]): boolean {
   const { records } = facts.observation;
   const machine = machineName(facts.declaration, repair.address);
-  if (!isUnderWay(records, repair) || records.leases?.[machine] !== undefined) return false;
+  if (!isRepairInProgress(records, repair) || records.leases?.[machine] !== undefined) return false;
   const stage = repairStage(facts, repair);
   return stage === 'repairing' || stage === 'draining' || others.some((step) => nodesOf(step).includes(machine));
 }
@@ -71,26 +71,26 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
   if (etcd.state !== 'observed') return `etcd can't be observed`;
   const behind = etcd.members.find(({ sync, role }) => sync !== 'synced' || role === 'learner');
   if (behind) return `the etcd member on ${behind.node ?? behind.name} is not in sync`;
-  const others = othersThan(facts, name);
+  const others = otherControlPlanes(facts, name);
   const serving = placements(facts, 'kube-apiserver', others).filter((one) => one.condition === 'healthy');
   const silent = others.find((node) => !serving.some((one) => one.node === node));
   return (
     whyOthersAreOut(facts, name) ??
     (silent && `the API server on ${silent.name} does not serve`) ??
-    whySentClients(facts, name)
+    whyAwaitEndpointRemoval(facts, name)
   );
 }
 
-const othersThan = ({ declaration }: Facts, name: string) =>
+const otherControlPlanes = ({ declaration }: Facts, name: string) =>
   controlPlanes(declaration).filter((node) => node.name !== name);
 
 /** Why this control plane has to wait: another control plane is paused, or is drained or down for a reboot or a repair. */
 export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
-  const others = othersThan(facts, name);
+  const others = otherControlPlanes(facts, name);
   const held = others.find((node) => leases[node.name] !== undefined);
   if (held) return `${held.name} is paused by ${leases[held.name]?.holder}`;
-  const out = others.find((node) => isOut(facts, node.name));
+  const out = others.find((node) => isOutOfService(facts, node.name));
   return out && `${out.name} is rebooted or repaired first`;
 }
 
@@ -98,9 +98,9 @@ export function whyOthersAreOut(facts: Facts, name: string): string | undefined 
  * Why a control plane's reboot has to wait: its API server is still a ready Service endpoint. The reboot waits for the endpoint's removal
  * only if another API server can take over the clients.
  */
-export function whySentClients(facts: Facts, name: string): string | undefined {
+export function whyAwaitEndpointRemoval(facts: Facts, name: string): string | undefined {
   const node = nodeNamed(facts.declaration, name);
-  return node && isOut(facts, name) && isReadyEndpoint(facts, { node }) && mayOthersBeReady(facts, { node })
+  return node && isOutOfService(facts, name) && isReadyEndpoint(facts, { node }) && mayOthersBeReady(facts, { node })
     ? `clients are sent to its API server still`
     : undefined;
 }

@@ -1,7 +1,7 @@
 import { cniConfiguration } from '../components/cni.ts';
 import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import { isAway } from '../away.ts';
+import { mayBePoweredOff } from '../away.ts';
 import { kubernetesNode } from '../view.ts';
 import { isPrepared, nothing, usableNode, type PhaseRule } from './facts.ts';
 
@@ -48,7 +48,7 @@ export const readiness: PhaseRule = (facts) => {
   for (const { name } of facts.declaration.nodes) {
     const node = kubernetesNode(facts.observation, name);
     const kubelet = usableNode(facts, name)?.containers.kubelet;
-    if (node === undefined || node.ready === 'true' || kubelet === undefined || isAway(facts, name)) continue;
+    if (node === undefined || node.ready === 'true' || kubelet === undefined || mayBePoweredOff(facts, name)) continue;
     const because = `${name} is not Ready: ${node.readyMessage}`;
     const hasCni = facts.observation.records.cniConfigurations[name] !== undefined;
     if (kubelet.upSeconds < readySeconds) waits.push({ on: name, because, ...(hasCni && { until: 'started' }) });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { overdueCertificates } from './overdue-certificates.ts';
-import { converged, seen } from './testing/fleet.ts';
+import { converged, requireObservedNode } from './testing/fleet.ts';
 
 const days = (count: number): string => new Date(Date.parse('2026-01-01T00:00:00Z') + count * 86_400_000).toISOString();
 
@@ -11,7 +11,7 @@ test.each([
 ])('is an expiring certificate reported as overdue? %s', (_, left, told) => {
   const facts = converged();
   facts.observation.at = days(0);
-  const container = seen(facts, 'cp-1').containers.etcd;
+  const container = requireObservedNode(facts, 'cp-1').containers.etcd;
   if (container === undefined) throw new Error('expected an etcd container on cp-1');
   for (const { containers } of Object.values(facts.observation.nodes).filter((node) => node.state === 'observed'))
     for (const one of Object.values(containers)) one.certificates = [];

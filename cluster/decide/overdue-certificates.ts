@@ -1,7 +1,7 @@
 import { heldCertificates } from '../certificates/held.ts';
-import { overdue } from '../certificates/expiry.ts';
+import { describeOverdueCertificate } from '../certificates/expiry.ts';
 import { components } from '../components/component.ts';
-import type { Expiring } from '../plan.ts';
+import type { ExpiringCertificate } from '../plan.ts';
 import type { Facts } from './facts.ts';
 
 const maxListed = 20;
@@ -12,11 +12,11 @@ const maxListed = 20;
 export function overdueCertificates({
   declaration,
   observation,
-}: Pick<Facts, 'declaration' | 'observation'>): Expiring[] {
+}: Pick<Facts, 'declaration' | 'observation'>): ExpiringCertificate[] {
   const { renew_before_hours: hours } = declaration.certificates;
   const found = Object.keys(observation.nodes).flatMap((node) =>
     components.flatMap((component) => {
-      const because = overdue(heldCertificates(observation, node, component), observation.at, hours);
+      const because = describeOverdueCertificate(heldCertificates(observation, node, component), observation.at, hours);
       return because === undefined ? [] : [{ node, component, because }];
     }),
   );

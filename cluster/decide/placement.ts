@@ -3,7 +3,7 @@ import type { ContainerObservation } from '../observation.ts';
 import type { Placement } from './facts.ts';
 
 /** A node together with the container that one component has on that node. */
-export type Standing = Pick<Placement, 'node' | 'container'>;
+export type NodeContainer = Pick<Placement, 'node' | 'container'>;
 
 /** A container counts as being in a crash loop once Docker has restarted it this many times. */
 export const crashLoopRestarts = 3;
@@ -12,7 +12,7 @@ export const crashLoopRestarts = 3;
 export const startUpSeconds = 300;
 
 /** Seconds that a container with an outdated spec may take to become healthy before it is replaced. */
-const startSeconds = 20;
+const outdatedGraceSeconds = 20;
 
 /** Condition of a container. */
 export type Condition =
@@ -43,7 +43,7 @@ export function conditionOf(container: ContainerObservation | undefined): Condit
   if (state !== 'running') return state;
   if (health.state === 'healthy') return 'healthy';
   if (health.state === 'unknown') return 'silent';
-  return upSeconds >= startSeconds || keepsCrashing(container) ? 'failing' : 'starting';
+  return upSeconds >= outdatedGraceSeconds || keepsCrashing(container) ? 'failing' : 'starting';
 }
 
 /** Whether the container's process is running, regardless of its health. */
@@ -64,7 +64,7 @@ export const isCrashLoop = ({ container, condition }: Placement): boolean =>
 /** Whether Docker is about to restart a container that is not in a crash loop. Such a container may become healthy at any moment. */
 export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashLoop(one);
 
-export function sayHealth({ container }: Pick<Placement, 'container'>): string {
+export function describeContainerHealth({ container }: Pick<Placement, 'container'>): string {
   if (container === undefined) return 'it is not there';
   if (container.state !== 'running') return `it is ${container.state}`;
   return container.health.state === 'healthy' ? 'it is healthy' : container.health.because;
@@ -78,7 +78,7 @@ export function runTarget({ node, container, drift }: Placement): ContainerTarge
   };
 }
 
-export function startTarget({ node, container }: Standing): ContainerTarget {
+export function startTarget({ node, container }: NodeContainer): ContainerTarget {
   const code = container?.exitCode === undefined ? '' : ` with exit code ${container.exitCode}`;
   return {
     node: node.name,

@@ -29,7 +29,7 @@ export function planOf(facts: Facts, decided: Decision): Plan {
   const waits = waitsByReason(facts, [
     ...found.waits,
     ...decided.waits,
-    ...(makesProgress ? found.held.map(waiting) : needsApproval ? found.held.map(approvalWait) : []),
+    ...(makesProgress ? found.held.map(heldWait) : needsApproval ? found.held.map(approvalWait) : []),
   ]);
   const expiring = overdueCertificates(facts);
   const plan = {
@@ -56,9 +56,9 @@ function heldBlocker({ gate, node, component, because }: Held): Blocker {
   };
 }
 
-const waiting = ({ node, component, because }: Held): Wait => ({ on: `${component} on ${node}`, because });
+const heldWait = ({ node, component, because }: Held): Wait => ({ on: `${component} on ${node}`, because });
 
-const approvalWait = (held: Held): Wait => ({ ...waiting(held), until: 'approval' });
+const approvalWait = (held: Held): Wait => ({ ...heldWait(held), until: 'approval' });
 
 function unique(blockers: Blocker[]): Blocker[] {
   const seen = new Set<string>();

@@ -11,11 +11,11 @@ type WithPools = Pick<Declaration, 'options' | 'pools'>;
  * in one pool does not hold up the other pools. `atOnce` is the limit for all pools together.
  */
 export function rollOutByPool(declaration: WithPools, placements: Placement[], limits: RolloutLimits): Contribution {
-  const down = downAmong(placements);
+  const down = countDownContainers(placements);
   const contributions: Contribution[] = [];
   for (const group of bySettings(declaration, placements)) {
-    const taken = contributions.reduce((sum, one) => sum + restarts(one), 0);
-    const atOnce = limits.atOnce - taken - (down - downAmong(group));
+    const taken = contributions.reduce((sum, one) => sum + countPlannedRestarts(one), 0);
+    const atOnce = limits.atOnce - taken - (down - countDownContainers(group));
     contributions.push(rollOut(group, { ...limits, atOnce, ...(taken > 0 && { atLeast: 0 }) }));
   }
   return combine(contributions);
@@ -34,11 +34,11 @@ function bySettings(declaration: WithPools, placements: Placement[]): Placement[
   return [...Map.groupBy(placements, ({ node: { pool } }) => ofPool.get(pool ?? '') ?? ofOthers).values()];
 }
 
-function downAmong(placements: Placement[]): number {
+function countDownContainers(placements: Placement[]): number {
   return placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one)).length;
 }
 
-function restarts({ steps }: Contribution): number {
+function countPlannedRestarts({ steps }: Contribution): number {
   const targets = steps.flatMap((step) =>
     step.kind === 'run-component' && step.disruption === 'restart' ? step.targets : [],
   );

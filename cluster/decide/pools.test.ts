@@ -5,8 +5,8 @@ import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { forecast } from './forecast.ts';
 import { steps } from './testing/decided.ts';
-import { converged, declare, declareInstead, seen } from './testing/fleet.ts';
-import { all, aside, dying, outdated, starting, stopped } from './testing/situations.ts';
+import { converged, declare, declareInstead, requireObservedNode } from './testing/fleet.ts';
+import { all, setAsideStep, crashLooping, outdated, starting, stopped } from './testing/situations.ts';
 
 const nothing = { extra_args: [], extra_binds: [], extra_env: {} };
 const pool = (name: string, kubelet: Partial<Pool['kubelet']> = {}, proxy: Partial<Pool['kube-proxy']> = {}): Pool => ({
@@ -84,7 +84,10 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
   });
 
   test('a kubelet that is down in another pool counts against the limit', () => {
-    const facts = dying('kubelet', 'worker-4')(outdated('kubelet', 'worker-2', 'worker-3')(converged(different(2))));
+    const facts = crashLooping(
+      'kubelet',
+      'worker-4',
+    )(outdated('kubelet', 'worker-2', 'worker-3')(converged(different(2))));
     expect(steps(facts)).toEqual(['run kubelet on worker-2 (restart)']);
   });
 
@@ -104,7 +107,7 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
   test('a pool whose canary failed keeps its old spec, and the other pools continue', () => {
     const facts = all(
       outdated('kubelet', ...everyone.slice(3)),
-      aside('run-component', 'worker-1', 'kubelet', 'NotHealthy'),
+      setAsideStep('run-component', 'worker-1', 'kubelet', 'NotHealthy'),
     )(converged(different()));
     expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
   });
@@ -131,7 +134,7 @@ test.each([
     const update_strategy = { ...declaration.update_strategy, max_concurrent_drains: 1 };
     const images = { ...declaration.images, kubelet: declaration.images.kubelet.replace(/:v.*/, ':v1.34.99') };
     const facts = converged({ ...declaration, images, update_strategy });
-    facts.observation.nodes['worker-1'] = seen(converged(declaration), 'worker-1');
+    facts.observation.nodes['worker-1'] = requireObservedNode(converged(declaration), 'worker-1');
     expect(steps(facts)).toEqual(expected);
   },
 );

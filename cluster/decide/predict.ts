@@ -5,7 +5,7 @@ import * as etcd from './predicted-etcd.ts';
 import * as kubernetes from './predicted-kubernetes.ts';
 import * as nodes from './predicted-nodes.ts';
 
-export interface Seen {
+export interface PredictionInput {
   declaration: Declaration;
   observation: Observation;
 }
@@ -14,7 +14,7 @@ export interface Seen {
  * A copy of an observation, which the `Effects` functions mutate in place. Copying the observation again for each node of a step would
  * take time quadratic in the number of nodes.
  */
-export interface Draft extends Seen {
+export interface Draft extends PredictionInput {
   /** Node objects by name: they override those in `observation`. */
   nodeObjects: Map<string, KubernetesNode>;
 }
@@ -28,7 +28,7 @@ const effects = { ...nodes, ...etcd, ...kubernetes };
 export type Effects = typeof effects;
 
 /** Predicts the observation after a step has succeeded. Anything that could not be observed stays unknown. This function is pure. */
-export function predict(step: Step, seen: Seen): Observation {
+export function predict(step: Step, seen: PredictionInput): Observation {
   const draft = draftOf(seen);
   stepDefinitionOf(step).after(step, draft, effects);
   const { observation, nodeObjects } = draft;
@@ -37,7 +37,7 @@ export function predict(step: Step, seen: Seen): Observation {
 }
 
 /** Copies each record that the `Effects` functions write to. The copies are shallow. */
-function draftOf({ declaration, observation }: Seen): Draft {
+function draftOf({ declaration, observation }: PredictionInput): Draft {
   const { nodes: seen, kubernetes: api, records, departing } = observation;
   const nodeObjects = api.state === 'observed' ? api.nodes : [];
   return {

@@ -2,7 +2,7 @@ import { controlPlanes, nodeNamed } from '../declaration/nodes.ts';
 import { peerUrl } from '../components/etcd.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../observation.ts';
 import type { Draft } from './predict.ts';
-import { withContainer, withoutContainer } from './predicted-nodes.ts';
+import { predictContainerRunning, predictContainerRemoved } from './predicted-nodes.ts';
 
 /** Seconds for which a predicted member is assumed to have been stable: more than any rule requires. */
 const stableSeconds = 3_600;
@@ -20,7 +20,7 @@ const member = (node: string, address: string, role: EtcdMember['role']): EtcdMe
 });
 
 /** Predicts a newly bootstrapped etcd: every control plane has a voter, whose container still has the spec of its first start. */
-export function bornEtcd(draft: Draft): void {
+export function predictEtcdBootstrap(draft: Draft): void {
   const { declaration, observation } = draft;
   const masters = controlPlanes(declaration);
   const memberships = (state: Membership['state']): Extract<EtcdRecord, { state: 'done' | 'started' }> => ({
@@ -31,13 +31,13 @@ export function bornEtcd(draft: Draft): void {
     ),
   });
   observation.records.etcd = memberships('first-start');
-  for (const { name } of masters) withContainer(draft, name, 'etcd');
+  for (const { name } of masters) predictContainerRunning(draft, name, 'etcd');
   observation.records.etcd = memberships('settled');
   const members = masters.map(({ name, address }) => member(name, address, 'voter'));
   observation.etcd = { state: 'observed', clusterId: 'predicted', members, authentication: 'disabled' };
 }
 
-export function addedMember(draft: Draft, name: string): void {
+export function predictMemberAdded(draft: Draft, name: string): void {
   const node = nodeNamed(draft.declaration, name);
   if (node === undefined) return;
   setMembership(draft, name, { directory: 'predicted', memberId: `predicted-${name}`, state: 'first-start' });
@@ -45,37 +45,37 @@ export function addedMember(draft: Draft, name: string): void {
     ...members.filter((one) => one.node !== name),
     member(name, node.address, 'learner'),
   ]);
-  withContainer(draft, name, 'etcd');
+  predictContainerRunning(draft, name, 'etcd');
 }
 
-export function settledMember(draft: Draft, name: string): void {
+export function predictMemberSettled(draft: Draft, name: string): void {
   const membership = predictedMembership(draft, name);
   if (membership === undefined) return;
   setMembership(draft, name, { ...membership, state: 'settled' });
-  withContainer(draft, name, 'etcd');
+  predictContainerRunning(draft, name, 'etcd');
 }
 
-export function authenticatedEtcd({ observation }: Draft): void {
+export function predictEtcdAuthEnabled({ observation }: Draft): void {
   const { etcd } = observation;
   if (etcd.state === 'observed') observation.etcd = { ...etcd, authentication: 'enabled' };
 }
 
-export function promotedMember(draft: Draft, id: string): void {
+export function predictMemberPromoted(draft: Draft, id: string): void {
   changeMembers(draft, (members) => members.map((one) => (one.id === id ? { ...one, role: 'voter' as const } : one)));
 }
 
-export function removedMember(draft: Draft, id: string, name: string): void {
+export function predictMemberRemoved(draft: Draft, id: string, name: string): void {
   const membership = predictedMembership(draft, name);
   changeMembers(draft, (members) => members.filter((one) => one.id !== id));
   if (membership !== undefined) setMembership(draft, name, { ...membership, state: 'removed' });
 }
 
-export function retiredMember(draft: Draft, name: string): void {
+export function predictMemberRetired(draft: Draft, name: string): void {
   const { records } = draft.observation;
   if (records.etcd.state === 'never') return;
   const { [name]: _gone, ...memberships } = records.etcd.memberships;
   records.etcd = { ...records.etcd, memberships };
-  withoutContainer(draft, name, 'etcd');
+  predictContainerRemoved(draft, name, 'etcd');
 }
 
 function changeMembers({ observation }: Draft, change: (members: EtcdMember[]) => EtcdMember[]): void {

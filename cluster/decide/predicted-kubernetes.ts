@@ -7,18 +7,18 @@ import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { DrainPurpose, KubernetesNode, Observation } from '../observation.ts';
 import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
-import { withContainer } from './predicted-nodes.ts';
+import { predictContainerRunning } from './predicted-nodes.ts';
 
 /** Predicts that all built-in objects are up to date. Any DNS failure is assumed to end, since new DNS pods may fix it. */
-export function withObjects({ observation }: Draft): void {
+export function predictObjectsApplied({ observation }: Draft): void {
   if (observation.kubernetes.state !== 'observed') return;
   const { dns: _, ...kubernetes } = observation.kubernetes;
   observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
 }
 
 /** Predicts that the component is healthy. The first API server makes Kubernetes observable, and a kubelet registers its node. */
-export function serving(draft: Draft, name: string, component: Component): void {
-  withContainer(draft, name, component);
+export function predictComponentHealthy(draft: Draft, name: string, component: Component): void {
+  predictContainerRunning(draft, name, component);
   const { declaration, observation, nodeObjects } = draft;
   const { kubernetes } = observation;
   if (component === 'kube-apiserver' && kubernetes.state === 'unobservable') {
@@ -29,10 +29,10 @@ export function serving(draft: Draft, name: string, component: Component): void 
     observation.kubernetes = { state: 'observed', nodes: [], ...endpoints, outdatedObjects };
   }
   if (component === 'kubelet' && kubernetes.state === 'observed')
-    nodeObjects.set(name, { ...(nodeObjects.get(name) ?? registered(name)), ready: 'true' });
+    nodeObjects.set(name, { ...(nodeObjects.get(name) ?? newNodeObject(name)), ready: 'true' });
 }
 
-const registered = (name: string): KubernetesNode => ({
+const newNodeObject = (name: string): KubernetesNode => ({
   name,
   ready: 'true',
   readyMessage: '',
@@ -44,7 +44,10 @@ const registered = (name: string): KubernetesNode => ({
   kubeletVersion: '',
 });
 
-export function attributed({ declaration, observation: { records }, nodeObjects }: Draft, name: string): void {
+export function predictNodeAttributes(
+  { declaration, observation: { records }, nodeObjects }: Draft,
+  name: string,
+): void {
   const node = nodeNamed(declaration, name);
   const live = nodeObjects.get(name);
   if (node === undefined || live === undefined) return;
@@ -65,42 +68,45 @@ function changedMap(live: Record<string, string>, changes: Record<string, string
   return Object.fromEntries(entries.flatMap(([key, value]) => (value === null ? [] : [[key, value] as const])));
 }
 
-export function networked({ declaration, observation: { records }, nodeObjects }: Draft, name: string): void {
+export function predictCniConfigured(
+  { declaration, observation: { records }, nodeObjects }: Draft,
+  name: string,
+): void {
   const node = nodeNamed(declaration, name);
   const wanted = node && cniConfiguration({ declaration, node, podCidr: nodeObjects.get(name)?.podCidr });
   if (wanted !== undefined) records.cniConfigurations[name] = wanted.text;
 }
 
 /** Assumes that all pods are evicted at the first attempt: only a real eviction shows that a pod can't be evicted. */
-export function drained(draft: Draft, name: string, purpose: DrainPurpose): void {
+export function predictDrained(draft: Draft, name: string, purpose: DrainPurpose): void {
   const { kubernetes, records, at } = draft.observation;
   if (kubernetes.state !== 'observed') return;
-  letSchedule(draft, name, 'no');
+  setSchedulable(draft, name, 'no');
   records.drains = { ...records.drains, [name]: { purpose, since: at, at, refused: [] } };
   kubernetes.podsToEvict = { ...kubernetes.podsToEvict, [name]: [] };
 }
 
-export function uncordoned(draft: Draft, name: string): void {
+export function predictUncordoned(draft: Draft, name: string): void {
   const { kubernetes, records } = draft.observation;
   if (kubernetes.state !== 'observed') return;
   const { [name]: drain, ...drains } = records.drains ?? {};
-  letSchedule(draft, name, drain?.before === 'cordoned' ? 'no' : 'yes');
+  setSchedulable(draft, name, drain?.before === 'cordoned' ? 'no' : 'yes');
   records.drains = drains;
 }
 
-function letSchedule({ nodeObjects }: Draft, name: string, schedulable: KubernetesNode['schedulable']): void {
+function setSchedulable({ nodeObjects }: Draft, name: string, schedulable: KubernetesNode['schedulable']): void {
   const live = nodeObjects.get(name);
   if (live !== undefined) nodeObjects.set(name, { ...live, schedulable });
 }
 
 /** Predicts that the reboot is done. The node still has to be uncordoned. */
-export function rebooted({ observation: { records } }: Draft, name: string): void {
+export function predictRebooted({ observation: { records } }: Draft, name: string): void {
   const { [name]: _over, ...reboots } = records.reboots ?? {};
   records.reboots = reboots;
 }
 
 /** Predicts that the repair succeeds. The machine is assumed to be healthy after one repair step. */
-export function repaired({ declaration, observation: { records, at } }: Draft, machine: string): void {
+export function predictRepaired({ declaration, observation: { records, at } }: Draft, machine: string): void {
   const address = machineAddress(declaration, machine);
   const record = records.repairs?.[address];
   if (record === undefined) return;
@@ -108,27 +114,30 @@ export function repaired({ declaration, observation: { records, at } }: Draft, m
   records.repairs = { ...records.repairs, [address]: { ...record, over } };
 }
 
-export function withoutNodeObject({ nodeObjects }: Draft, name: string): void {
+export function predictNodeObjectDeleted({ nodeObjects }: Draft, name: string): void {
   nodeObjects.delete(name);
 }
 
 /** Predicts that a node that was removed from the declaration is cleaned up, and that its records are deleted. */
-export function withoutNode(draft: Draft, name: string): void {
-  withoutNodeObject(draft, name);
+export function predictNodeRemoved(draft: Draft, name: string): void {
+  predictNodeObjectDeleted(draft, name);
   const { [name]: _gone, ...departing } = draft.observation.departing ?? {};
   draft.observation.departing = departing;
 }
 
-type SeenKubernetes = Extract<Observation['kubernetes'], { state: 'observed' }>;
+type ObservedKubernetes = Extract<Observation['kubernetes'], { state: 'observed' }>;
 
 /** Predicts that all user-defined objects are applied or deleted according to their definitions. */
-export function withResources(draft: Draft): void {
+export function predictResourcesSynced(draft: Draft): void {
   const { kubernetes } = draft.observation;
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return;
-  inKubernetes(draft, { resources: { ...kubernetes.resources, outdated: [], unwanted: [], refused: [] } });
+  patchObservedKubernetes(draft, { resources: { ...kubernetes.resources, outdated: [], unwanted: [], refused: [] } });
 }
 
-export function inKubernetes({ observation }: Draft, change: Partial<Omit<SeenKubernetes, 'nodes'>>): void {
+export function patchObservedKubernetes(
+  { observation }: Draft,
+  change: Partial<Omit<ObservedKubernetes, 'nodes'>>,
+): void {
   const { kubernetes } = observation;
   if (kubernetes.state === 'observed') observation.kubernetes = { ...kubernetes, ...change };
 }

@@ -15,11 +15,11 @@ function changeNode({ observation }: Draft, name: string, change: (node: Observe
   else if (left?.seen.state === 'observed') departing[name] = { ...left, seen: change(left.seen) };
 }
 
-export const prepared = (draft: Draft, name: string): void =>
+export const predictPrepared = (draft: Draft, name: string): void =>
   changeNode(draft, name, (node) => ({ ...node, preflight: 'passed' }));
 
 /** Predicts that the component runs with the wanted spec. */
-export function withContainer(draft: Draft, name: string, component: Component): void {
+export function predictContainerRunning(draft: Draft, name: string, component: Component): void {
   const { declaration, observation } = draft;
   const node = nodeNamed(declaration, name);
   if (node === undefined || !(component === 'etcd' || componentsOf(declaration, node).includes(component))) return;
@@ -48,7 +48,7 @@ function withoutKey(damage: ObservedNode['damage'], component: Component): Parti
   return rest;
 }
 
-export function withoutContainer(draft: Draft, name: string, component: Component): void {
+export function predictContainerRemoved(draft: Draft, name: string, component: Component): void {
   changeNode(draft, name, (seen) => {
     const { [component]: _gone, ...containers } = seen.containers;
     return { ...seen, containers };

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../canonical.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
-import { enrolled } from '../declaration/enrolled.ts';
+import { toEnrolledNode } from '../declaration/enrolled.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { EnrolledNode } from '../observation.ts';
 import type { Target } from '../steps/base.ts';
@@ -21,7 +21,7 @@ export const prepare: PhaseRule = (facts) => {
   return { ...nothing, steps: [{ kind: 'prepare-nodes', targets, disruption: 'none' }] };
 };
 
-const enrolledAs = memoByIdentity(enrolled);
+const enrolledAs = memoByIdentity(toEnrolledNode);
 const textOf: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
 
 /**

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { converged } from './testing/fleet.ts';
-import { says, steps } from './testing/decided.ts';
+import { planReasons, steps } from './testing/decided.ts';
 import {
   all,
-  dying,
+  crashLooping,
   endpoints,
-  gone,
-  looks,
+  missingContainer,
+  patchContainers,
   outdated,
   stopped,
   unhealthy,
@@ -25,14 +25,14 @@ describe('etcd-rivers, the proxy between an API server and etcd', () => {
   test('a killed etcd-rivers is started, and its outdated API server is not stopped merely for being unhealthy meanwhile', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
-      gone('kube-apiserver', 'cp-1'),
+      missingContainer('kube-apiserver', 'cp-1'),
       unreachable('cp-1'),
       stopped('etcd-rivers', 'cp-3'),
       unhealthy('kube-apiserver', 'cp-3'),
       endpoints(['cp-2'], ['cp-1', 'cp-3']),
     )(converged());
     expect(steps(facts)).toEqual(['start etcd-rivers on cp-3']);
-    expect(says(facts)).toContain('waiting for etcd-rivers on cp-3');
+    expect(planReasons(facts)).toContain('waiting for etcd-rivers on cp-3');
   });
 
   test('etcd-rivers is not replaced while the health of its API server is unknown and another API server is unhealthy', () => {
@@ -57,18 +57,20 @@ describe('etcd-rivers, the proxy between an API server and etcd', () => {
   test('an etcd-rivers that Docker is about to restart is not replaced while another etcd-rivers is down', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1'),
-      dying('etcd-rivers', 'cp-1'),
-      looks('etcd-rivers', ['cp-1'], { restarts: 1 }),
+      crashLooping('etcd-rivers', 'cp-1'),
+      patchContainers('etcd-rivers', ['cp-1'], { restarts: 1 }),
       unhealthy('etcd-rivers', 'cp-2'),
     )(converged());
     expect(steps(facts)).toEqual([]);
-    expect(says(facts)).toContain('Docker is restarting etcd-rivers on cp-1, and etcd-rivers on cp-2 is not healthy');
+    expect(planReasons(facts)).toContain(
+      'Docker is restarting etcd-rivers on cp-1, and etcd-rivers on cp-2 is not healthy',
+    );
   });
 
   test('an etcd-rivers that keeps crashing is replaced even while another is down, because it will not recover', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1'),
-      dying('etcd-rivers', 'cp-1'),
+      crashLooping('etcd-rivers', 'cp-1'),
       unhealthy('etcd-rivers', 'cp-2'),
     )(converged());
     expect(steps(facts)).toEqual(['run etcd-rivers on cp-1']);
@@ -82,6 +84,6 @@ describe('etcd-rivers, the proxy between an API server and etcd', () => {
       endpoints([], every),
     )(converged());
     expect(steps(facts)).toEqual(['run etcd-rivers on cp-1']);
-    expect(says(facts)).toContain('waiting for etcd-rivers on cp-1 to be recreated');
+    expect(planReasons(facts)).toContain('waiting for etcd-rivers on cp-1 to be recreated');
   });
 });

@@ -21,14 +21,14 @@ export const rollOutEtcdRivers =
       componentsOf(declaration, node).includes('etcd-rivers'),
     );
     return combine([
-      rollOut(ofControlPlanes(facts), { atOnce: 1, ...limitsOf(facts, onControlPlanes) }),
+      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...limitsOf(facts, onControlPlanes) }),
       rollOut(placements(facts, 'etcd-rivers', workersWithProxy), {
         atOnce: declaration.update_strategy.max_concurrent_updates,
       }),
     ]);
   };
 
-const ofControlPlanes = (facts: Facts): Placement[] =>
+const controlPlaneEtcdRivers = (facts: Facts): Placement[] =>
   placements(facts, 'etcd-rivers', controlPlanes(facts.declaration));
 
 /**
@@ -37,7 +37,7 @@ const ofControlPlanes = (facts: Facts): Placement[] =>
  * during the rollout.
  */
 export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
-  const proxies = ofControlPlanes(facts);
+  const proxies = controlPlaneEtcdRivers(facts);
   const servers = apiServerPlacements(facts);
   const unseen = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
@@ -72,8 +72,8 @@ const isRecreated = (one: Placement): boolean =>
  * An etcd-rivers that Docker is about to restart may work again at any moment. Replacing it could then cut off a working API server, so
  * the replacement waits while an API server or etcd-rivers on another node is down.
  */
-export function whileItMayRecover(facts: Facts): ReturnType<Block> {
-  const all = [...apiServerPlacements(facts), ...ofControlPlanes(facts)];
+export function whileEtcdRiversMayRecover(facts: Facts): ReturnType<Block> {
+  const all = [...apiServerPlacements(facts), ...controlPlaneEtcdRivers(facts)];
   return (one) => {
     if (!mayRecover(one)) return undefined;
     const sick = describeUnhealthyElsewhere(one.node.name, all);

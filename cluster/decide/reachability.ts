@@ -1,5 +1,5 @@
 import type { UnreachableNode } from '../observation.ts';
-import { isAway } from '../away.ts';
+import { mayBePoweredOff } from '../away.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 
 /** Reports unreachable nodes and the failed steps of this operation as blockers, so that the outcome is not `converged`. */
@@ -8,7 +8,7 @@ export const reachability: PhaseRule = ({ declaration, observation, setAside }) 
   blockers: [
     ...declaration.nodes.flatMap(({ name }) => {
       const seen = observation.nodes[name];
-      if (seen?.state === 'observed' || isAway({ declaration, observation }, name)) return [];
+      if (seen?.state === 'observed' || mayBePoweredOff({ declaration, observation }, name)) return [];
       const { code, because, fix } = seen ?? notObserved(name);
       // Prefer the fix that comes with the error: if Docker is stopped or Vault is sealed, advice to bring the machine back is wrong.
       const cure =

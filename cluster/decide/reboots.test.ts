@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { unasked } from '../approval.ts';
+import { noApprovalAnswers } from '../approval.ts';
 import type { DrainPurpose, RebootRecord } from '../observation.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged, declare, declared } from './testing/fleet.ts';
-import { brief } from './testing/situations.ts';
+import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
 const before = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
@@ -63,7 +63,7 @@ const limits = {
 
 const steps = (situation: Situation) => {
   const all = facts(situation);
-  return brief(decide(all), all);
+  return summarizeSteps(decide(all), all);
 };
 
 describe('which node is drained for a reboot next', () => {
@@ -133,7 +133,7 @@ describe('work that can’t continue now delays no reboot', () => {
     ...all,
     declaration: { ...all.declaration, approvals: { ...all.declaration.approvals, required_for: [risk] } },
   });
-  const drained = (all: Facts) => brief(decide(all), all).filter((line) => line.startsWith('drain-node'));
+  const drained = (all: Facts) => summarizeSteps(decide(all), all).filter((line) => line.startsWith('drain-node'));
 
   const mislabelled = () => {
     const all = wanted('worker-1');
@@ -182,7 +182,7 @@ describe('work that can’t continue now delays no reboot', () => {
     const stateOf = (fingerprint: string) => ({
       state: fingerprint.includes('worker-2') ? ('approved' as const) : ('open' as const),
     });
-    const answered = { ...asked, approvals: { ...unasked, stateOf } };
+    const answered = { ...asked, approvals: { ...noApprovalAnswers, stateOf } };
     expect(drained(answered)).toEqual(['drain-node worker-2 (drain)']);
     expect(decide(answered).pending?.map(({ target }) => target)).toEqual(['worker-1', 'worker-3']);
   });
@@ -236,7 +236,7 @@ describe('the stages of a reboot', () => {
     const { kubernetes } = opened.observation;
     if (kubernetes.state !== 'observed') throw new Error('expected Kubernetes to be observed');
     for (const node of kubernetes.nodes) node.schedulable = 'yes';
-    expect(brief(decide(opened), opened)).toEqual(['drain-node worker-1 (drain)']);
+    expect(summarizeSteps(decide(opened), opened)).toEqual(['drain-node worker-1 (drain)']);
   });
 
   test('the plan waits for a rebooting node, and reports it once it is overdue', () => {

@@ -5,10 +5,10 @@ import { isOutForRepair } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { askForApproval } from './approvals.ts';
-import { nextOfDrain } from './emptying.ts';
+import { decideDrain } from './emptying.ts';
 import { nothing, usableNode, type Contribution, type Facts } from './facts.ts';
-import { withoutLeased } from './leases.ts';
-import { nextReboots, unseen, whyNotReboot, whyNoneBegins } from './next-reboots.ts';
+import { withoutStepsOnPausedNodes } from './leases.ts';
+import { nextReboots, kubernetesUnobservedReason, whyNotReboot, whyNoRebootMayBegin } from './next-reboots.ts';
 import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
@@ -35,7 +35,7 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
     return record && stage && nodeNamed(facts.declaration, name) ? [{ name, record, stage }] : [];
   });
   if (all.length === 0) return { ...nothing, notes: [] };
-  const whyNone = whyNoneBegins(facts, runnableSteps(facts, others));
+  const whyNone = whyNoRebootMayBegin(facts, runnableSteps(facts, others));
   // Nodes whose drain can't begin now still get a drain step: decide() drops that step, but first requests any missing approval for it.
   // Reboots later in the queue don't wait for these nodes.
   const heldUp = new Set(whyNone === undefined ? undrainableNodes(facts, all) : []);
@@ -45,8 +45,8 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
     const { name, record, stage } = one;
     // A node under repair is drained for the repair, and rebooted after it.
     if (stage === 'draining' && isOutForRepair(facts, name)) return {};
-    if (stage === 'draining') return whileDraining(facts, one, whyNone);
-    if (stage === 'rebooting' || stage === 'absent') return whileAway(facts, { ...one, stage });
+    if (stage === 'draining') return continueRebootDrain(facts, one, whyNone);
+    if (stage === 'rebooting' || stage === 'absent') return awaitRebootedNode(facts, { ...one, stage });
     if (stage === 'postponed') return { notes: [`the reboot of ${name} is postponed: ${record.postponed?.because}`] };
     return next.names.includes(name) || heldUp.has(name) ? { steps: [firstDrain(one)] } : {};
   });
@@ -63,7 +63,7 @@ export function reboots(facts: Facts, others: Step[]): Contribution & { notes: s
 
 /** Steps that can be done now: they have not failed in this operation, their node is not paused, and no approval is missing. */
 const runnableSteps = (facts: Facts, steps: Step[]): Step[] =>
-  askForApproval(facts, withoutLeased(facts, withoutSetAside(facts, steps)).steps).steps;
+  askForApproval(facts, withoutStepsOnPausedNodes(facts, withoutSetAside(facts, steps)).steps).steps;
 
 /** Queued nodes whose drain can't begin now. */
 function undrainableNodes(facts: Facts, all: WantedReboot[]): string[] {
@@ -81,12 +81,17 @@ const drainStep = (node: string, because: string): Step => ({
   disruption: 'drain',
 });
 
-function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: string | undefined): PartialContribution {
+function continueRebootDrain(
+  facts: Facts,
+  { name, record }: WantedReboot,
+  whyNone: string | undefined,
+): PartialContribution {
   const { declaration, observation } = facts;
-  if (observation.kubernetes.state !== 'observed') return { waits: [{ on: `the reboot of ${name}`, because: unseen }] };
+  if (observation.kubernetes.state !== 'observed')
+    return { waits: [{ on: `the reboot of ${name}`, because: kubernetesUnobservedReason }] };
   const runsEtcd = isControlPlane(declaration, name);
   const whyNot = whyNone ?? (runsEtcd ? whyNotReboot(facts, name) : undefined);
-  const drain = nextOfDrain(facts, name, { limits: declaration.reboot, whyNot });
+  const drain = decideDrain(facts, name, { limits: declaration.reboot, whyNot });
   if (drain.next === 'machine') {
     const target = {
       node: name,
@@ -101,7 +106,7 @@ function whileDraining(facts: Facts, { name, record }: WantedReboot, whyNone: st
   return { steps: [{ kind: 'postpone-reboot', targets: [{ node: name, because }], disruption: 'none' }] };
 }
 
-function whileAway(facts: Facts, one: WantedReboot & { stage: 'rebooting' | 'absent' }): PartialContribution {
+function awaitRebootedNode(facts: Facts, one: WantedReboot & { stage: 'rebooting' | 'absent' }): PartialContribution {
   const { name, record, stage } = one;
   const { at } = facts.observation;
   const since = record.begun?.at ?? at;

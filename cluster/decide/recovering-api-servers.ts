@@ -36,7 +36,7 @@ interface Recovery {
  * the endpoints can't be written then (A-01, A-03).
  */
 export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: ApiServers): Recovery {
-  const recovering = all.filter((one) => mayComeBack(one) && !leftAlone.includes(one));
+  const recovering = all.filter((one) => isFailingWithOldSpec(one) && !leftAlone.includes(one));
   const able = recovering.filter((one) => blockNewSpec(one) === undefined);
   const [first] = able.toSorted((a, b) => restarts(b) - restarts(a));
   const recovery: Recovery = { delayed: [], waits: [], held: [] };
@@ -73,5 +73,5 @@ function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;
 
-const mayComeBack = (one: Placement): boolean =>
+const isFailingWithOldSpec = (one: Placement): boolean =>
   one.drift !== undefined && one.aside === undefined && ['failing', 'restarting'].includes(one.condition);

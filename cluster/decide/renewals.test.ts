@@ -4,8 +4,8 @@ import type { Component } from '../components/component.ts';
 import { describeStep } from '../steps/step.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { converged, seen } from './testing/fleet.ts';
-import { aside } from './testing/situations.ts';
+import { converged, requireObservedNode } from './testing/fleet.ts';
+import { setAsideStep } from './testing/situations.ts';
 
 const hour = 3_600_000;
 
@@ -14,7 +14,7 @@ function ending(hours: number, ...places: [Component, string][]): Facts {
   const facts = converged();
   const at = Date.parse(facts.observation.at);
   for (const [component, node] of places) {
-    const container = seen(facts, node).containers[component];
+    const container = requireObservedNode(facts, node).containers[component];
     if (container) container.certificates = [certificate(new Date(at + hours * hour).toISOString())];
   }
   return facts;
@@ -59,7 +59,7 @@ test('expired etcd certificates are renewed even while etcd can’t be observed,
 });
 
 test('an API server that does not load its new certificate is replaced, and no other renewal is tried meanwhile', () => {
-  const facts = aside(
+  const facts = setAsideStep(
     'renew-certificates',
     'cp-1',
     'kube-apiserver',
@@ -71,7 +71,7 @@ test('an API server that does not load its new certificate is replaced, and no o
 
 test('an API server is left alone if its current container has loaded the new certificates', () => {
   const facts = ending(100, ['kube-apiserver', 'cp-1']);
-  const containerId = seen(facts, 'cp-1').containers['kube-apiserver']?.id ?? '';
+  const containerId = requireObservedNode(facts, 'cp-1').containers['kube-apiserver']?.id ?? '';
   const certificates = [certificate('2999-01-01T00:00:00Z')].map((one) => ({ ...one, notAfter: inDays(facts, 300) }));
   facts.observation.records.takenUp = { 'kube-apiserver': { 'cp-1': { containerId, certificates } } };
   expect(steps(facts)).toEqual([]);
@@ -84,7 +84,10 @@ const inDays = ({ observation }: Facts, days: number): string =>
 
 test('damaged certificate files are recreated, and the step gives the reason', () => {
   const facts = converged();
-  seen(facts, 'cp-1').damage = { etcd: 'pki/server.crt was changed', kubelet: 'pki/kubelet.key was changed' };
+  requireObservedNode(facts, 'cp-1').damage = {
+    etcd: 'pki/server.crt was changed',
+    kubelet: 'pki/kubelet.key was changed',
+  };
   expect(decide(facts).steps.map(describeStep)).toEqual([
     'renew the certificates of etcd on cp-1: pki/server.crt was changed',
     'run kubelet on cp-1: pki/kubelet.key was changed',

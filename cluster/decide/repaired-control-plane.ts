@@ -1,10 +1,10 @@
 import { controlPlanes } from '../declaration/nodes.ts';
 import { mayRestartVoter } from '../etcd/restart.ts';
 import { placements, type Facts } from './facts.ts';
-import { whyOthersAreOut, whySentClients } from './next-reboots.ts';
+import { whyOthersAreOut, whyAwaitEndpointRemoval } from './next-reboots.ts';
 
 /** Why a control plane may not be repaired now: the remaining control planes must form a quorum of etcd and serve the API. */
-export function whyControlPlaneStays(facts: Facts, name: string): string | undefined {
+export function whyNotRepairControlPlane(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
   const others = controlPlanes(facts.declaration).filter((node) => node.name !== name);
   if (others.length === 0) return undefined;
@@ -14,5 +14,5 @@ export function whyControlPlaneStays(facts: Facts, name: string): string | undef
   if (verdict && verdict.kind !== 'allowed') return verdict.because;
   const isServed = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
   const whyAlone = isServed ? undefined : 'no other API server serves';
-  return whyOthersAreOut(facts, name) ?? whyAlone ?? whySentClients(facts, name);
+  return whyOthersAreOut(facts, name) ?? whyAlone ?? whyAwaitEndpointRemoval(facts, name);
 }

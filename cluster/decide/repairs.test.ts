@@ -3,7 +3,7 @@ import type { RebootRecord, RepairRecord } from '../observation.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged, declare, declared } from './testing/fleet.ts';
-import { brief } from './testing/situations.ts';
+import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
 const before = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
@@ -85,7 +85,7 @@ function facts(situation: Situation): Facts {
 
 const steps = (situation: Situation) => {
   const all = facts(situation);
-  return brief(decide(all), all);
+  return summarizeSteps(decide(all), all);
 };
 
 describe('which machine is repaired next', () => {
@@ -205,7 +205,7 @@ describe('a machine that is not healthy', () => {
   test('ordinary reconciliation comes first; the machine is repaired once that has failed', () => {
     const all = facts({ repairs: { 'worker-1': sick } });
     declared(all, 'worker-1').labels = { rack: 'a' };
-    expect(brief(decide(all), all)).toEqual(['update-node-attributes worker-1']);
+    expect(summarizeSteps(decide(all), all)).toEqual(['update-node-attributes worker-1']);
     const because = 'an admission webhook says no';
     const failedStep = {
       step: 'update-node-attributes' as const,
@@ -214,7 +214,7 @@ describe('a machine that is not healthy', () => {
       because,
     };
     const failed = { ...all, setAside: [failedStep] };
-    expect(brief(decide(failed), failed)).toEqual(['repair-machine worker-1 (restart)']);
+    expect(summarizeSteps(decide(failed), failed)).toEqual(['repair-machine worker-1 (restart)']);
   });
 
   test('no reboot begins during a repair', () => {

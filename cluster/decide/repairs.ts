@@ -2,14 +2,14 @@ import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
 import type { RepairOperation } from '../declaration/maintenance.ts';
 import type { RepairRecord } from '../observation.ts';
 import { rebootStage } from '../reboot.ts';
-import { hasTurn, machineName, operationOf, repairQueue, undeclared } from '../repair.ts';
+import { hasTurn, machineName, repairOperationOf, repairQueue, undeclaredRepairText } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { mayBeDrained } from './departing.ts';
-import { nextOfDrain } from './emptying.ts';
+import { decideDrain } from './emptying.ts';
 import { nothing, type Contribution, type Facts } from './facts.ts';
-import { unseen } from './next-reboots.ts';
-import { whyControlPlaneStays } from './repaired-control-plane.ts';
+import { kubernetesUnobservedReason } from './next-reboots.ts';
+import { whyNotRepairControlPlane } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
@@ -38,13 +38,13 @@ export function repairs(facts: Facts, others: readonly Step[]): Contribution & {
   const open = repairQueue(observation.records).filter(({ over }) => over === undefined);
   if (open.length === 0) return { ...nothing, notes: [] };
   const known = open.flatMap((record): WantedRepair[] => {
-    const operation = operationOf(declaration, record);
+    const operation = repairOperationOf(declaration, record);
     return operation ? [{ machine: machineName(declaration, record.address), record, operation }] : [];
   });
   const next = nextRepairs(facts, known);
   const parts: PartialContribution[] = [
     ...open
-      .filter((record) => operationOf(declaration, record) === undefined)
+      .filter((record) => repairOperationOf(declaration, record) === undefined)
       .map((record) => undeclaredOperation(facts, record)),
     ...known.filter(({ record }) => hasTurn(record)).map((one) => continueRepair(facts, one, others)),
     ...next.map(({ machine, record: { by } }) => ({ steps: [checkStep(machine, `${by} wants it repaired`)] })),
@@ -73,18 +73,18 @@ function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
     ({ machine, record }) =>
       !hasTurn(record) &&
       !(record.postponed && record.postponed.until > observation.at) &&
-      whyNotNow(facts, machine, record) === undefined,
+      whyRepairMustWait(facts, machine, record) === undefined,
   );
   const [first] = free.filter(({ machine }) => isControlPlane(declaration, machine));
   return free.filter((one) => one === first || !isControlPlane(declaration, one.machine)).slice(0, room);
 }
 
 /** Why the repair of this machine has to wait now, regardless of its next step. */
-function whyNotNow(facts: Facts, machine: string, record: RepairRecord): string | undefined {
+function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord): string | undefined {
   const reboot = rebootStage(facts, machine);
   // A drain for a reboot blocks only a repair that has not begun. Once the repair has begun, the drain belongs to the repair.
   if (reboot === 'rebooting' || (reboot === 'draining' && !hasTurn(record))) return `${machine} is being rebooted`;
-  return isControlPlane(facts.declaration, machine) ? whyControlPlaneStays(facts, machine) : undefined;
+  return isControlPlane(facts.declaration, machine) ? whyNotRepairControlPlane(facts, machine) : undefined;
 }
 
 /** The next step for a machine whose turn it is. */
@@ -101,7 +101,8 @@ function continueRepair(facts: Facts, one: WantedRepair, others: readonly Step[]
   const { repairPause } = records;
   if (repairPause) return waitFor(machine, `${repairPause.by} paused repairs: ${repairPause.because}`);
   const isBusy = others.some((other) => nodesOf(other).includes(machine));
-  const whyNot = whyNotNow(facts, machine, record) ?? (isBusy ? `other work on ${machine} comes first` : undefined);
+  const whyNot =
+    whyRepairMustWait(facts, machine, record) ?? (isBusy ? `other work on ${machine} comes first` : undefined);
   const undrained = drainFirst(facts, one, whyNot);
   if (undrained) return undrained;
   if (whyNot !== undefined) return waitFor(machine, whyNot);
@@ -129,13 +130,13 @@ function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined)
   const { machine, record, operation } = one;
   if (operation.repair_steps[record.step]?.need_drain !== true || nodeNamed(declaration, machine) === undefined)
     return undefined;
-  if (observation.kubernetes.state !== 'observed') return waitFor(machine, unseen);
+  if (observation.kubernetes.state !== 'observed') return waitFor(machine, kubernetesUnobservedReason);
   const live = kubernetesNode(observation, machine);
   // If a node has been down for a long time, its pods never terminate, so the repair does not wait for them.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
   const isBegun = observation.records.drains?.[machine] !== undefined;
   if (whyNot !== undefined && !isBegun) return waitFor(machine, whyNot);
-  const drain = nextOfDrain(facts, machine, { limits: declaration.repair, whyNot });
+  const drain = decideDrain(facts, machine, { limits: declaration.repair, whyNot });
   if (drain.next === 'machine') return undefined;
   if (drain.next === 'wait') return waitFor(machine, drain.because);
   if (drain.next === 'give up') {
@@ -154,7 +155,7 @@ const checkStep = (machine: string, because: string): Step => ({
 
 function undeclaredOperation({ declaration }: Facts, record: RepairRecord): PartialContribution {
   const machine = machineName(declaration, record.address);
-  const because = `${machine} can't be repaired: ${undeclared(record)}`;
+  const because = `${machine} can't be repaired: ${undeclaredRepairText(record)}`;
   const fix = `add the repair operation to the declaration and apply it, or run: cke-client repair cancel ${machine}`;
   return { blockers: [{ gate: 'repair', code: 'InvalidRequest', node: machine, because, fix }] };
 }

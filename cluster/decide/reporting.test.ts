@@ -3,7 +3,16 @@ import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged, declare, declareInstead, declared } from './testing/fleet.ts';
 import { steps } from './testing/decided.ts';
-import { all, aside, gone, looks, outdated, unknownHealth, unreachable, type Change } from './testing/situations.ts';
+import {
+  all,
+  setAsideStep,
+  missingContainer,
+  patchContainers,
+  outdated,
+  unknownHealth,
+  unreachable,
+  type Change,
+} from './testing/situations.ts';
 
 describe('is everything as declared?', () => {
   test('a converged cluster has no steps, blockers or waits', () => {
@@ -39,7 +48,7 @@ describe('is everything as declared?', () => {
         return facts;
       },
     ],
-    ['a step failed', aside('update-node-attributes', 'worker-1', undefined, 'KubernetesRefused')],
+    ['a step failed', setAsideStep('update-node-attributes', 'worker-1', undefined, 'KubernetesRefused')],
     [
       'a member has raised an alarm',
       (facts) => {
@@ -61,7 +70,7 @@ describe('is everything as declared?', () => {
   });
 
   test('past restarts are not reported once a container has recovered from a crash loop', () => {
-    const facts = looks('kubelet', ['worker-1'], { restarts: 7 })(converged());
+    const facts = patchContainers('kubelet', ['worker-1'], { restarts: 7 })(converged());
     expect(decide(facts)).toMatchObject({ phase: 'converged', blockers: [] });
   });
 });
@@ -92,8 +101,8 @@ describe('what an operator reads', () => {
 
   test('a step that failed on one node continues on the other nodes', () => {
     const facts = all(
-      gone('kube-proxy', 'worker-1', 'worker-2'),
-      aside('run-component', 'worker-1', 'kube-proxy'),
+      missingContainer('kube-proxy', 'worker-1', 'worker-2'),
+      setAsideStep('run-component', 'worker-1', 'kube-proxy'),
     )(converged());
     expect(steps(facts)).toEqual(['run kube-proxy on worker-2']);
   });
@@ -126,7 +135,7 @@ describe('nodes in Kubernetes', () => {
   });
 
   test('the plan waits for a kubelet that has just started and is not registered yet', () => {
-    const facts = looks('kubelet', ['worker-1'], { upSeconds: 5 })(converged());
+    const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 5 })(converged());
     forget(facts, 'worker-1');
     expect(steps(facts)).toEqual([]);
     expect(decide(facts).waits.map(({ on }) => on)).toEqual(['worker-1']);
@@ -144,7 +153,7 @@ describe('nodes in Kubernetes', () => {
       [],
     ],
   ] as const)('a kubelet failed to prepare its CSINode, %s', (_, upSeconds, readyMessage, wanted) => {
-    const facts = looks('kubelet', ['worker-1'], { upSeconds })(converged());
+    const facts = patchContainers('kubelet', ['worker-1'], { upSeconds })(converged());
     Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage });
     expect(steps(facts)).toEqual(wanted);
   });
@@ -155,7 +164,7 @@ describe('nodes in Kubernetes', () => {
   ])(
     'a kubelet that failed to prepare its CSINode is restarted only once, then given time (node not Ready for %i s)',
     (seconds, wanted) => {
-      const facts = looks('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
+      const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
       const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();
       Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: tooLate, readySince });
       expect(steps(facts)).toEqual(wanted);
@@ -163,7 +172,7 @@ describe('nodes in Kubernetes', () => {
   );
 
   test('a node that is still unregistered after a kubelet restart is a blocker, not a wait', () => {
-    const facts = aside('run-component', 'worker-1', 'kubelet', 'NotHealthy')(converged());
+    const facts = setAsideStep('run-component', 'worker-1', 'kubelet', 'NotHealthy')(converged());
     forget(facts, 'worker-1');
     expect(decide(facts)).toMatchObject({
       steps: [],
@@ -176,7 +185,7 @@ describe('nodes in Kubernetes', () => {
     ['its kubelet has just started: the plan waits', 20, 'waits'],
     ['its kubelet has run for ten minutes: the plan reports a blocker', 600, 'blockers'],
   ] as const)('a node is not Ready and %s', (_age, upSeconds, where) => {
-    const facts = looks('kubelet', ['worker-1'], { upSeconds })(converged());
+    const facts = patchContainers('kubelet', ['worker-1'], { upSeconds })(converged());
     Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: 'container runtime is down' });
     expect(decide(facts)[where]).toMatchObject([{ because: 'worker-1 is not Ready: container runtime is down' }]);
   });

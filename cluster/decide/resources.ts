@@ -1,10 +1,10 @@
-import { unasked, type PendingApproval } from '../approval.ts';
+import { noApprovalAnswers, type PendingApproval } from '../approval.ts';
 import type { KubernetesNode } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { DeleteResources } from '../steps/object-steps.ts';
 import type { Step } from '../steps/step.ts';
 import type { ResourceFindings } from '../resources/user/findings.ts';
-import { inRankOrder, isWorkload, takesMoreAlong } from '../resources/user/rank.ts';
+import { inRankOrder, isWorkload, hasCascadingDeletion } from '../resources/user/rank.ts';
 import { describeResource, type ResourceKey } from '../resources/user/resource-key.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
@@ -18,11 +18,11 @@ const maxReportedRefusals = 20;
 export const userResources: PhaseRule = (facts) => {
   const findings = findingsIn(facts);
   if (findings === undefined) return nothing;
-  const held = findings.outdated.filter(({ key }) => isWorkload(key) && !hasNodes(facts));
+  const held = findings.outdated.filter(({ key }) => isWorkload(key) && !areMostNodesReady(facts));
   const due = findings.outdated.filter((one) => !held.includes(one));
   const waits: Wait[] =
     held.length === 0 ? [] : [{ on: describeSome(held), because: 'at least half of the nodes are not Ready yet' }];
-  const steps: Step[] = due.length > 0 ? [applying(due)] : deleting(facts, findings);
+  const steps: Step[] = due.length > 0 ? [applyResourcesStep(due)] : deleteResourcesSteps(facts, findings);
   return { ...nothing, steps, waits, blockers: [...resourceBlockers(findings), ...rejections(facts, findings)] };
 };
 
@@ -30,9 +30,9 @@ export const userResources: PhaseRule = (facts) => {
  * Returns the deletions that await approval. A deletion needs approval if it also deletes objects that others have created, such as the
  * contents of a Namespace.
  */
-export function openDeletions(facts: Facts): PendingApproval[] {
-  const { stateOf } = facts.approvals ?? unasked;
-  const asked = questions(facts, findingsIn(facts)).values();
+export function pendingDeletionApprovals(facts: Facts): PendingApproval[] {
+  const { stateOf } = facts.approvals ?? noApprovalAnswers;
+  const asked = deletionApprovalRequests(facts, findingsIn(facts)).values();
   return [...asked].filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
 }
 
@@ -44,7 +44,7 @@ function findingsIn({ observation: { kubernetes } }: Facts): ResourceFindings | 
  * Whether more than half of the nodes are Ready. Workloads wait for this, because their pods would otherwise all be scheduled on the first
  * few nodes. A node that lacks only its pod network counts as Ready, because one of the waiting workloads may install that network.
  */
-function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean {
+function areMostNodesReady({ declaration, observation: { kubernetes } }: Facts): boolean {
   if (kubernetes.state !== 'observed') return false;
   const there = kubernetes.nodes.filter((node) => node.ready === 'true' || lacksNetwork(node)).length;
   return there > Math.floor(declaration.nodes.length / 2);
@@ -54,7 +54,7 @@ function hasNodes({ declaration, observation: { kubernetes } }: Facts): boolean 
 const lacksNetwork = ({ ready, readyMessage }: KubernetesNode): boolean =>
   ready === 'false' && readyMessage.includes('container runtime network not ready');
 
-function applying(due: ResourceFindings['outdated']): Step {
+function applyResourcesStep(due: ResourceFindings['outdated']): Step {
   const reasons = Map.groupBy(due, ({ because }) => because);
   const because = [...reasons]
     .slice(0, 3)
@@ -64,9 +64,9 @@ function applying(due: ResourceFindings['outdated']): Step {
   return { kind: 'apply-resources', keys, because, disruption: 'none' };
 }
 
-function deleting(facts: Facts, findings: ResourceFindings): Step[] {
-  const { stateOf } = facts.approvals ?? unasked;
-  const asked = questions(facts, findings);
+function deleteResourcesSteps(facts: Facts, findings: ResourceFindings): Step[] {
+  const { stateOf } = facts.approvals ?? noApprovalAnswers;
+  const asked = deletionApprovalRequests(facts, findings);
   const allowed = findings.unwanted.filter(({ key }) => {
     const question = asked.get(key);
     return question === undefined || stateOf(question.fingerprint).state === 'approved';
@@ -81,9 +81,12 @@ function deleting(facts: Facts, findings: ResourceFindings): Step[] {
   return [approvals.length > 0 ? { ...step, risk: 'data-loss', approvals } : step];
 }
 
-function questions(facts: Facts, findings: ResourceFindings | undefined): Map<ResourceKey, PendingApproval> {
-  const { fingerprintOf } = facts.approvals ?? unasked;
-  const risky = findings?.unwanted.filter(({ key, fate }) => fate === 'delete' && takesMoreAlong(key)) ?? [];
+function deletionApprovalRequests(
+  facts: Facts,
+  findings: ResourceFindings | undefined,
+): Map<ResourceKey, PendingApproval> {
+  const { fingerprintOf } = facts.approvals ?? noApprovalAnswers;
+  const risky = findings?.unwanted.filter(({ key, fate }) => fate === 'delete' && hasCascadingDeletion(key)) ?? [];
   return new Map(
     risky.map(({ key, revision, deletedBy }) => {
       const target = describeResource(key);
@@ -96,8 +99,8 @@ function questions(facts: Facts, findings: ResourceFindings | undefined): Map<Re
 }
 
 function rejections(facts: Facts, findings: ResourceFindings): Blocker[] {
-  const { stateOf } = facts.approvals ?? unasked;
-  return [...questions(facts, findings).values()].flatMap(({ target, fingerprint }): Blocker[] => {
+  const { stateOf } = facts.approvals ?? noApprovalAnswers;
+  return [...deletionApprovalRequests(facts, findings).values()].flatMap(({ target, fingerprint }): Blocker[] => {
     const answer = stateOf(fingerprint);
     if (answer.state !== 'rejected') return [];
     return [

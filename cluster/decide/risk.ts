@@ -1,5 +1,5 @@
 import type { ApprovalSubject } from '../approval.ts';
-import { namingOf, type Component } from '../components/component.ts';
+import { componentInfo, type Component } from '../components/component.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import type { ApprovalReason } from '../declaration/maintenance.ts';
 import { controlPlanes, nodeNamed } from '../declaration/nodes.ts';
@@ -26,16 +26,16 @@ export interface Risk {
  */
 export function risksOf(step: Step, target: Target | ContainerTarget, facts: Facts): Risk[] {
   return [
-    ...removal(step, target, facts),
-    ...upgrade(step, target, facts),
-    ...reboot(step, target, facts),
-    ...repair(step, target, facts),
-    ...outage(step, target),
+    ...removalRisks(step, target, facts),
+    ...upgradeRisks(step, target, facts),
+    ...rebootRisks(step, target, facts),
+    ...repairRisks(step, target, facts),
+    ...outageRisks(step, target),
   ];
 }
 
 /** Each requested reboot needs its own approval. */
-function reboot(step: Step, { node }: Target, { observation }: Facts): Risk[] {
+function rebootRisks(step: Step, { node }: Target, { observation }: Facts): Risk[] {
   const asked = observation.records.reboots?.[node];
   if (step.kind !== 'drain-node' || step.before !== 'reboot' || asked === undefined) return [];
   const subject = { kind: 'reboot-node', target: node, from: `asked for at ${asked.at}`, to: 'rebooted' };
@@ -43,7 +43,7 @@ function reboot(step: Step, { node }: Target, { observation }: Facts): Risk[] {
 }
 
 /** Each requested repair needs one approval, however many steps the repair has. */
-function repair(step: Step, { node }: Target, { declaration, observation }: Facts): Risk[] {
+function repairRisks(step: Step, { node }: Target, { declaration, observation }: Facts): Risk[] {
   const asked = observation.records.repairs?.[machineAddress(declaration, node)];
   const isPart = step.kind === 'repair-machine' || (step.kind === 'drain-node' && step.before === 'repair');
   if (!isPart || asked === undefined) return [];
@@ -60,12 +60,12 @@ const singleControlPlaneWarning =
   'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
 
 /** All steps that remove one node from the cluster, or one control plane from etcd, share one approval. */
-function removal(step: Step, { node, because }: Target, { declaration, observation }: Facts): Risk[] {
+function removalRisks(step: Step, { node, because }: Target, { declaration, observation }: Facts): Risk[] {
   if (step.kind === 'remove-etcd-member' && step.manner === 'lost-data') {
     const subject = { kind: 'make-member-anew', target: node, from: `member ${step.memberId}`, to: 'a new member' };
     return [{ risk: 'data-loss', subject, because }];
   }
-  if (!takesNodeAway(step)) return [];
+  if (!isNodeRemovalStep(step)) return [];
   const leaving = observation.departing?.[node]?.node ?? observation.records.nodes?.[node];
   const stays = nodeNamed(declaration, node);
   if (stays !== undefined && step.kind !== 'remove-etcd-member') return [];
@@ -100,12 +100,12 @@ function mayVote({ etcd, records }: Observation, node: string): boolean {
 
 const kindsOfDeparture: Step['kind'][] = ['drain-node', 'stop-component', 'remove-node', 'delete-node-object'];
 
-function takesNodeAway(step: Step): boolean {
+function isNodeRemovalStep(step: Step): boolean {
   if (step.kind === 'remove-etcd-member') return step.manner !== 'learner';
   return kindsOfDeparture.includes(step.kind);
 }
 
-function outage({ kind, disruption }: Step, target: Target | ContainerTarget): Risk[] {
+function outageRisks({ kind, disruption }: Step, target: Target | ContainerTarget): Risk[] {
   if (disruption !== 'outage') return [];
   const container = 'containerId' in target ? target.containerId?.slice(0, 12) : undefined;
   const subject = { kind, target: target.node, from: container ?? 'as it is', to: target.because };
@@ -116,15 +116,15 @@ function outage({ kind, disruption }: Step, target: Target | ContainerTarget): R
  * Reports an upgrade if the step changes the tag or digest of a component's image. A change of the registry alone is not an upgrade. If
  * the node has no container for the component, the wanted image is compared with the images on the control planes.
  */
-function upgrade(step: Step, { node }: Target, facts: Facts): Risk[] {
+function upgradeRisks(step: Step, { node }: Target, facts: Facts): Risk[] {
   const component = replacedComponent(step);
   if (component === undefined) return [];
   const currentImage = imageOf(facts, usableNode(facts, node)?.containers[component]);
-  const wanted = facts.declaration.images[namingOf[component].image];
+  const wanted = facts.declaration.images[componentInfo[component].image];
   const to = versionOf(wanted);
   const from = versionOf(currentImage) ?? versionElsewhere(facts, component, to);
   if (from === undefined || to === undefined || from === to) return [];
-  const target = productOf(namingOf[component].image);
+  const target = productOf(componentInfo[component].image);
   const subject = { kind: 'upgrade', target, from, to };
   return [{ risk: 'version-upgrade', subject, because: `${target} goes from ${from} to ${to}` }];
 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
-import { converged, declare, declareInstead, seen } from './testing/fleet.ts';
+import { converged, declare, declareInstead, requireObservedNode } from './testing/fleet.ts';
 import { steps } from './testing/decided.ts';
 import {
   all,
-  aside,
-  dying,
-  gone,
-  looks,
+  setAsideStep,
+  crashLooping,
+  missingContainer,
+  patchContainers,
   outdated,
   starting,
   stopped,
@@ -39,30 +39,30 @@ describe('kubelets', () => {
     ],
     [
       'the canary keeps crashing: the other kubelets keep their old spec',
-      all(outdated('kubelet', ...everyone.slice(1)), dying('kubelet', 'cp-1')),
+      all(outdated('kubelet', ...everyone.slice(1)), crashLooping('kubelet', 'cp-1')),
       [],
     ],
     [
       'the canary failed in this operation: the other kubelets keep their old spec',
-      all(outdated('kubelet', ...everyone), aside('run-component', 'cp-1', 'kubelet', 'NotHealthy')),
+      all(outdated('kubelet', ...everyone), setAsideStep('run-component', 'cp-1', 'kubelet', 'NotHealthy')),
       [],
     ],
     [
       'the canary was never tried because its node lacks an image: another node becomes the canary',
-      all(outdated('kubelet', ...everyone), aside('run-component', 'cp-1', 'kubelet', 'ImageMissing')),
+      all(outdated('kubelet', ...everyone), setAsideStep('run-component', 'cp-1', 'kubelet', 'ImageMissing')),
       ['run kubelet on cp-2 (restart)'],
     ],
     [
       'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node delays no other',
-      all(outdated('kubelet', ...everyone), dying('kubelet', 'worker-1')),
+      all(outdated('kubelet', ...everyone), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
     ],
     [
       'once the new spec is proven, a crashing kubelet gets it together with the others',
-      all(outdated('kubelet', 'worker-1', 'worker-2'), dying('kubelet', 'worker-1')),
+      all(outdated('kubelet', 'worker-1', 'worker-2'), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on worker-1', 'run kubelet on worker-2 (restart)'],
     ],
-    ['a removed kubelet is recreated', gone('kubelet', 'worker-2'), ['run kubelet on worker-2']],
+    ['a removed kubelet is recreated', missingContainer('kubelet', 'worker-2'), ['run kubelet on worker-2']],
     [
       'three killed kubelets are started together',
       stopped('kubelet', 'cp-1', 'worker-1', 'worker-2'),
@@ -71,7 +71,7 @@ describe('kubelets', () => {
     [
       'a kubelet container that was created but never started is started',
       (facts) => {
-        Object.assign(seen(facts, 'cp-2').containers.kubelet ?? {}, { state: 'created' });
+        Object.assign(requireObservedNode(facts, 'cp-2').containers.kubelet ?? {}, { state: 'created' });
         return facts;
       },
       ['start kubelet on cp-2'],
@@ -79,7 +79,7 @@ describe('kubelets', () => {
     [
       'a kubelet container that Docker failed to remove (state dead) is recreated',
       (facts) => {
-        Object.assign(seen(facts, 'cp-2').containers.kubelet ?? {}, { state: 'dead' });
+        Object.assign(requireObservedNode(facts, 'cp-2').containers.kubelet ?? {}, { state: 'dead' });
         return facts;
       },
       ['run kubelet on cp-2'],
@@ -154,7 +154,7 @@ describe('controller-managers and schedulers', () => {
   });
 
   test('a scheduler refuses a flag: only one node tries it, and its message is shown', () => {
-    const facts = all(outdated('kube-scheduler', 'cp-2', 'cp-3'), dying('kube-scheduler', 'cp-1'))(converged());
+    const facts = all(outdated('kube-scheduler', 'cp-2', 'cp-3'), crashLooping('kube-scheduler', 'cp-1'))(converged());
     expect(steps(facts)).toEqual([]);
     expect(decide(facts).blockers[0]).toMatchObject({
       gate: 'crash-loop',
@@ -184,7 +184,7 @@ describe('rivers and kube-proxy', () => {
 
   test('a container named kube-proxy that this program did not create is not stopped', () => {
     const facts = declareInstead(converged(), declare({ options: '  kube-proxy: {disable: true}' }));
-    for (const name of everyone) delete seen(facts, name).containers['kube-proxy']?.spec;
+    for (const name of everyone) delete requireObservedNode(facts, name).containers['kube-proxy']?.spec;
     expect(steps(facts)).toEqual([]);
   });
 });
@@ -199,7 +199,7 @@ describe('a component that has run for a while and is not healthy', () => {
     '%s is unhealthy %i s after its start: the plan waits for up to 300 s, then reports a blocker',
     (component, upSeconds, where) => {
       const health = { state: 'unhealthy', because: 'its post-start hooks run' } as const;
-      const facts = looks(component, ['cp-1'], { upSeconds, health })(converged());
+      const facts = patchContainers(component, ['cp-1'], { upSeconds, health })(converged());
       const { etcd } = facts.observation;
       if (component === 'etcd' && etcd.state === 'observed')
         for (const member of etcd.members) if (member.node === 'cp-1') member.sync = 'unsynced';

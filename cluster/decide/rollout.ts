@@ -8,7 +8,7 @@ import {
   isRunning,
   keepsCrashing,
   runTarget,
-  sayHealth,
+  describeContainerHealth,
   startTarget,
 } from './placement.ts';
 
@@ -33,14 +33,16 @@ export interface RolloutLimits {
  */
 export function rollOut(placements: Placement[], limits: RolloutLimits): Contribution {
   const component = placements[0]?.component;
-  if (component === undefined || component === 'etcd' || placements.every(isProof)) return nothing;
+  if (component === undefined || component === 'etcd' || placements.every(isHealthyWithWantedSpec)) return nothing;
   const open = placements.filter(({ aside }) => aside === undefined);
-  const blocked = new Set(open.filter((one) => wouldComeUp(one) && limits.blockNewSpec?.(one) !== undefined));
+  const blocked = new Set(
+    open.filter((one) => wouldStartWithWantedSpec(one) && limits.blockNewSpec?.(one) !== undefined),
+  );
   const missing = open.filter((one) => isMissing(one) && !blocked.has(one));
   const downWithOldSpec = open.filter(isDownWithOldSpec);
   const unproven = whyUnproven(placements);
-  const turns = takeTurns({ placements, missing, unproven, ...limits });
-  const waitsForProof = unproven !== undefined || (turns.now.length > 0 && !placements.some(isProof));
+  const turns = selectReplacements({ placements, missing, unproven, ...limits });
+  const waitsForProof = unproven !== undefined || (turns.now.length > 0 && !placements.some(isHealthyWithWantedSpec));
   const run = waitsForProof ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
   const isStarted = (one: Placement): boolean => {
     if (one.condition !== 'stopped') return false;
@@ -83,7 +85,7 @@ const isDownWithOldSpec = (one: Placement): boolean =>
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
 /** Whether the component is down on this node and its next start would use the wanted spec. */
-const wouldComeUp = (one: Placement): boolean =>
+const wouldStartWithWantedSpec = (one: Placement): boolean =>
   isMissing(one) || (one.drift === undefined ? one.condition === 'stopped' : !isRunning(one.condition));
 
 /** Whether the container runs with an outdated spec, and is either healthy or has had enough time to start. */
@@ -98,7 +100,7 @@ const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 
  * failed or is still starting on some node. An unreachable node or a missing image does not count as a failure of the spec.
  */
 export function whyUnproven(placements: Placement[]): string | undefined {
-  if (placements.some(isProof)) return undefined;
+  if (placements.some(isHealthyWithWantedSpec)) return undefined;
   const tried = placements.find(({ aside }) => aside?.code === 'CrashLoop' || aside?.code === 'NotHealthy');
   if (tried?.aside) return tried.aside.because;
   const made = placements.filter(hasWantedSpec);
@@ -108,11 +110,12 @@ export function whyUnproven(placements: Placement[]): string | undefined {
   return starting && waitFor(starting);
 }
 
-const waitFor = (one: Placement): string => `waiting for ${one.component} on ${one.node.name}: ${sayHealth(one)}`;
+const waitFor = (one: Placement): string =>
+  `waiting for ${one.component} on ${one.node.name}: ${describeContainerHealth(one)}`;
 
-const isProof = (one: Placement): boolean => hasWantedSpec(one) && one.condition === 'healthy';
+const isHealthyWithWantedSpec = (one: Placement): boolean => hasWantedSpec(one) && one.condition === 'healthy';
 
-interface Turns extends RolloutLimits {
+interface ReplacementInput extends RolloutLimits {
   placements: Placement[];
   missing: Placement[];
   unproven: string | undefined;
@@ -122,12 +125,19 @@ interface Turns extends RolloutLimits {
  * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first, and
  * `blockReplacement` does not apply to them. They still count against `atOnce`, because they may recover at any moment.
  */
-function takeTurns({ placements, missing, unproven, atOnce, atLeast = 1, blockReplacement }: Turns): {
+function selectReplacements({
+  placements,
+  missing,
+  unproven,
+  atOnce,
+  atLeast = 1,
+  blockReplacement,
+}: ReplacementInput): {
   now: Placement[];
   held: Held[];
 } {
   const outdated = placements.filter((one) => one.aside === undefined && isOutdated(one));
-  const proven = placements.some(isProof);
+  const proven = placements.some(isHealthyWithWantedSpec);
   const [first] = proven ? [] : missing;
   const why = (one: Placement) =>
     (one.condition === 'failing' ? undefined : blockReplacement?.(one)) ?? unproven ?? (first && waitFor(first));
@@ -154,7 +164,7 @@ export function holdBack({ component, node }: Placement, because: string): Held 
 }
 
 function startingUp(one: Placement): Wait {
-  return { on: `${one.component} on ${one.node.name}`, because: sayHealth(one), until: 'started' };
+  return { on: `${one.component} on ${one.node.name}`, because: describeContainerHealth(one), until: 'started' };
 }
 
 /** The blocker for a component in a crash loop, with its last log line. */
@@ -162,7 +172,9 @@ export function crashLoopBlocker(one: Placement): Blocker {
   const { container, node, component } = one;
   const lastLogLine = container?.lastLog?.at(-1);
   const dies = container !== undefined && keepsCrashing(container);
-  const seen = dies ? `has been restarted ${container.restarts} times` : `is not healthy: ${sayHealth(one)}`;
+  const seen = dies
+    ? `has been restarted ${container.restarts} times`
+    : `is not healthy: ${describeContainerHealth(one)}`;
   return {
     gate: dies ? 'crash-loop' : 'not-healthy',
     code: dies ? 'CrashLoop' : 'NotHealthy',

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { pluginAuthority } from '../certificates/certificate.ts';
+import { kmsPluginAuthority } from '../certificates/certificate.ts';
 import {
   rotatables,
   tokenSigner,
-  turnedBack,
+  rolledBackRotation,
   type Rotatable,
   type Rotation,
   type RotationStage,
@@ -16,9 +16,9 @@ import { nodesOf } from '../steps/step.ts';
 import { decide } from './decide.ts';
 import { etcdMembershipOf } from './etcd-membership.ts';
 import type { Facts } from './facts.ts';
-import { missingForStage } from './rotation.ts';
+import { rotationStageObstacles } from './rotation.ts';
 import { steps } from './testing/decided.ts';
-import { byVault, converged, declare } from './testing/fleet.ts';
+import { vaultKmsEncryption, converged, declare } from './testing/fleet.ts';
 
 const begun: Rotation = {
   stage: 'trust-both',
@@ -33,7 +33,8 @@ const begun: Rotation = {
 };
 
 /** A declaration that includes the KMS plugin if the plugin's CA is the one being rotated. */
-const declareFor = (of: Rotatable): Declaration => declare(of === pluginAuthority ? { encryption: byVault } : {});
+const declareFor = (of: Rotatable): Declaration =>
+  declare(of === kmsPluginAuthority ? { encryption: vaultKmsEncryption } : {});
 
 const inStage = (of: Rotatable, stage: RotationStage): Declaration => ({
   ...declareFor(of),
@@ -49,7 +50,7 @@ function fleet(is: Declaration, wanted: Declaration): Facts {
 function toChange(of: Rotatable, before: Declaration, stage: RotationStage): string[] {
   const declaration = inStage(of, stage);
   const { observation } = fleet(before, declaration);
-  const missing = missingForStage({ declaration, observation, of, rotation: { ...begun, stage } });
+  const missing = rotationStageObstacles({ declaration, observation, of, rotation: { ...begun, stage } });
   return [...new Set(missing.map(({ component = 'time' }) => component))].sort();
 }
 
@@ -80,7 +81,7 @@ describe('which components does a stage change?', () => {
     ['kubernetes-webhook', { 'trust-both': [], reissue: [], 'drop-old': [] }],
     [tokenSigner, { 'trust-both': api, reissue: [...api, 'kube-controller-manager'], 'drop-old': api }],
     // Only Vault trusts this CA, so no component's trust changes: see activities/rotation-holders.ts.
-    [pluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
+    [kmsPluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-1' } } };
     expect(toChange(of, settled, 'trust-both')).toEqual(wanted['trust-both']);
@@ -116,14 +117,14 @@ test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
   'the rotation of %s is reversed: a component that looks unchanged does not count as done, because it may hold new files',
   (of) => {
     const before = inStage(of, 'trust-both');
-    const back = turnedBack({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
+    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
     const declaration = { ...declareFor(of), trust: { [of]: back } };
     const { observation } = fleet(before, declaration);
-    expect(missingForStage({ declaration, observation, of, rotation: back })).not.toEqual([]);
+    expect(rotationStageObstacles({ declaration, observation, of, rotation: back })).not.toEqual([]);
   },
 );
 describe('the CA of the KMS plugin', () => {
-  const of = pluginAuthority;
+  const of = kmsPluginAuthority;
   const reissue: Rotation = { ...begun, stage: 'reissue' };
 
   test('plugins get new certificates one control plane after the other', () => {
@@ -134,11 +135,11 @@ describe('the CA of the KMS plugin', () => {
   test('a plugin is not declared any more, but API servers still use it: the old CA stays', () => {
     const { observation } = converged(inStage(of, 'trust-both'));
     const back = { ...declare({ encryption: '{provider: secretbox}' }), trust: { [of]: reissue } };
-    const missing = missingForStage({ declaration: back, observation, of, rotation: reissue });
+    const missing = rotationStageObstacles({ declaration: back, observation, of, rotation: reissue });
     expect(missing.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
     expect(missing[0]?.because).toMatch(/^vault-kms on cp-1: it is no longer declared.*secrets rotate-key$/);
     expect(
-      missingForStage({ declaration: back, observation: converged(back).observation, of, rotation: reissue }),
+      rotationStageObstacles({ declaration: back, observation: converged(back).observation, of, rotation: reissue }),
     ).toEqual([]);
   });
 });
@@ -148,7 +149,7 @@ describe('what keeps a stage from being complete', () => {
   const declaration = inStage(of, 'trust-both');
   const complete = () => converged(declaration).observation;
   const missing = (observation: Facts['observation'], rotation = begun) =>
-    missingForStage({ declaration, observation, of, rotation });
+    rotationStageObstacles({ declaration, observation, of, rotation });
 
   test('nothing, when all components run with the wanted spec', () => {
     expect(missing(complete())).toEqual([]);
@@ -197,7 +198,7 @@ describe('what keeps a stage from being complete', () => {
     delete etcd.memberships[node.name];
     expect(etcdMembershipOf({ declaration, observation, node })).toBeUndefined();
     const facts = { declaration: inStage('etcd-peer', 'trust-both'), observation, of: 'etcd-peer' as const };
-    expect(missingForStage({ ...facts, rotation: begun })).toMatchObject([
+    expect(rotationStageObstacles({ ...facts, rotation: begun })).toMatchObject([
       { because: 'etcd on cp-1: it is not a member yet' },
     ]);
   });
@@ -221,6 +222,8 @@ describe('what keeps a stage from being complete', () => {
     const overlap = inStage(tokenSigner, 'overlap');
     const observation = { ...converged(overlap).observation, at };
     const rotation: Rotation = { ...begun, stage: 'overlap' };
-    expect(missingForStage({ declaration: overlap, observation, of: tokenSigner, rotation })).toHaveLength(count);
+    expect(rotationStageObstacles({ declaration: overlap, observation, of: tokenSigner, rotation })).toHaveLength(
+      count,
+    );
   });
 });

@@ -1,17 +1,17 @@
-import { pluginAuthority } from '../certificates/certificate.ts';
+import { kmsPluginAuthority } from '../certificates/certificate.ts';
 import { tokenSigner, type Rotatable, type Rotation } from '../certificates/trust.ts';
-import { componentsOf, componentSpec, runs } from '../components/component-spec.ts';
+import { componentsOf, componentSpec, shouldRunComponent } from '../components/component-spec.ts';
 import { explainDrift } from '../components/drift.ts';
 import type { Component } from '../components/component.ts';
 import type { FileSpec } from '../components/spec.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { whyUnseen, type Observation } from '../observation.ts';
+import { whyNotObserved, type Observation } from '../observation.ts';
 import { describeResource } from '../resources/user/resource-key.ts';
-import { conditionOf, sayHealth } from './placement.ts';
+import { conditionOf, describeContainerHealth } from './placement.ts';
 import { wantedSpec } from './wanted-spec.ts';
 
 /** A reason why a stage of a CA or signing key rotation is not complete. */
-export interface Missing {
+export interface RotationObstacle {
   node?: string;
   component?: Component;
   /** A full sentence that names the node and the component. */
@@ -31,34 +31,34 @@ export interface RotationFacts {
  * while a node is leaving the cluster, because a leaving node still connects to the others. Nodes that an operator has excluded are
  * ignored.
  */
-export function missingForStage(facts: RotationFacts): Missing[] {
+export function rotationStageObstacles(facts: RotationFacts): RotationObstacle[] {
   const { declaration, observation, rotation } = facts;
   const counts = (name: string) => !rotation.without.includes(name);
-  const here = declaration.nodes.filter(({ name }) => counts(name)).flatMap((node) => missingOn(facts, node));
+  const here = declaration.nodes.filter(({ name }) => counts(name)).flatMap((node) => obstaclesOnNode(facts, node));
   const leaving = Object.keys(observation.departing ?? {})
     .filter(counts)
     .map((node) => ({ node, because: `${node} is leaving the cluster and still has files from before the rotation` }));
-  return [...here, ...leaving, ...stillValid(facts), ...missingInResources(facts)];
+  return [...here, ...leaving, ...tokenOverlapObstacles(facts), ...obstaclesInResources(facts)];
 }
 
-function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
+function obstaclesOnNode(facts: RotationFacts, node: NodeDeclaration): RotationObstacle[] {
   const { declaration, observation, of } = facts;
   const seen = observation.nodes[node.name];
   if (seen?.state !== 'observed')
-    return [{ node: node.name, because: `${node.name} can't be observed: ${whyUnseen(seen)}` }];
-  const wanted = componentsOf(declaration, node).flatMap((component): Missing[] => {
+    return [{ node: node.name, because: `${node.name} can't be observed: ${whyNotObserved(seen)}` }];
+  const wanted = componentsOf(declaration, node).flatMap((component): RotationObstacle[] => {
     const made = wantedSpec({ declaration, observation, node }, component);
     const say = (because: string) => [
       { node: node.name, component, because: `${component} on ${node.name}: ${because}` },
     ];
     if (made === undefined) return say('it is not a member yet');
     const spec = componentSpec(made);
-    if (!spec.files.some((file) => concerns(file, of))) return [];
+    if (!spec.files.some((file) => isAffectedByRotation(file, of))) return [];
     const container = seen.containers[component];
     if (container === undefined) return say('it is not there');
     const drift = explainDrift(spec, container.spec);
     if (drift !== undefined) return say(drift);
-    return conditionOf(container) === 'healthy' ? [] : say(sayHealth({ container }));
+    return conditionOf(container) === 'healthy' ? [] : say(describeContainerHealth({ container }));
   });
   return [...wanted, ...undeclaredKmsPlugin(facts, node)];
 }
@@ -67,9 +67,13 @@ function missingOn(facts: RotationFacts, node: NodeDeclaration): Missing[] {
  * After vault-kms is removed from the declaration, it keeps running as long as API servers use it, but it gets no new certificate. So the
  * old CA must stay trusted until vault-kms is removed from the node (C-01).
  */
-function undeclaredKmsPlugin({ declaration, observation, of }: RotationFacts, node: NodeDeclaration): Missing[] {
+function undeclaredKmsPlugin(
+  { declaration, observation, of }: RotationFacts,
+  node: NodeDeclaration,
+): RotationObstacle[] {
   const seen = observation.nodes[node.name];
-  if (of !== pluginAuthority || seen?.state !== 'observed' || runs(declaration, node, 'vault-kms')) return [];
+  if (of !== kmsPluginAuthority || seen?.state !== 'observed' || shouldRunComponent(declaration, node, 'vault-kms'))
+    return [];
   if (seen.containers['vault-kms'] === undefined) return [];
   const because =
     `vault-kms on ${node.name}: it is no longer declared, but runs with its old certificate while an API server needs it; ` +
@@ -78,7 +82,7 @@ function undeclaredKmsPlugin({ declaration, observation, of }: RotationFacts, no
 }
 
 /** Whether a file holds a certificate, a CA or a key that is affected by rotating `of`. */
-function concerns(file: FileSpec, of: Rotatable): boolean {
+function isAffectedByRotation(file: FileSpec, of: Rotatable): boolean {
   switch (file.content) {
     case 'authority':
       return file.authority === of;
@@ -97,7 +101,7 @@ function concerns(file: FileSpec, of: Rotatable): boolean {
 /**
  * Lists the user-defined objects that the rotation has not updated yet: webhooks, and the Secrets that hold the webhooks' certificates.
  */
-function missingInResources({ observation: { kubernetes }, of }: RotationFacts): Missing[] {
+function obstaclesInResources({ observation: { kubernetes }, of }: RotationFacts): RotationObstacle[] {
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return [];
   const { outdated, refused, unknown } = kubernetes.resources;
   const holding = [...outdated, ...refused].filter(({ holds }) => holds === of);
@@ -109,7 +113,7 @@ function missingInResources({ observation: { kubernetes }, of }: RotationFacts):
 }
 
 /** C-06: the old key is trusted for as long as a token that it signed may be in use. */
-function stillValid({ declaration, observation, rotation }: RotationFacts): Missing[] {
+function tokenOverlapObstacles({ declaration, observation, rotation }: RotationFacts): RotationObstacle[] {
   if (rotation.stage !== 'overlap') return [];
   const end = Date.parse(rotation.since) + declaration.ca_rotation.token_overlap_hours * 3_600_000;
   if (Date.parse(observation.at) >= end) return [];

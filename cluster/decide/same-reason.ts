@@ -13,7 +13,7 @@ const maxReasons = 50;
  */
 export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   if (blockers.length <= maxListedIndividually) return blockers;
-  const general = withoutNodes(facts);
+  const general = nodeAndNumberMasker(facts);
   const groups = grouped(blockers, ({ gate, code, node, component, because }) =>
     node === undefined ? because : general([gate, code, component, because].join(' ')),
   ).map(([first, ...others]) => {
@@ -32,7 +32,7 @@ export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
 /** Merges waits that have the same reason. The merged wait names the first one and counts the others. */
 export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
-  const general = withoutNodes(facts);
+  const general = nodeAndNumberMasker(facts);
   return grouped(waits, ({ on, because, until }) => general([until, on, because].join(' ')))
     .slice(0, maxReasons)
     .flatMap(([first, ...others]) =>
@@ -43,7 +43,7 @@ export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
 }
 
 /** Normalises a text by masking node names and numbers, so that texts that differ only in these become equal. */
-function withoutNodes({ declaration }: Facts): (text: string) => string {
+function nodeAndNumberMasker({ declaration }: Facts): (text: string) => string {
   const names = new Set(declaration.nodes.map(({ name }) => name));
   return (text) =>
     text.replaceAll(/[\w-]+(?:\.[\w-]+)*/gu, (word) => (names.has(word) ? '*' : word.replaceAll(/\d+/gu, '#')));

@@ -1,11 +1,11 @@
 import type { Step } from '../steps/step.ts';
-import { asideOn, type Facts } from './facts.ts';
+import { setAsideOn, type Facts } from './facts.ts';
 
 /** Removes the steps that have already failed in this operation. If a step failed for one target, it still runs for its other targets. */
 export function withoutSetAside(facts: Facts, steps: Step[]): Step[] {
   if (facts.setAside.length === 0) return steps;
   const isAside = (step: Step, node?: string) =>
-    asideOn(facts, node).some(
+    setAsideOn(facts, node).some(
       (entry) =>
         entry.step === step.kind &&
         (entry.component === undefined || !('component' in step) || entry.component === step.component),

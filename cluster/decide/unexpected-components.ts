@@ -1,4 +1,4 @@
-import { runs } from '../components/component-spec.ts';
+import { shouldRunComponent } from '../components/component-spec.ts';
 import { components, type Component } from '../components/component.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { Step } from '../steps/step.ts';
@@ -12,10 +12,10 @@ import { missingControlPlanes, nothing, usableNode, type Facts, type PhaseRule }
  */
 export const unexpectedComponents: PhaseRule = (facts) => ({
   ...nothing,
-  steps: [...ofDeclared(facts), ...ofLeaving(facts)],
+  steps: [...stopOnDeclaredNodes(facts), ...stopOnDepartingNodes(facts)],
 });
 
-function ofDeclared(facts: Facts): Step[] {
+function stopOnDeclaredNodes(facts: Facts): Step[] {
   return components.flatMap((component): Step[] => {
     if (component === 'etcd') return [];
     const nodes = facts.declaration.nodes.filter((node) => isUnexpected(facts, node, component));
@@ -35,9 +35,11 @@ const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] 
  * the declared API servers are healthy, even if the node's etcd member is not removed yet. The node's other containers are removed
  * together with the node.
  */
-function ofLeaving(facts: Facts): Step[] {
+function stopOnDepartingNodes(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
-    seen.state === 'observed' && servers.some((component) => seen.containers[component]) && mayGo(facts, node)
+    seen.state === 'observed' &&
+    servers.some((component) => seen.containers[component]) &&
+    mayRemoveApiServer(facts, node)
       ? [{ node: node.name, containers: seen.containers }]
       : [],
   );
@@ -55,9 +57,9 @@ function ofLeaving(facts: Facts): Step[] {
 function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component): boolean {
   const seen = usableNode(facts, node.name);
   if (seen?.containers[component]?.spec === undefined) return false;
-  if (runs(facts.declaration, node, component)) return false;
+  if (shouldRunComponent(facts.declaration, node, component)) return false;
   if (component === 'vault-kms') return !isPluginInUse(facts, node);
-  if (component === 'kube-apiserver') return mayGo(facts, node);
+  if (component === 'kube-apiserver') return mayRemoveApiServer(facts, node);
   return component !== 'etcd-rivers' || seen.containers['kube-apiserver'] === undefined;
 }
 
@@ -65,7 +67,7 @@ function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component)
  * Whether the node's API server may be stopped permanently (A-01). All declared API servers must be healthy, and the node's address must
  * be gone from the API endpoints.
  */
-function mayGo(facts: Facts, { address }: NodeDeclaration): boolean {
+function mayRemoveApiServer(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;
   const { ready, notReady } = kubernetes.apiEndpoints;

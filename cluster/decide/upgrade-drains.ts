@@ -1,9 +1,9 @@
 import { optionsOf } from '../declaration/pools.ts';
-import { isOut } from '../away.ts';
+import { isOutOfService } from '../away.ts';
 import { kubernetesNode } from '../view.ts';
 import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
-import { drain } from './departing.ts';
+import { nextDrainStage } from './departing.ts';
 import { combine, imageOf, nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 import { isRunning } from './placement.ts';
 
@@ -11,7 +11,9 @@ import { isRunning } from './placement.ts';
 export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
   return (one) => {
     if (!wantsDrain(facts, one)) return undefined;
-    return drain(facts, one.node.name) === undefined ? undefined : `waiting for ${one.node.name} to be drained`;
+    return nextDrainStage(facts, one.node.name) === undefined
+      ? undefined
+      : `waiting for ${one.node.name} to be drained`;
   };
 }
 
@@ -38,7 +40,7 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   const proven = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
   const most = proven ? declaration.update_strategy.max_concurrent_drains : 1;
   const room = Math.max(0, most - unwell - begun.length);
-  return combine([drained(facts, [...begun, ...fresh.slice(0, room)]), uncordoned(facts, kubelets)]);
+  return combine([planDrains(facts, [...begun, ...fresh.slice(0, room)]), planUncordons(facts, kubelets)]);
 }
 
 /**
@@ -55,8 +57,8 @@ function wantsDrain(facts: Facts, { node, container, condition, drift }: Placeme
   );
 }
 
-function drained(facts: Facts, placements: Placement[]): Contribution {
-  const stages = placements.map(({ node }) => drain(facts, node.name)).filter((stage) => stage !== undefined);
+function planDrains(facts: Facts, placements: Placement[]): Contribution {
+  const stages = placements.map(({ node }) => nextDrainStage(facts, node.name)).filter((stage) => stage !== undefined);
   const targets = stages.flatMap((stage): Target[] => ('target' in stage ? [stage.target] : []));
   const step: Step = { kind: 'drain-node', before: 'upgrade', targets, disruption: 'drain' };
   return {
@@ -71,12 +73,12 @@ function drained(facts: Facts, placements: Placement[]): Contribution {
  * Uncordons declared nodes that no longer need to be drained. Either the node's upgrade, reboot or repair is done, or the node was removed
  * from the declaration and then added again.
  */
-function uncordoned(facts: Facts, kubelets: Placement[]): Contribution {
+function planUncordons(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;
   const targets = kubelets.flatMap((one): Target[] => {
     if (records.drains?.[one.node.name] === undefined || wantsDrain(facts, one) || one.condition !== 'healthy')
       return [];
-    if (isOut(facts, one.node.name)) return [];
+    if (isOutOfService(facts, one.node.name)) return [];
     return [{ node: one.node.name, because: 'its kubelet is as declared' }];
   });
   return targets.length === 0

@@ -1,10 +1,10 @@
-import { list } from '../components/drift-text.ts';
+import { shortList } from '../components/drift-text.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { rulesOf } from '../declaration/minors.ts';
+import { kubernetesMinorFacts } from '../declaration/minors.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import { problemAt, type Problem } from '../declaration/problem.ts';
 import { minorOf, parseVersion } from '../declaration/versions.ts';
-import { demandsOf } from '../node-needs/demands.ts';
+import { requirementsOf } from '../node-needs/demands.ts';
 import { newRuntimes, oldRuntimes, oldRuntimeTexts } from '../node-needs/old-runtimes.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 
@@ -24,14 +24,15 @@ export function judgeMachines(upgrade: Upgrade): Problem[] {
 
 /** Refuses container runtimes that are too old for the new kubelet, which would start no pods on those nodes. */
 function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
-  const isRefused = ({ kubernetes_version: version }: Declaration) => rulesOf(version).oldRuntime === 'refused';
+  const isRefused = ({ kubernetes_version: version }: Declaration) =>
+    kubernetesMinorFacts(version).oldRuntime === 'refused';
   if (isRefused(accepted) || !isRefused(wished)) return [];
   const staying = view.nodes.filter(({ name }) => nodeNamed(wished, name) !== undefined);
   const silent = staying.filter(({ runtime, components }) => runtime === undefined && hasKubelet(components));
   const reasons = [
     ...oldRuntimeTexts(oldRuntimes(staying)),
     ...(silent.length > 0
-      ? [`${list(silent.map(({ name }) => name))}: Kubernetes does not report which container runtime runs there`]
+      ? [`${shortList(silent.map(({ name }) => name))}: Kubernetes does not report which container runtime runs there`]
       : []),
   ];
   if (reasons.length === 0) return [];
@@ -52,11 +53,11 @@ function hasKubelet(components: NodeView['components']): boolean {
 function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {
     const node = cgroupVersion === '1' ? nodeNamed(wished, name) : undefined;
-    return node !== undefined && demandsOf(wished, node).cgroup === 'only version 2';
+    return node !== undefined && requirementsOf(wished, node).cgroup === 'only version 2';
   });
   const version = parseVersion(wished.kubernetes_version);
   if (refused.length === 0 || version === undefined) return [];
-  const names = list(refused.map(({ name }) => name));
+  const names = shortList(refused.map(({ name }) => name));
   const finding = {
     code: 'cgroup-version',
     want: 'cgroup version 2 on every node, or failCgroupV1: false in the configuration of kubelet',

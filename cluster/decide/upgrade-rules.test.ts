@@ -3,8 +3,8 @@ import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import type { EtcdView, NodeView } from '../view.ts';
 import { declare } from './testing/fleet.ts';
-import { judgeChange } from '../declaration/changes.ts';
-import { judgeObservedUpgrade, withoutPreparedEtcd, withoutTakenBack } from './upgrade-rules.ts';
+import { validateChange } from '../declaration/changes.ts';
+import { judgeObservedUpgrade, allowSafeEtcdDowngrade, allowRevertOfUnusedVersion } from './upgrade-rules.ts';
 
 const at = (kubernetes_version: string): Declaration => ({ ...declare(), kubernetes_version });
 
@@ -211,7 +211,10 @@ test.each<[question: string, nodes: NodeView[], left: string[]]>([
   ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
 ])('reverting a declared upgrade: %s', (_question, nodes, left) => {
   const [accepted, wished] = [at('1.34.9'), at('1.34.5')];
-  const problems = withoutTakenBack(judgeChange(accepted, wished), { wished, view: { nodes, etcd: bothVote } });
+  const problems = allowRevertOfUnusedVersion(validateChange(accepted, wished), {
+    wished,
+    view: { nodes, etcd: bothVote },
+  });
   expect(problems.map(({ code }) => code)).toEqual(left);
 });
 
@@ -242,6 +245,6 @@ test.each<[question: string, to: string, data: (string | undefined)[], runs: str
   }));
   const nodes = [node('cp-1', { etcd: runs }), node('cp-2', { etcd: 'v3.7.4' })];
   const view = { nodes, etcd: { state: 'observed' as const, members } };
-  const problems = withoutPreparedEtcd(judgeChange(accepted, wished), { accepted, wished, view });
+  const problems = allowSafeEtcdDowngrade(validateChange(accepted, wished), { accepted, wished, view });
   expect(problems.map(({ code }) => code)).toEqual(left);
 });

@@ -2,11 +2,11 @@ import type { Component } from '../components/component.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { problemAt, type PathStep, type Problem } from '../declaration/problem.ts';
 import { versionOfImage } from '../declaration/image-reference.ts';
-import { downgradeCode, skippedCode } from '../declaration/changes.ts';
+import { downgradeCode, minorSkippedCode } from '../declaration/changes.ts';
 import { compareVersions, minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 import { judgeMachines } from './upgrade-machines.ts';
-import { isOlderMinor, whyTooFar, type Running } from './version-skew.ts';
+import { isOlderMinor, whySkewTooLarge, type ComponentVersion } from './version-skew.ts';
 
 interface ObservedUpgrade {
   accepted: Declaration;
@@ -32,10 +32,10 @@ const products: Product[] = [
 
 /** Whether a change upgrades Kubernetes or etcd to another minor. Only then does the running cluster have to be observed. */
 export function isMinorUpgrade(accepted: Declaration, wished: Declaration): boolean {
-  return upgraded(accepted, wished).length > 0;
+  return minorVersionChanges(accepted, wished).length > 0;
 }
 
-function upgraded(accepted: Declaration, wished: Declaration): { steps: PathStep[]; to: Version }[] {
+function minorVersionChanges(accepted: Declaration, wished: Declaration): { steps: PathStep[]; to: Version }[] {
   return products.flatMap(({ steps, versionIn }) => {
     const [from, to] = [versionIn(accepted), versionIn(wished)];
     return to === undefined || (from && minorOf(from) === minorOf(to)) ? [] : [{ steps, to }];
@@ -54,7 +54,7 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
   const masters = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
   const unseen = masters.filter(({ role, reachable }) => role === 'control-plane' && reachable !== 'yes');
   const running = [...nodes, ...leaving].flatMap(runningOn);
-  const skew = upgraded(accepted, wished).flatMap(({ steps, to }) => {
+  const skew = minorVersionChanges(accepted, wished).flatMap(({ steps, to }) => {
     const names = unseen.map(({ name }) => name).join(', ');
     if (unseen.length > 0)
       return refusal(steps, to, {
@@ -63,7 +63,7 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
           `${names} can’t be observed, and may run a version that is too old; ` +
           `for the cause and a fix, run cke-client why ${unseen[0]?.name}`,
       });
-    const because = whyTooFar(to, running);
+    const because = whySkewTooLarge(to, running);
     if (because === undefined) return [];
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
     return refusal(steps, to, { want, hint: `${because}; wait until the previous upgrade is done` });
@@ -82,7 +82,10 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
  * etcd: an unreachable control plane may already run the newer version. No component may be newer than the version in `wished`, the new
  * declaration.
  */
-export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
+export function allowRevertOfUnusedVersion(
+  problems: Problem[],
+  { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
+): Problem[] {
   const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');
   const presentOn = ({ components, ...node }: NodeView) =>
     runningOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
@@ -101,7 +104,10 @@ export function withoutTakenBack(problems: Problem[], { wished, view }: Omit<Obs
  * then runs a newer version than the accepted declaration names, and `wished` corrects that (see `way-back.ts`). Returns `problems`
  * without the error about the skipped minor.
  */
-export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<ObservedUpgrade, 'accepted'>): Problem[] {
+export function allowSkipIfAlreadyUpgraded(
+  problems: Problem[],
+  { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
+): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
   const masters = view.nodes.filter(({ role }) => role === 'control-plane');
   const isNear = (node: NodeView) => {
@@ -110,7 +116,7 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
     return is !== undefined && to !== undefined && !isOlderMinor(is, { ...to, minor: to.minor - 1 });
   };
   if (!masters.every(isNear)) return problems;
-  return problems.filter(({ code, path }) => code !== skippedCode || path !== '/kubernetes_version');
+  return problems.filter(({ code, path }) => code !== minorSkippedCode || path !== '/kubernetes_version');
 }
 
 /**
@@ -119,7 +125,7 @@ export function withoutOvertaken(problems: Problem[], { wished, view }: Omit<Obs
  * the newer minor. A crashing member does not report the version of its data. Its data counts as unconverted if another member is in sync
  * and still runs the older minor.
  */
-export function withoutPreparedEtcd(
+export function allowSafeEtcdDowngrade(
   problems: Problem[],
   { accepted, wished, view: { etcd, nodes } }: ObservedUpgrade,
 ): Problem[] {
@@ -144,7 +150,7 @@ function isNoNewer(version: string | undefined, to: Version): boolean {
   return is !== undefined && compareVersions(is, to) <= 0;
 }
 
-function runningOn({ name, components }: ClusterView['nodes'][number]): Running[] {
+function runningOn({ name, components }: ClusterView['nodes'][number]): ComponentVersion[] {
   return components.map(({ component, version }) => ({ node: name, component, version }));
 }
 

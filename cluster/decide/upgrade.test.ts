@@ -1,12 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { parseDeclaration } from '../declaration/parse.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { enrolled } from '../declaration/enrolled.ts';
+import { toEnrolledNode } from '../declaration/enrolled.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { predict } from './predict.ts';
-import { converged, declareInstead, seen } from './testing/fleet.ts';
-import { all, brief, gone, outdated, stopped, unreachable, type Change } from './testing/situations.ts';
+import { converged, declareInstead, requireObservedNode } from './testing/fleet.ts';
+import {
+  all,
+  summarizeSteps,
+  missingContainer,
+  outdated,
+  stopped,
+  unreachable,
+  type Change,
+} from './testing/situations.ts';
 
 const [older, newer] = ['1.33.13', '1.34.4'];
 
@@ -37,7 +45,7 @@ const upgrading = (from = at(older), to = at(newer)): Facts => declareInstead(co
 const kubeletImage =
   (name: string): Change =>
   (facts) => {
-    const { containers } = seen(facts, name);
+    const { containers } = requireObservedNode(facts, name);
     const { kubelet } = containers;
     if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
     containers.kubelet = { ...kubelet, spec: kubelet.spec.replace(`:v${newer}`, `:v${older}`) };
@@ -51,19 +59,19 @@ function rounds(facts: Facts): string[][] {
   for (;;) {
     const plan = decide({ ...facts, observation });
     if (plan.steps.length === 0 || found.length > 40) return found;
-    found.push(brief(plan, facts));
+    found.push(summarizeSteps(plan, facts));
     for (const step of plan.steps) observation = predict(step, { declaration: facts.declaration, observation });
   }
 }
 
 test('a declaration from a backup, older than the running version, downgrades no API server', () => {
   const facts = upgrading(at(newer), at(older));
-  expect(brief(decide(facts), facts)).toEqual([]);
+  expect(summarizeSteps(decide(facts), facts)).toEqual([]);
   expect(decide(facts).blockers).toMatchObject([
     { gate: 'S-04', node: 'cp-1', fix: expect.stringContaining(`declare kubernetes_version: ${newer}`) },
   ]);
   const patch = upgrading(at('1.34.5'), at(newer));
-  expect(brief(decide(patch), patch), 'an older patch version can read the stored objects').not.toEqual([]);
+  expect(summarizeSteps(decide(patch), patch), 'an older patch version can read the stored objects').not.toEqual([]);
 });
 
 describe('a minor version upgrade of Kubernetes', () => {
@@ -99,8 +107,12 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test.each<[question: string, change: Change, expected: RegExp]>([
-    ['a kubelet is missing and would be newer than the API servers', gone('kubelet', 'worker-1'), /run kubelet/],
-    ['a scheduler is missing', gone('kube-scheduler', 'cp-2'), /run kube-scheduler/],
+    [
+      'a kubelet is missing and would be newer than the API servers',
+      missingContainer('kubelet', 'worker-1'),
+      /run kubelet/,
+    ],
+    ['a scheduler is missing', missingContainer('kube-scheduler', 'cp-2'), /run kube-scheduler/],
   ])('%s: it is created only after all API servers are upgraded (S-02)', (_question, change, awaited) => {
     const found = rounds(change(upgrading())).map((round) => round.join('\n'));
     const first = found.findIndex((round) => awaited.test(round));
@@ -109,10 +121,10 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test('a missing kubelet is not created while an unreachable control plane may still run an old API server (S-02)', () => {
-    const facts = all(gone('kubelet', 'worker-1'), unreachable('cp-2'))(upgrading(at(newer), at(newer)));
+    const facts = all(missingContainer('kubelet', 'worker-1'), unreachable('cp-2'))(upgrading(at(newer), at(newer)));
     expect(rounds(facts).flat()).toContain('run kubelet on worker-1');
     const { kubernetes, records } = facts.observation;
-    records.nodes = Object.fromEntries(facts.declaration.nodes.map((node) => [node.name, enrolled(node)]));
+    records.nodes = Object.fromEntries(facts.declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));
     if (kubernetes.state === 'observed') for (const node of kubernetes.nodes) node.kubeletVersion = `v${older}`;
     expect(rounds(facts).flat(), 'other components run the new version, so all API servers were upgraded').toContain(
       'run kubelet on worker-1',
@@ -132,7 +144,7 @@ describe('a minor version upgrade of Kubernetes', () => {
 
   test('a stopped kubelet that already has the new version is not started until the API servers are upgraded (S-02)', () => {
     const facts = upgrading();
-    const { containers } = seen(facts, 'worker-1');
+    const { containers } = requireObservedNode(facts, 'worker-1');
     const { kubelet } = containers;
     if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
     const spec = kubelet.spec.replace(`:v${older}`, `:v${newer}`);

@@ -1,5 +1,5 @@
 import type { Component } from '../components/component.ts';
-import { madeImage } from '../components/made-image.ts';
+import { imageFromSpecLabel } from '../components/made-image.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { Observation } from '../observation.ts';
@@ -22,7 +22,7 @@ const maxMinorsBehind: Record<Component, number> = {
 };
 
 /** A component that runs on a node, with its version. */
-export interface Running {
+export interface ComponentVersion {
   node: string;
   component: Component;
   /** The image tag, such as `v1.34.4`; undefined when the image has no tag. */
@@ -33,7 +33,10 @@ export interface Running {
  * All observed components with their versions. Nodes that are leaving are included, since they write to the same etcd until they are
  * removed.
  */
-export function runningIn({ nodes, departing = {} }: Observation, readImage = madeImage): Running[] {
+export function componentVersionsIn(
+  { nodes, departing = {} }: Observation,
+  readImage = imageFromSpecLabel,
+): ComponentVersion[] {
   const leaving = Object.entries(departing).map(([node, { seen }]) => [node, seen] as const);
   return [...Object.entries(nodes), ...leaving].flatMap(([node, seen]) =>
     seen.state !== 'observed'
@@ -50,7 +53,7 @@ export function runningIn({ nodes, departing = {} }: Observation, readImage = ma
  * if there is no such component. Only components with the same major version as `to` are compared, which keeps Kubernetes (1.x) and etcd
  * (3.x) apart. Images without a version in their tag are skipped.
  */
-export function whyTooFar(to: Version, running: Running[]): string | undefined {
+export function whySkewTooLarge(to: Version, running: ComponentVersion[]): string | undefined {
   for (const { node, component, version } of running) {
     const is = parseVersion(version ?? '');
     const allowed = maxMinorsBehind[component];

@@ -12,7 +12,7 @@ import { isOlderMinor } from './version-skew.ts';
  * stores the declaration, may have been restored from an old backup. Or release 0.1.0 of this program may have stored a declaration
  * without a Kubernetes version; the missing version is read as 1.34.4.
  */
-export function whyNoWayBack(facts: Facts): Blocker | undefined {
+export function apiServerDowngradeBlocker(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;
   const wanted = versionOfImage(images['kube-apiserver']);
   const all = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));

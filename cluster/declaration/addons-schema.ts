@@ -1,44 +1,46 @@
 import { z } from 'zod';
 import { addonSource, knownAddons } from './addons.ts';
-import { checked, matching, placed, repeated, strict } from './field.ts';
+import { withRule, patternSchema, withPathRule, duplicateFindings, strict } from './field.ts';
 import { imageFinding } from './image-reference.ts';
 import { isDnsLabel } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
-const known = Object.keys(knownAddons).join(', ');
+const knownAddonNames = Object.keys(knownAddons).join(', ');
 
-const addonSchema = placed(
+const addonSchema = withPathRule(
   strict({
-    name: checked(z.string(), nameFinding).describe(`Name of the add-on; ${known} have a default source.`),
-    source: checked(z.string(), sourceFinding)
+    name: withRule(z.string(), nameFinding).describe(`Name of the add-on; ${knownAddonNames} have a default source.`),
+    source: withRule(z.string(), sourceFinding)
       .exactOptional()
       .describe(
         'Location of the YAML or JSON manifests: an `https://…` URL, or a file on the machine that runs `apply`.',
       ),
-    sha256: matching(/^[0-9a-f]{64}$/, {
+    sha256: patternSchema(/^[0-9a-f]{64}$/, {
       want: '64 hexadecimal digits, lower case',
       hint: 'the output of sha256sum for the manifests',
     }).describe('SHA-256 of the manifests. Manifests with another hash are refused.'),
     images: z
-      .record(z.string().min(1).max(512), checked(z.string(), imageFinding))
+      .record(z.string().min(1).max(512), withRule(z.string(), imageFinding))
       .default({})
       .describe('Image overrides. Each key is an image in the manifests, and the value is the image to use instead.'),
   }),
-  (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: unknown }] : []),
+  (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: sourceMissing }] : []),
 );
 
 /** `addons`: third-party manifests, by name. */
-export const addonsSchema = placed(z.array(addonSchema).max(50), (addons) => repeated(addons, 'name', twice));
+export const addonsSchema = withPathRule(z.array(addonSchema).max(50), (addons) =>
+  duplicateFindings(addons, 'name', duplicateAddon),
+);
 
-const twice: Finding = {
+const duplicateAddon: Finding = {
   code: 'duplicate',
   want: 'each name once',
   hint: 'the name identifies the objects that belong to an add-on',
 };
 
-const unknown: Finding = {
+const sourceMissing: Finding = {
   code: 'missing-field',
-  want: `a source; only ${known} have a default one`,
+  want: `a source; only ${knownAddonNames} have a default one`,
   hint: 'a URL or a file; for a Helm chart such as cilium, a file with the output of helm template',
 };
 

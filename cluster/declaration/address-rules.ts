@@ -10,17 +10,17 @@ export function canonicalAddress(text: string): string | undefined {
 }
 
 /** Ranges (as ipaddr.js names them) in which an address must not lie. */
-const notForNodes = new Set(['unspecified', 'broadcast', 'multicast', 'linkLocal', 'loopback']);
-const notForResolvers = new Set(['unspecified', 'broadcast', 'multicast', 'loopback']);
+const deniedNodeRanges = new Set(['unspecified', 'broadcast', 'multicast', 'linkLocal', 'loopback']);
+const deniedResolverRanges = new Set(['unspecified', 'broadcast', 'multicast', 'loopback']);
 
 /** Validates the address of a machine, which has to be canonical and unicast (D-03). */
 export function nodeAddressFinding(text: string): Finding | undefined {
-  return formFinding(text) ?? rangeFinding(text, notForNodes);
+  return formFinding(text) ?? rangeFinding(text, deniedNodeRanges);
 }
 
 /** Validates the address of a DNS resolver. Link-local addresses are allowed, since clouds use them. */
 export function resolverAddressFinding(text: string): Finding | undefined {
-  return formFinding(text) ?? rangeFinding(text, notForResolvers);
+  return formFinding(text) ?? rangeFinding(text, deniedResolverRanges);
 }
 
 function formFinding(text: string): Finding | undefined {

@@ -1,4 +1,4 @@
-import type { Mapping, Report } from './mapping.ts';
+import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { flagOf } from './extra-args.ts';
 
 /** Admission plug-ins of the API server. Each constant is named after the first minor of Kubernetes with exactly that list. */
@@ -65,7 +65,7 @@ export const requiredAdmissionPlugins = ['NodeRestriction', 'DenyServiceExternal
 export const admissionFlags = ['enable-admission-plugins', 'disable-admission-plugins'];
 
 /** Deletes from kube-api's extra_args the admission plug-ins that Kubernetes has removed. */
-export function dropRemovedAdmissionPlugins(options: Mapping, report: Report): void {
+export function dropRemovedAdmissionPlugins(options: Mapping, report: ReportOldSyntax): void {
   const kubeApi: unknown = options['kube-api'];
   if (typeof kubeApi !== 'object' || kubeApi === null || !('extra_args' in kubeApi)) return;
   const entries: unknown = kubeApi.extra_args;

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, options, worker } from './testing/minimal.ts';
 
 const pem = ['-----BEGIN', 'OPENSSH', 'PRIVATE KEY-----'].join(' ');
@@ -38,5 +38,5 @@ const cases = [
 ];
 
 describe('a field is bad', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

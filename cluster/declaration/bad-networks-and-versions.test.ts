@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, options } from './testing/minimal.ts';
 
 // One line per bad input.
@@ -31,5 +31,5 @@ const cases = [
 ];
 
 describe('a name, a network, a version or an image is bad', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

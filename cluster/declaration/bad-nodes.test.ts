@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, fleet, nodes, worker } from './testing/minimal.ts';
 
 const manyLabels = Array.from({ length: 60_000 }, (_, index) => `l${index}: a`).join(', ');
@@ -52,5 +52,5 @@ const cases = [
 ];
 
 describe('a node is bad', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

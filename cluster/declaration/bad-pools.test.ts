@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, worker } from './testing/minimal.ts';
 
 const member = worker('address: 10.0.0.21, user: cke, pool: gpu');
@@ -38,5 +38,5 @@ const cases = [
 ];
 
 describe('a pool is bad', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, nodes, worker } from './testing/minimal.ts';
 
 const deep = (depth: number) => `a: ${'['.repeat(depth)}${']'.repeat(depth)}`;
@@ -45,5 +45,5 @@ const cases = [
 ];
 
 describe('the text itself is bad', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { judgeChange } from './changes.ts';
+import { validateChange } from './changes.ts';
 import { accepted, document, fleet, nodes, options } from './testing/minimal.ts';
 
 const cp = (last: number) => `address: 10.0.0.${last}, user: cke, control_plane: true`;
@@ -51,13 +51,13 @@ const allowances = [
 
 describe('which changes to a declaration are allowed', () => {
   test.each(refusals)('$question: refused', ({ from, to, code, path, says }) => {
-    const problems = judgeChange(accepted(from), accepted(to));
+    const problems = validateChange(accepted(from), accepted(to));
     const found = problems.find((problem) => problem.code === code && problem.path === path);
     expect(found, JSON.stringify(problems)).toBeDefined();
     expect(`${found?.got} ${found?.want} ${found?.hint}`).toMatch(says);
   });
 
   test.each(allowances)('$question: accepted', ({ from, to }) => {
-    expect(judgeChange(accepted(from), accepted(to))).toEqual([]);
+    expect(validateChange(accepted(from), accepted(to))).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ import { compareVersions, minorOf, parseVersion } from './versions.ts';
  * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`.
  * Returns no problems if the change may be accepted.
  */
-export function judgeChange(accepted: Declaration, wished: Declaration): Problem[] {
+export function validateChange(accepted: Declaration, wished: Declaration): Problem[] {
   return [
     ...immutableProblems(accepted, wished),
     ...upgradeProblems(accepted, wished),
@@ -49,7 +49,7 @@ export const downgradeCode = 'downgrade';
  * Problem code for an upgrade that skips a minor version. `cluster/decide/upgrade-rules.ts` drops the problem if the running cluster is
  * newer than the accepted declaration, so that no minor version is really skipped.
  */
-export const skippedCode = 'minor-skipped';
+export const minorSkippedCode = 'minor-skipped';
 
 interface ImmutableField {
   steps: PathStep[];
@@ -157,7 +157,7 @@ function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[
     minorOf({ ...is, minor: is.minor + up }),
   );
   const way = `one minor at a time: ${minors.join(' → ')}`;
-  return found(skippedCode, `a version of ${next} first`, way);
+  return found(minorSkippedCode, `a version of ${next} first`, way);
 }
 
 const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
@@ -172,7 +172,7 @@ export function majorityProblems(accepted: Declaration, wished: Declaration): Pr
   const after = new Set(controlPlanes(wished).map(({ address }) => address));
   const leaving = before.filter(({ address }) => !after.has(address)).map(({ name }) => name);
   const otherwise = 'replace one control plane at a time and let the cluster converge after each';
-  return tooFewStayProblems({ present: before.length, what: 'control planes', leaving, otherwise });
+  return remainingQuorumProblems({ present: before.length, what: 'control planes', leaving, otherwise });
 }
 
 interface ControlPlaneChange {
@@ -185,7 +185,7 @@ interface ControlPlaneChange {
 }
 
 /** Reports a problem if fewer than a majority of the current control planes would stay (D-04). */
-export function tooFewStayProblems({ present, what, leaving, otherwise }: ControlPlaneChange): Problem[] {
+export function remainingQuorumProblems({ present, what, leaving, otherwise }: ControlPlaneChange): Problem[] {
   const staying = present - leaving.length;
   const needed = quorum(present);
   if (staying >= needed) return [];

@@ -1,4 +1,4 @@
-import type { PlacedFinding } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { isMapping } from './mapping.ts';
 import type { CniConfFile } from './service-options.ts';
 
@@ -9,15 +9,15 @@ export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
  * Reports why libcni would refuse the file: invalid JSON, an invalid name, or a missing plug-in type. A `.conflist` file holds a list of
  * plug-ins. Any other file holds a single plug-in.
  */
-export function cniConfFindings({ name, content }: CniConfFile): PlacedFinding[] {
+export function cniConfFindings({ name, content }: CniConfFile): PathFinding[] {
   const parsed = parseJson(content);
-  if (parsed === undefined) return [found('the content is not a JSON object')];
+  if (parsed === undefined) return [invalidCniConf('the content is not a JSON object')];
   const type = name.endsWith('.conflist') ? pluginListReason(parsed) : pluginReason(parsed);
   const reason =
     typeof parsed['name'] === 'string' && /^[A-Za-z0-9][\w.-]*$/.test(parsed['name'])
       ? type
       : 'the JSON has no valid name';
-  return reason === undefined ? [] : [found(reason)];
+  return reason === undefined ? [] : [invalidCniConf(reason)];
 }
 
 function pluginListReason({ plugins }: Record<string, unknown>): string | undefined {
@@ -41,7 +41,7 @@ function parseJson(text: string): Record<string, unknown> | undefined {
   }
 }
 
-const found = (reason: string): PlacedFinding => ({
+const invalidCniConf = (reason: string): PathFinding => ({
   at: ['content'],
   finding: {
     code: 'invalid-cni-conf',

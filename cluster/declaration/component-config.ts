@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { placed } from './field.ts';
-import type { PlacedFinding } from './field.ts';
+import { withPathRule } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { isDnsSubdomain } from './kubernetes-names.ts';
 import { taintSchema } from './node-schema.ts';
 
@@ -10,12 +10,12 @@ export function configDocument({ apiVersion, kind }: { apiVersion: string; kind:
 
 type Config = z.output<ReturnType<typeof configDocument>>;
 
-export const kubeletConfig = placed(
+export const kubeletConfig = withPathRule(
   configDocument({ apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' }),
   (config) => [...domainFindings(config), ...registeredTaintFindings(config)],
 );
 
-export const proxyConfig = placed(
+export const proxyConfig = withPathRule(
   configDocument({ apiVersion: 'kubeproxy.config.k8s.io/v1alpha1', kind: 'KubeProxyConfiguration' }),
   proxyModeFindings,
 );
@@ -25,7 +25,7 @@ export const schedulerConfig = configDocument({
   kind: 'KubeSchedulerConfiguration',
 });
 
-function domainFindings({ clusterDomain }: Config): PlacedFinding[] {
+function domainFindings({ clusterDomain }: Config): PathFinding[] {
   if (clusterDomain === undefined || (typeof clusterDomain === 'string' && isDnsSubdomain(clusterDomain))) return [];
   const finding = {
     code: 'invalid-domain',
@@ -35,7 +35,7 @@ function domainFindings({ clusterDomain }: Config): PlacedFinding[] {
   return [{ at: ['clusterDomain'], finding }];
 }
 
-function registeredTaintFindings({ registerWithTaints }: Config): PlacedFinding[] {
+function registeredTaintFindings({ registerWithTaints }: Config): PathFinding[] {
   if (registerWithTaints === undefined) return [];
   if (z.array(taintSchema).safeParse(registerWithTaints).success) return [];
   const finding = { code: 'invalid-taint', want: 'a list of taints: key, value, effect', hint: 'as in nodes[].taints' };
@@ -44,7 +44,7 @@ function registeredTaintFindings({ registerWithTaints }: Config): PlacedFinding[
 
 const proxyModes = ['iptables', 'ipvs', 'nftables'];
 
-function proxyModeFindings({ mode }: Config): PlacedFinding[] {
+function proxyModeFindings({ mode }: Config): PathFinding[] {
   if (mode === undefined || mode === '' || (typeof mode === 'string' && proxyModes.includes(mode))) return [];
   const hint =
     mode === 'userspace'

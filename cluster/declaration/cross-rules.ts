@@ -9,7 +9,7 @@ import type { DeclarationInput } from './schema.ts';
 import { withdrawnProblems } from './withdrawn-rules.ts';
 
 /** The valid fields of a document, and its nodes as they were written. */
-export interface Parts {
+export interface DeclarationParts {
   fields: Partial<DeclarationInput>;
   nodes: RawNode[];
   /** Names of all pools, including invalid pools. */
@@ -30,7 +30,7 @@ export interface RawNode {
  * Checks the rules that involve several fields. The valid fields are checked even if other fields are invalid, so that all problems are
  * reported at once.
  */
-export function crossProblems(root: Record<string, unknown>): Problem[] {
+export function crossFieldProblems(root: Record<string, unknown>): Problem[] {
   const parts = {
     fields: validFields(root),
     nodes: rawNodes(root['nodes']),

@@ -1,6 +1,6 @@
 import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../canonical.ts';
-import { openDeclaration } from './parse.ts';
+import { parseAcceptedDeclaration } from './parse.ts';
 
 /**
  * Adds `ssh.host_key` to the nodes in `hostKeys`, and leaves the rest of the text unchanged. Returns undefined if the key can't be
@@ -35,7 +35,7 @@ function addsOnlyHostKeys({
   changed,
   hostKeys,
 }: Record<'text' | 'changed', string> & { hostKeys: ReadonlyMap<string, string> }): boolean {
-  const [before, after] = [text, changed].map((one) => openDeclaration({ text: one }));
+  const [before, after] = [text, changed].map((one) => parseAcceptedDeclaration({ text: one }));
   if (before?.outcome !== 'opened' || after?.outcome !== 'opened') return false;
   const nodes = before.declaration.nodes.map((node) => {
     const host_key = hostKeys.get(node.name);

@@ -1,4 +1,4 @@
-import { defaultsOf, firstDefaults } from './defaults.ts';
+import { defaultsOf, firstDefaultsGeneration } from './defaults.ts';
 import { flagOf } from './extra-args.ts';
 import { isMapping, type Mapping } from './mapping.ts';
 
@@ -6,20 +6,20 @@ import { isMapping, type Mapping } from './mapping.ts';
  * Fills in the default `options`. The document's field `defaults` selects a generation, which is a numbered set of defaults. If that field
  * is absent, it is set to `inForce`.
  */
-export function withDefaults(document: Mapping, inForce = firstDefaults): Mapping {
+export function withDefaults(document: Mapping, inForce = firstDefaultsGeneration): Mapping {
   const generation = document['defaults'] ?? inForce;
   // If `generation` is not a number, it does not matter which defaults are filled in: the schema refuses the document later.
   const { options } = defaultsOf(typeof generation === 'number' ? generation : inForce);
-  return { ...document, defaults: generation, options: completed(document['options'], options) };
+  return { ...document, defaults: generation, options: mergeDefaults(document['options'], options) };
 }
 
 /** Returns the declared value, with defaults for its missing fields. */
-function completed(declared: unknown, defaults: unknown): unknown {
+function mergeDefaults(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined) return defaults;
   if (!isMapping(declared) || !isMapping(defaults)) return declared;
   const fields = Object.entries(defaults).map(([name, value]) => [
     name,
-    name === 'extra_args' ? withFlags(declared[name], value) : completed(declared[name], value),
+    name === 'extra_args' ? withFlags(declared[name], value) : mergeDefaults(declared[name], value),
   ]);
   return { ...declared, ...Object.fromEntries(fields) };
 }

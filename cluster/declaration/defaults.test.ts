@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { auditPolicyFinding } from './audit-policy.ts';
-import { newestDefaults } from './defaults.ts';
-import { openDeclaration, parseDeclaration } from './parse.ts';
+import { newestDefaultsGeneration } from './defaults.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';
 
 const second = { defaults: 'defaults: 2' };
@@ -13,18 +13,19 @@ function optionsWith(component: string, fields: string) {
 }
 
 describe('which generation of defaults a cluster uses', () => {
-  test('a new cluster uses the newest generation', () => expect(accepted(document()).defaults).toBe(newestDefaults));
+  test('a new cluster uses the newest generation', () =>
+    expect(accepted(document()).defaults).toBe(newestDefaultsGeneration));
   test('a cluster with no recorded generation uses the first', () =>
-    expect(openDeclaration({ text: document() })).toMatchObject({ declaration: { defaults: 1 } }));
+    expect(parseAcceptedDeclaration({ text: document() })).toMatchObject({ declaration: { defaults: 1 } }));
   test.each([
     ['keeps it if the file names no generation', document(), 2],
     ['switches to the generation that the file names', document({ defaults: 'defaults: 1' }), 1],
   ])('a cluster recorded with the second generation %s', (_, text, defaults) => {
     const inForce = { kubernetesVersion: '1.37.3', defaults: 2 };
-    expect(openDeclaration({ text, ...inForce })).toMatchObject({ declaration: { defaults } });
+    expect(parseAcceptedDeclaration({ text, ...inForce })).toMatchObject({ declaration: { defaults } });
     expect(parseDeclaration(text, inForce)).toMatchObject({ declaration: { defaults } });
   });
-  test.each([0, newestDefaults + 1, '"2"', 1.5])('generation %s is refused', (value) =>
+  test.each([0, newestDefaultsGeneration + 1, '"2"', 1.5])('generation %s is refused', (value) =>
     expect(refused(document({ defaults: `defaults: ${value}` }))).toMatchObject([{ path: '/defaults' }]),
   );
 });

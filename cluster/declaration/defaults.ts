@@ -15,11 +15,11 @@ export interface Defaults {
   /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;
   /** Group of a kubeconfig that is issued without `--group`. `system:masters` has all rights, whatever RBAC says. */
-  administrators: 'system:masters' | typeof boundAdministrators;
+  administrators: 'system:masters' | typeof administratorsGroup;
 }
 
 /** The group that a ClusterRoleBinding of the same name binds to cluster-admin. */
-export const boundAdministrators = 'cke:administrators';
+export const administratorsGroup = 'cke:administrators';
 
 /** Linux capabilities, named as in Docker. */
 export type Capability = 'NET_BIND_SERVICE' | 'SETGID' | 'SETUID';
@@ -112,15 +112,15 @@ const generations: readonly [Defaults, ...Defaults[]] = [
       'kube-proxy': 'as Docker has them',
     },
     podSecurity: { enforce: 'privileged', audit: 'baseline', warn: 'baseline' },
-    administrators: boundAdministrators,
+    administrators: administratorsGroup,
   },
 ];
 
 /** The generation for clusters that have no stored generation, because they were accepted before generations existed. */
-export const firstDefaults = 1;
+export const firstDefaultsGeneration = 1;
 
 /** The newest generation: the highest value of `defaults:`, and the default for new clusters. */
-export const newestDefaults = generations.length;
+export const newestDefaultsGeneration = generations.length;
 
 /** Returns the defaults of a generation. If this release does not know the generation yet, returns the newest known defaults. */
 export function defaultsOf(generation: number): Defaults {

@@ -4,5 +4,5 @@ import type { Declaration } from './declaration.ts';
  * Whether the declared encryption provider is `kms`. With that provider, Vault wraps the data keys of Secrets, through the vault-kms
  * plugin on the control planes.
  */
-export const wrapsByVault = ({ secrets_encryption }: Pick<Declaration, 'secrets_encryption'>): boolean =>
+export const usesKmsProvider = ({ secrets_encryption }: Pick<Declaration, 'secrets_encryption'>): boolean =>
   secrets_encryption?.provider === 'kms';

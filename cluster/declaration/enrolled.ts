@@ -3,7 +3,7 @@ import type { Declaration, NodeDeclaration } from './declaration.ts';
 import { nodeAt, nodeNamed } from './nodes.ts';
 
 /** Returns the record that the manager stores in its own etcd once it has set up a node. */
-export function enrolled({ address, user, control_plane, ssh }: NodeDeclaration): EnrolledNode {
+export function toEnrolledNode({ address, user, control_plane, ssh }: NodeDeclaration): EnrolledNode {
   return { address, user, control_plane, ssh };
 }
 

@@ -8,7 +8,7 @@ export interface OtherCluster {
 }
 
 /** A machine can belong to only one cluster of a manager (D-10). This function has no side effects. */
-export function judgeEnrolment({ nodes }: Pick<Declaration, 'nodes'>, others: OtherCluster[]): Problem[] {
+export function validateEnrolment({ nodes }: Pick<Declaration, 'nodes'>, others: OtherCluster[]): Problem[] {
   const owners = new Map(
     others.flatMap(({ cluster, nodes: theirs }) => theirs.map((node) => [node.address, { cluster, ...node }] as const)),
   );

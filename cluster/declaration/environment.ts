@@ -1,6 +1,6 @@
 import type { Finding } from './problem.ts';
 import { isSecretName } from './secrets.ts';
-import { flagStanding } from './service-flags.ts';
+import { flagRestriction } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 
 const denied = /^(LD_[A-Z_]+|PATH|BASH_ENV|ENV|IFS|KUBECONFIG|HOME|GCONV_PATH|GLIBC_TUNABLES)$/;
@@ -13,7 +13,7 @@ export function environmentNameFinding(component: ServiceName, name: string): Fi
       want: 'letters, digits and _',
       hint: 'the name of a variable, without = and spaces',
     };
-  if (denied.test(name) || isManagedByEnvironment(component, name))
+  if (denied.test(name) || setsRestrictedEtcdFlag(component, name))
     return {
       code: 'env-not-allowed',
       want: `no ${name} here`,
@@ -30,9 +30,9 @@ export function environmentValueFinding(value: string): Finding | undefined {
 }
 
 /** etcd also reads each flag from a variable ETCD_…. If a flag is not allowed in `extra_args`, its variable is refused, too. */
-function isManagedByEnvironment(component: ServiceName, name: string): boolean {
+function setsRestrictedEtcdFlag(component: ServiceName, name: string): boolean {
   if (component !== 'etcd' || !name.startsWith('ETCD_')) return false;
-  return flagStanding('etcd', name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), 'false') !== 'free';
+  return flagRestriction('etcd', name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), 'false') !== 'free';
 }
 
 const secretHint =

@@ -9,27 +9,27 @@ export interface EtcdMinor {
   removedFlags: ReadonlyMap<string, string>;
 }
 
-const nothing = 'no such flag (it has no replacement)';
+const noReplacement = 'no such flag (it has no replacement)';
 
 const removedBefore3_6 = new Map([
-  ['ca-file', nothing],
+  ['ca-file', noReplacement],
   ['debug', '--log-level=debug'],
-  ['enable-v2', nothing],
+  ['enable-v2', noReplacement],
   ['experimental-backend-bbolt-freelist-type', '--backend-bbolt-freelist-type'],
-  ['experimental-enable-v2v3', nothing],
+  ['experimental-enable-v2v3', noReplacement],
   ['log-output', '--log-outputs'],
   ['log-package-levels', '--log-level'],
-  ['peer-ca-file', nothing],
-  ['proxy', nothing],
-  ['proxy-dial-timeout', nothing],
-  ['proxy-failure-wait', nothing],
-  ['proxy-read-timeout', nothing],
-  ['proxy-refresh-interval', nothing],
-  ['proxy-write-timeout', nothing],
+  ['peer-ca-file', noReplacement],
+  ['proxy', noReplacement],
+  ['proxy-dial-timeout', noReplacement],
+  ['proxy-failure-wait', noReplacement],
+  ['proxy-read-timeout', noReplacement],
+  ['proxy-refresh-interval', noReplacement],
+  ['proxy-write-timeout', noReplacement],
 ]);
 
 const removedIn3_7 = new Map([
-  ['discovery-proxy', nothing],
+  ['discovery-proxy', noReplacement],
   ['experimental-bootstrap-defrag-threshold-megabytes', '--bootstrap-defrag-threshold-megabytes'],
   ['experimental-compact-hash-check-enabled', '--feature-gates=CompactHashCheck=true'],
   ['experimental-compact-hash-check-time', '--compact-hash-check-time'],
@@ -46,7 +46,7 @@ const removedIn3_7 = new Map([
   ['experimental-enable-lease-checkpoint-persist', '--feature-gates=LeaseCheckpointPersist=true'],
   ['experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
   ['experimental-memory-mlock', '--memory-mlock'],
-  ['experimental-peer-skip-client-san-verification', nothing],
+  ['experimental-peer-skip-client-san-verification', noReplacement],
   ['experimental-snapshot-catchup-entries', '--snapshot-catchup-entries'],
   ['experimental-stop-grpc-service-on-defrag', '--feature-gates=StopGRPCServiceOnDefrag=true'],
   ['experimental-txn-mode-write-with-shared-buffer', '--feature-gates=TxnModeWriteWithSharedBuffer=true'],

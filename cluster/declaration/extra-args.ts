@@ -1,5 +1,5 @@
 import type { Finding } from './problem.ts';
-import { flagStanding, isRepeatable, riversFlags } from './service-flags.ts';
+import { flagRestriction, isRepeatable, riversFlags } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 
 const entry = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
@@ -26,7 +26,7 @@ export function extraArgFinding(component: ServiceName, text: string): Finding |
   const flag = flagOf(text);
   if (flag === undefined || /\s--?[a-z]/.test(flag.value)) return onePerEntry;
   if (text.length > 4096) return tooLong;
-  const standing = flagStanding(component, flag.name, flag.value);
+  const standing = flagRestriction(component, flag.name, flag.value);
   if (standing === 'forbidden') return forbidden(flag.name);
   if (standing === 'managed') return managed(flag.name);
   return component === 'rivers' || component === 'etcd-rivers' ? riversFinding(flag) : undefined;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Finding, PathStep } from './problem.ts';
 
 /** A validation error in a part of a value. `at` is the path of that part. */
-export interface PlacedFinding {
+export interface PathFinding {
   at: PathStep[];
   finding: Finding;
 }
@@ -15,20 +15,20 @@ export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
 }
 
 /** Adds a validation rule to a schema. The rule reports at most one problem, for the value as a whole. */
-export function checked<Schema extends z.ZodType>(
+export function withRule<Schema extends z.ZodType>(
   schema: Schema,
   find: (value: z.output<Schema>) => Finding | undefined,
 ): Schema {
-  return placed(schema, (value) => {
+  return withPathRule(schema, (value) => {
     const finding = find(value);
     return finding === undefined ? [] : [{ at: [], finding }];
   });
 }
 
 /** Adds a validation rule to a schema. The rule may report several problems, each with a path inside the value. */
-export function placed<Schema extends z.ZodType>(
+export function withPathRule<Schema extends z.ZodType>(
   schema: Schema,
-  find: (value: z.output<Schema>) => PlacedFinding[],
+  find: (value: z.output<Schema>) => PathFinding[],
 ): Schema {
   return schema.superRefine((value, context) => {
     for (const { at, finding } of find(value))
@@ -42,25 +42,25 @@ export interface Bounds {
   most: number;
 }
 
-export function whole({ least, most }: Bounds) {
+export function intBetween({ least, most }: Bounds) {
   return z.int().min(least).max(most);
 }
 
-export function between({ least, most }: Bounds) {
+export function numberBetween({ least, most }: Bounds) {
   return z.number().min(least).max(most);
 }
 
 /** Schema of a string that must match `pattern`. `want` describes the pattern in error messages. */
-export function matching(pattern: RegExp, { want, hint }: { want: string; hint: string }) {
-  return checked(z.string(), (value) => (pattern.test(value) ? undefined : { code: 'invalid-text', want, hint }));
+export function patternSchema(pattern: RegExp, { want, hint }: { want: string; hint: string }) {
+  return withRule(z.string(), (value) => (pattern.test(value) ? undefined : { code: 'invalid-text', want, hint }));
 }
 
 /** Reports each entry whose `field` has the same value as in an earlier entry. */
-export function repeated<K extends string>(
+export function duplicateFindings<K extends string>(
   list: readonly Readonly<Record<K, string>>[],
   field: K,
   finding: Finding,
-): PlacedFinding[] {
+): PathFinding[] {
   return list.flatMap((entry, index) =>
     list.findIndex((one) => one[field] === entry[field]) === index ? [] : [{ at: [index, field], finding }],
   );
@@ -68,7 +68,7 @@ export function repeated<K extends string>(
 
 /** Name of an entry in the cluster's Vault KV. */
 export function vaultEntry() {
-  return matching(/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/, {
+  return patternSchema(/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/, {
     want: 'the name of an entry',
     hint: 'letters, digits, _ and -',
   });
@@ -77,7 +77,7 @@ export function vaultEntry() {
 /** An argv: a list of words without control characters. */
 export const argv = z
   .array(
-    checked(z.string(), (word) =>
+    withRule(z.string(), (word) =>
       /\p{Cc}/u.test(word)
         ? { code: 'control-character', want: 'printable text', hint: 'remove the control character' }
         : undefined,

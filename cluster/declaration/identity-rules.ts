@@ -1,11 +1,11 @@
-import { mayRestAtSize } from '../etcd/declared-size.ts';
+import { isValidClusterSize } from '../etcd/declared-size.ts';
 import { canonicalAddress } from './address-rules.ts';
-import type { Parts, RawNode } from './cross-rules.ts';
+import type { DeclarationParts, RawNode } from './cross-rules.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 
 /** Each machine is declared once, and the number of control planes is 1, 3, 5 or 7 (D-01, D-02). */
-export function nodeIdentityProblems({ nodes, fields }: Parts): Problem[] {
+export function nodeIdentityProblems({ nodes, fields }: DeclarationParts): Problem[] {
   return [
     ...duplicates(nodes, {
       code: 'duplicate-address',
@@ -21,7 +21,7 @@ export function nodeIdentityProblems({ nodes, fields }: Parts): Problem[] {
     }).filter(({ path }) =>
       nodes.some(({ index, hostname }) => hostname !== undefined && path === `/nodes/${index}/hostname`),
     ),
-    ...borrowedAddresses(nodes),
+    ...hostnameCollisionProblems(nodes),
     ...duplicates(nodes, {
       code: 'duplicate-host-key',
       field: ['ssh', 'host_key'],
@@ -33,7 +33,7 @@ export function nodeIdentityProblems({ nodes, fields }: Parts): Problem[] {
 }
 
 /** Refuses a hostname that is the address of another node: the node would get a certificate that is valid for the other node (C-04). */
-function borrowedAddresses(nodes: RawNode[]): Problem[] {
+function hostnameCollisionProblems(nodes: RawNode[]): Problem[] {
   const canonical = (text: string | undefined) => (text === undefined ? undefined : canonicalAddress(text));
   const owners = new Map(nodes.map(({ address, index }) => [canonical(address), index]));
   return nodes.flatMap(({ hostname, index }) => {
@@ -70,7 +70,7 @@ function controlPlaneProblems(nodes: RawNode[], wanted: number | undefined): Pro
   if (nodes.length === 0 || nodes.some(({ controlPlane }) => controlPlane === 'unclear')) return [];
   const count = nodes.filter(({ controlPlane }) => controlPlane === true).length;
   const got = `${count} control planes of ${nodes.length} nodes`;
-  if (mayRestAtSize(count).kind !== 'allowed')
+  if (isValidClusterSize(count).kind !== 'allowed')
     return [
       problemAt(['nodes'], undefined, {
         code: 'control-plane-count',

@@ -1,11 +1,13 @@
-import type { Parts } from './cross-rules.ts';
+import type { DeclarationParts } from './cross-rules.ts';
 import { imageNames } from './images.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { resolveImages, resolvedImageFinding } from './resolved-images.ts';
 
 /** Checks that images match the declared Kubernetes version, and have a digest if `require_digests` is set. Rule D-09. */
-export function imageProblems({ fields: { kubernetes_version, images, secrets_encryption } }: Parts): Problem[] {
+export function imageProblems({
+  fields: { kubernetes_version, images, secrets_encryption },
+}: DeclarationParts): Problem[] {
   if (kubernetes_version === undefined || images === undefined) return [];
   const resolved = resolveImages(kubernetes_version, images);
   const context = { kubernetesVersion: kubernetes_version, requireDigests: images.require_digests };

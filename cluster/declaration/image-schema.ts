@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { etcdMinors } from './etcd-minors.ts';
-import { checked, placed, repeated, strict, vaultEntry } from './field.ts';
+import { withRule, withPathRule, duplicateFindings, strict, vaultEntry } from './field.ts';
 import {
   imageFinding,
   mirrorFinding,
@@ -15,10 +15,10 @@ const trustedEtcd = Object.entries(etcdMinors)
   .map(([minor, { firstTrusted }]) => `${minor} from ${firstTrusted} on`)
   .join(', or ');
 
-const image = checked(z.string(), imageFinding).exactOptional();
+const image = withRule(z.string(), imageFinding).exactOptional();
 
 /** An image that needs a tag even if it has a digest, because the rules against downgrades and skipped minors compare versions. */
-const versioned = checked(image, (text) =>
+const versioned = withRule(image, (text) =>
   text === undefined || parseImageReference(text)?.tag !== undefined ? undefined : tagMissing,
 );
 
@@ -30,11 +30,11 @@ const tagMissing: Finding = {
 
 /** Schema of `images`: overrides for individual images, and a registry mirror for all images without an override. */
 export const imagesSchema = strict({
-  registry_mirror: checked(z.string(), mirrorFinding)
+  registry_mirror: withRule(z.string(), mirrorFinding)
     .exactOptional()
     .describe('`host[:port][/path]` of a mirror. It replaces the registry in every image that has no override.'),
   require_digests: z.boolean().default(false).describe('Whether every image must be pinned by its digest.'),
-  etcd: checked(versioned, etcdFinding).describe(`etcd: ${trustedEtcd}.`),
+  etcd: withRule(versioned, etcdFinding).describe(`etcd: ${trustedEtcd}.`),
   rivers: image.describe('HAProxy, for rivers and etcd-rivers.'),
   'kube-apiserver': versioned.describe('kube-apiserver.'),
   'kube-controller-manager': versioned.describe('kube-controller-manager.'),
@@ -58,11 +58,11 @@ export const imagesSchema = strict({
 });
 
 /** `private_registries`: the registries that need a login, and the Vault entry that holds each login. */
-export const privateRegistriesSchema = placed(
+export const privateRegistriesSchema = withPathRule(
   z
     .array(
       strict({
-        host: checked(z.string(), registryFinding).describe(
+        host: withRule(z.string(), registryFinding).describe(
           '`host[:port]` of the registry, as in the names of images; `docker.io` for Docker Hub.',
         ),
         credentials_secret: vaultEntry().describe(
@@ -71,7 +71,7 @@ export const privateRegistriesSchema = placed(
       }),
     )
     .max(50),
-  (registries) => repeated(registries, 'host', duplicateRegistry),
+  (registries) => duplicateFindings(registries, 'host', duplicateRegistry),
 );
 
 const duplicateRegistry: Finding = { code: 'duplicate', want: 'each registry once', hint: 'a registry has one login' };

@@ -1,4 +1,4 @@
-import { rulesOf } from './minors.ts';
+import { kubernetesMinorFacts } from './minors.ts';
 
 /** The images that a cluster needs. The `rivers` image is also used for etcd-rivers. */
 export const imageNames = [
@@ -23,7 +23,7 @@ export type Images = Record<Exclude<ImageName, 'cni-plugins'>, string> & { 'cni-
 
 /** The default images for an exact Kubernetes version (`1.34.4`). Each is used unless the declaration overrides it. */
 export function defaultImages(kubernetesVersion: string): Record<ImageName, string> {
-  const { etcd, coredns } = rulesOf(kubernetesVersion);
+  const { etcd, coredns } = kubernetesMinorFacts(kubernetesVersion);
   const kubernetes = (component: string) => `registry.k8s.io/${component}:v${kubernetesVersion}`;
   return {
     etcd: `quay.io/coreos/etcd:${etcd}`,

@@ -1,20 +1,20 @@
 import { z } from 'zod';
-import { argv, checked, placed, strict, whole } from './field.ts';
+import { argv, withRule, withPathRule, strict, intBetween } from './field.ts';
 import { nodeSchema, sshPort } from './node-schema.ts';
 import type { Finding } from './problem.ts';
 
 /** Schema of `inventory`: the source that lists the machines, how often it is read, and how many workers may be removed at once. */
-export const inventorySchema = placed(
+export const inventorySchema = withPathRule(
   strict({
     sabakan: strict({
-      url: checked(z.string(), serverFinding),
+      url: withRule(z.string(), serverFinding),
       /** The variables `having` and `notHaving` of the query to sabakan. */
       variables: z.record(z.string(), z.unknown()).exactOptional(),
     }).exactOptional(),
-    url: checked(z.string(), (text) => serverFinding(text) ?? unencryptedFinding(text)).exactOptional(),
+    url: withRule(z.string(), (text) => serverFinding(text) ?? unencryptedFinding(text)).exactOptional(),
     command: argv.min(1).exactOptional(),
-    every_minutes: whole({ least: 1, most: 1440 }).default(5),
-    maximum_removals: whole({ least: 0, most: 5000 }).default(5),
+    every_minutes: intBetween({ least: 1, most: 1440 }).default(5),
+    maximum_removals: intBetween({ least: 0, most: 5000 }).default(5),
   }),
   ({ sabakan, url, command }) =>
     [sabakan, url, command].filter((source) => source !== undefined).length === 1
@@ -35,7 +35,7 @@ const oneSource: Finding = {
  * accepted, because CKE's templates contain one.
  */
 export const nodeTemplateSchema = nodeSchema.omit({ address: true, hostname: true, ssh: true }).extend({
-  address: checked(z.string(), (text) => (text === '' ? undefined : noAddress)).exactOptional(),
+  address: withRule(z.string(), (text) => (text === '' ? undefined : noAddress)).exactOptional(),
   ssh: strict({ port: sshPort.exactOptional() }).exactOptional(),
 });
 

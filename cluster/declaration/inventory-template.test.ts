@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nextNodes } from '../inventory/next-nodes.ts';
 import { facts, machines } from '../inventory/testing/fleet-facts.ts';
-import { generatedText, nodeEntries, openTemplate, parseTemplate } from './inventory-template.ts';
+import { generatedText, nodeEntries, parseAcceptedTemplate, parseTemplate } from './inventory-template.ts';
 import { parseDeclaration } from './parse.ts';
 
 const text = `name: prod
@@ -86,6 +86,6 @@ test('empty addresses, as in CKE’s templates, are accepted', () => {
 
 test('a template that an older release accepted is opened without applying the validation rules', () => {
   const broken = text.replace('count: 3', 'count: 2');
-  expect(openTemplate({ text: broken })?.declaration.constraints.control_plane_count).toBe(2);
-  expect(openTemplate({ text: 'nodes: [' })).toBeUndefined();
+  expect(parseAcceptedTemplate({ text: broken })?.declaration.constraints.control_plane_count).toBe(2);
+  expect(parseAcceptedTemplate({ text: 'nodes: [' })).toBeUndefined();
 });

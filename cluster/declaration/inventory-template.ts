@@ -6,12 +6,18 @@ import { canonicalAddress } from './address-rules.ts';
 import type { Declaration } from './declaration.ts';
 import { inventorySchema, nodeTemplateSchema, type InventorySettings } from './inventory-schema.ts';
 import { isMapping, type Mapping } from './mapping.ts';
-import { fromOlderForm } from './older-form.ts';
-import { openDeclaration, parseDeclaration, type AcceptedText, type InForce, withoutRules } from './parse.ts';
+import { convertOldSyntax } from './older-form.ts';
+import {
+  parseAcceptedDeclaration,
+  parseDeclaration,
+  type AcceptedText,
+  type VersionsAndDefaults,
+  skipChecksOption,
+} from './parse.ts';
 import { inFileOrder } from './problem-list.ts';
 import { problemAt, type Problem } from './problem.ts';
 import { schemaProblems, valueAt } from './schema-problems.ts';
-import { needsInventory } from './warnings.ts';
+import { needsInventoryCode } from './warnings.ts';
 import { readYaml } from './yaml-document.ts';
 
 /** A cluster.yaml without machines: its nodes are templates, and an inventory lists the machines. */
@@ -22,7 +28,7 @@ export interface InventoryTemplate {
   declaration: Declaration;
 }
 
-export type TemplateParsing =
+export type TemplateParseResult =
   | { outcome: 'accepted'; template: InventoryTemplate; warnings: Problem[] }
   | { outcome: 'refused'; problems: Problem[]; warnings: Problem[] };
 
@@ -34,10 +40,10 @@ const templateSchema = z.object({
 type TemplateFields = z.output<typeof templateSchema>;
 
 /** Parses and validates a new template. Reports all problems at once, with their line numbers. */
-export function parseTemplate(text: string, inForce?: InForce): TemplateParsing {
+export function parseTemplate(text: string, inForce?: VersionsAndDefaults): TemplateParseResult {
   const reading = readYaml(text);
   if (reading.outcome === 'refused') return { ...reading, warnings: [] };
-  const { root } = fromOlderForm(reading.value);
+  const { root } = convertOldSyntax(reading.value);
   const parsed = templateSchema.safeParse(root);
   const own = parsed.success ? roleProblems(parsed.data, root) : schemaProblems(parsed.error.issues, root);
   const rest = parseDeclaration(generatedText(text, placeholders(root)), inForce);
@@ -46,7 +52,7 @@ export function parseTemplate(text: string, inForce?: InForce): TemplateParsing 
       problems.map(({ line: _line, ...problem }) => problem),
       reading.lineOf,
     );
-  const warnings = placed(rest.warnings.filter(({ code }) => code !== needsInventory));
+  const warnings = placed(rest.warnings.filter(({ code }) => code !== needsInventoryCode));
   if (parsed.success && own.length === 0 && rest.outcome === 'accepted')
     return { outcome: 'accepted', template: templateOf(parsed.data, rest.declaration), warnings };
   const others = rest.outcome === 'refused' ? rest.problems : [];
@@ -59,12 +65,12 @@ export function parseTemplate(text: string, inForce?: InForce): TemplateParsing 
 }
 
 /** Parses an accepted template without validating it again, because an older release may have accepted it under other rules. */
-export function openTemplate(accepted: AcceptedText): InventoryTemplate | undefined {
+export function parseAcceptedTemplate(accepted: AcceptedText): InventoryTemplate | undefined {
   const reading = readYaml(accepted.text);
   if (reading.outcome === 'refused') return undefined;
-  const { root } = fromOlderForm(reading.value);
-  const parsed = templateSchema.safeParse(root, withoutRules);
-  const opening = openDeclaration({ ...accepted, text: generatedText(accepted.text, placeholders(root)) });
+  const { root } = convertOldSyntax(reading.value);
+  const parsed = templateSchema.safeParse(root, skipChecksOption);
+  const opening = parseAcceptedDeclaration({ ...accepted, text: generatedText(accepted.text, placeholders(root)) });
   return parsed.success && opening.outcome === 'opened' ? templateOf(parsed.data, opening.declaration) : undefined;
 }
 
@@ -79,7 +85,7 @@ export function generatedText(template: string, nodes: readonly NodeEntry[]): st
 /** The entries of `nodes` as they are written in a declaration's text, with canonical addresses. */
 export function nodeEntries(text: string): NodeEntry[] {
   const reading = readYaml(text);
-  const nodes = reading.outcome === 'read' ? fromOlderForm(reading.value).root['nodes'] : [];
+  const nodes = reading.outcome === 'read' ? convertOldSyntax(reading.value).root['nodes'] : [];
   return (Array.isArray(nodes) ? nodes : []).flatMap((node: unknown) => {
     const address = isMapping(node) ? node['address'] : undefined;
     return isMapping(node) && typeof address === 'string'

@@ -1,19 +1,19 @@
 import { z } from 'zod';
-import { argv, checked, placed, strict, whole } from './field.ts';
+import { argv, withRule, withPathRule, strict, intBetween } from './field.ts';
 import { labelValueFinding, qualifiedNameFinding } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
 const DAY = 86_400;
 const WEEK = 7 * DAY;
 
-const count = whole({ least: 0, most: 100 });
-const seconds = whole({ least: 0, most: DAY });
+const count = intBetween({ least: 0, most: 100 });
+const seconds = intBetween({ least: 0, most: DAY });
 
-const requirement = placed(
+const requirement = withPathRule(
   strict({
-    key: checked(z.string(), qualifiedNameFinding).describe('Label key.'),
+    key: withRule(z.string(), qualifiedNameFinding).describe('Label key.'),
     operator: z.enum(['In', 'NotIn', 'Exists', 'DoesNotExist']).describe('How the values are compared.'),
-    values: z.array(checked(z.string(), labelValueFinding)).max(100).exactOptional().describe('Label values.'),
+    values: z.array(withRule(z.string(), labelValueFinding)).max(100).exactOptional().describe('Label values.'),
   }),
   ({ operator, values = [] }) => {
     const wantsValues = operator === 'In' || operator === 'NotIn';
@@ -27,7 +27,7 @@ const requirement = placed(
 
 const selector = strict({
   matchLabels: z
-    .record(checked(z.string(), qualifiedNameFinding), checked(z.string(), labelValueFinding))
+    .record(withRule(z.string(), qualifiedNameFinding), withRule(z.string(), labelValueFinding))
     .exactOptional()
     .describe('Labels that an object must have, with exactly these values.'),
   matchExpressions: z
@@ -38,7 +38,7 @@ const selector = strict({
 });
 
 export const evictionLimits = {
-  eviction_timeout_seconds: whole({ least: 1, most: DAY })
+  eviction_timeout_seconds: intBetween({ least: 1, most: DAY })
     .default(600)
     .describe('Timeout of a drain, in seconds. A drain that times out is abandoned and retried later.'),
   evict_retries: count.default(0).describe('Minimum number of eviction retries before a drain is abandoned.'),
@@ -66,10 +66,10 @@ export const rebootSchema = strict({
       'Command that prints `true` once a node has booted. The node’s address and the Unix time of the reboot are appended. If ' +
         'empty, a change of the kernel’s boot id is used instead.',
     ),
-  max_concurrent_reboots: whole({ least: 1, most: 1000 })
+  max_concurrent_reboots: intBetween({ least: 1, most: 1000 })
     .default(1)
     .describe('Maximum number of nodes that reboot at the same time.'),
-  command_timeout_seconds: whole({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
     .default(0)
     .describe('Timeout of one attempt, in seconds. 0 means 1800 for `reboot_command` and 60 for `boot_check_command`.'),
   command_retries: count.default(0).describe('Number of retries if the command fails.'),
@@ -79,7 +79,7 @@ export const rebootSchema = strict({
 
 const repairStep = strict({
   repair_command: argv.min(1).describe('Command that repairs a machine. The machine’s address is appended.'),
-  command_timeout_seconds: whole({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
     .default(30)
     .describe('Timeout of one attempt, in seconds; 0 means no timeout.'),
   command_retries: count.default(0).describe('Number of retries if the command fails.'),
@@ -92,11 +92,11 @@ const repairOperation = strict({
   operation: z.string().min(1).max(100).describe('Name of the operation.'),
   repair_steps: z.array(repairStep).min(1).max(50).describe('Steps, in order.'),
   health_check_command: argv.min(1).describe('Command that prints `true` for a healthy machine.'),
-  command_timeout_seconds: whole({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
     .default(30)
     .describe('Timeout of the health check, in seconds; 0 means no timeout.'),
   success_command: argv.default([]).describe('Command that runs after a successful repair.'),
-  success_command_timeout: whole({ least: 0, most: WEEK })
+  success_command_timeout: intBetween({ least: 0, most: WEEK })
     .default(30)
     .describe('Timeout of `success_command`, in seconds; 0 means no timeout.'),
 });
@@ -118,13 +118,13 @@ export const repairSchema = strict({
     .max(100)
     .default([])
     .describe('Procedures by machine type.'),
-  max_concurrent_repairs: whole({ least: 1, most: 1000 })
+  max_concurrent_repairs: intBetween({ least: 1, most: 1000 })
     .default(1)
     .describe('Maximum number of machines under repair at the same time.'),
   ...evictionLimits,
 });
 
-export const trustedRestMappings = placed(
+export const trustedRestMappings = withPathRule(
   z.array(
     strict({
       group: z.string().default('').describe('API group; empty for the core group.'),

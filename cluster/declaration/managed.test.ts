@@ -3,7 +3,7 @@ import { components, type Component } from '../components/component.ts';
 import { componentSpec } from '../components/component-spec.ts';
 import { flagOf } from './extra-args.ts';
 import { mountDestinationFinding } from './mounts.ts';
-import { flagStanding } from './service-flags.ts';
+import { flagRestriction } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 import { accepted, document, withKms } from './testing/minimal.ts';
 
@@ -68,7 +68,7 @@ describe('a user cannot set a flag or a mount that we already set for a componen
       .flatMap((word) => flagOf(word) ?? [])
       .filter(() => component !== 'rivers' && component !== 'etcd-rivers');
     const closed = flags.filter((flag) => !open.has(flag.name) && !open.has(`${name}/${flag.name}`));
-    const free = closed.filter((flag) => flagStanding(key, flag.name, 'false') === 'free');
+    const free = closed.filter((flag) => flagRestriction(key, flag.name, 'false') === 'free');
     expect(free.map((flag) => flag.name)).toEqual([]);
     const unguarded = container.mounts.filter(
       ({ destination }) => !replaceable.has(destination) && mountDestinationFinding(key, destination) === undefined,
@@ -78,5 +78,5 @@ describe('a user cannot set a flag or a mount that we already set for a componen
 });
 
 test.each(['false', 'False', 'F', '0'])('a forbidden value is refused in every spelling: %s', (value) => {
-  expect(flagStanding('etcd', 'strict-reconfig-check', value)).toBe('forbidden');
+  expect(flagRestriction('etcd', 'strict-reconfig-check', value)).toBe('forbidden');
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { componentSpec, componentsOf } from '../components/component-spec.ts';
 import { defaultImages } from './images.ts';
 import { minors, newestMinor, supportedMinors } from './minors.ts';
-import { openDeclaration, parseDeclaration } from './parse.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';
 
 const at = (version: string, more = '') => document({ x: `kubernetes_version: ${version}\n${more}` });
@@ -78,7 +78,10 @@ describe('flags, feature gates and plug-ins that Kubernetes has withdrawn', () =
   test.each(withdrawn)('$what is accepted for $last and refused for $first', ({ last, first, fields, path, says }) => {
     expect(accepted(at(last, fields))).toMatchObject({ kubernetes_version: last });
     expect(refused(at(first, fields))).toMatchObject([{ path, hint: expect.stringMatching(says) }]);
-    expect(openDeclaration({ text: at(first, fields) }), 'a stored declaration is not validated again').toMatchObject({
+    expect(
+      parseAcceptedDeclaration({ text: at(first, fields) }),
+      'a stored declaration is not validated again',
+    ).toMatchObject({
       outcome: 'opened',
     });
   });

@@ -10,7 +10,7 @@ import {
   withdrawnIn1_35,
   withdrawnIn1_36,
   withdrawnIn1_37,
-  type Withdrawn,
+  type WithdrawnSettings,
 } from './withdrawn-settings.ts';
 
 /** Facts about one minor version of Kubernetes. Everything that differs between minor versions is here. */
@@ -38,7 +38,7 @@ export interface Minor {
   /** The admission plug-ins that the API server knows. The API server refuses to start if a flag names any other plug-in. */
   admissionPlugins: readonly string[];
   /** Settings that components no longer accept, starting with this minor version. Absent if no such setting is known. */
-  withdrawn?: Withdrawn;
+  withdrawn?: WithdrawnSettings;
 }
 
 const before1_37 = { etcd: 'v3.6.16', coredns: 'v1.14.7' } as const;
@@ -106,26 +106,26 @@ export const newestMinor = '1.37';
 export const defaultKubernetesVersion = minors[newestMinor].tested;
 
 /** The first minor whose kubelet refuses container runtimes that don't report their cgroup driver, as announced by upstream. */
-export const endOfOldRuntimes = '1.38';
+export const minorRefusingOldRuntimes = '1.38';
 
 /**
  * The Kubernetes version to assume if an accepted declaration has neither `kubernetes_version` nor a stored version. Release 0.1.0 of the
  * manager stored no versions, and built its clusters with this version.
  */
-export const versionBeforeStored = '1.34.4';
+export const legacyKubernetesVersion = '1.34.4';
 
 /** Rules for a minor version that this release does not know yet: the newest known rules, plus the changes announced upstream. */
-const notYetKnown: Minor = { ...minors[newestMinor], oldRuntime: 'refused' };
+const futureMinorFacts: Minor = { ...minors[newestMinor], oldRuntime: 'refused' };
 
 /** The facts for an exact version such as `1.37.3`. */
-export function rulesOf(kubernetesVersion: string): Minor {
+export function kubernetesMinorFacts(kubernetesVersion: string): Minor {
   const version = parseVersion(kubernetesVersion);
   const known: Readonly<Record<string, Minor>> = minors;
-  return (version && known[minorOf(version)]) ?? notYetKnown;
+  return (version && known[minorOf(version)]) ?? futureMinorFacts;
 }
 
 /** Whether a Kubernetes version is newer than every minor version that this release knows. */
-export function isNotYetKnown({ major, minor }: Version): boolean {
+export function isFutureMinor({ major, minor }: Version): boolean {
   const newest = parseVersion(defaultKubernetesVersion);
   return major === newest?.major && minor > newest.minor;
 }

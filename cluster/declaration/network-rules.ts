@@ -1,8 +1,8 @@
-import type { Parts } from './cross-rules.ts';
+import type { DeclarationParts } from './cross-rules.ts';
 import { POD_CIDR_PLACEHOLDER } from './cni-conf.ts';
 import { flagOf, flagValue } from './extra-args.ts';
 import type { Pool } from './pools.ts';
-import { problemAt, shown } from './problem.ts';
+import { problemAt, redactedValueText } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
 import { addressNumber, parseSubnet, subnetContains, subnetsOverlap, subnetSize, nthAddress } from './subnet.ts';
 import type { Subnet } from './subnet.ts';
@@ -13,7 +13,7 @@ interface Networks {
 }
 
 /** Addresses and subnets must not overlap, and every node needs a pod CIDR (D-03, D-07). */
-export function networkProblems(parts: Parts): Problem[] {
+export function networkProblems(parts: DeclarationParts): Problem[] {
   const { service_subnet, pod_subnet } = parts.fields;
   const networks = {
     service: service_subnet === undefined ? undefined : parseSubnet(service_subnet),
@@ -28,7 +28,7 @@ export function networkProblems(parts: Parts): Problem[] {
   ];
 }
 
-function overlapProblems({ fields }: Parts, { service, pod }: Networks): Problem[] {
+function overlapProblems({ fields }: DeclarationParts, { service, pod }: Networks): Problem[] {
   if (service === undefined || pod === undefined) return [];
   if (service.family !== pod.family) return [problemAt(['pod_subnet'], fields.pod_subnet, otherFamily)];
   if (!subnetsOverlap(service, pod)) return [];
@@ -46,7 +46,7 @@ const otherFamily: Finding = {
   hint: 'IPv4 and IPv6 cannot be mixed in one cluster',
 };
 
-function nodeAddressProblems({ nodes, fields }: Parts, { service, pod }: Networks): Problem[] {
+function nodeAddressProblems({ nodes, fields }: DeclarationParts, { service, pod }: Networks): Problem[] {
   return nodes.flatMap(({ index, address }) => {
     const number = address === undefined ? undefined : addressNumber(address);
     if (address === undefined || number === undefined) return [];
@@ -68,7 +68,7 @@ function nodeAddressProblems({ nodes, fields }: Parts, { service, pod }: Network
   });
 }
 
-function dnsProblems({ fields }: Parts): Problem[] {
+function dnsProblems({ fields }: DeclarationParts): Problem[] {
   const { service_subnet, cluster_dns_address } = fields;
   const service = service_subnet === undefined ? undefined : parseSubnet(service_subnet);
   if (service_subnet === undefined || service === undefined) return [];
@@ -91,7 +91,10 @@ function dnsProblems({ fields }: Parts): Problem[] {
 }
 
 /** Kubelet settings of the whole cluster and of each pool. */
-function kubelets({ options, pools = [] }: Parts['fields']): { steps: PathStep[]; kubelet: Pool['kubelet'] }[] {
+function kubelets({
+  options,
+  pools = [],
+}: DeclarationParts['fields']): { steps: PathStep[]; kubelet: Pool['kubelet'] }[] {
   return [
     ...(options === undefined ? [] : [{ steps: ['options', 'kubelet'], kubelet: options.kubelet }]),
     ...pools.map(({ kubelet }, index) => ({ steps: ['pools', index, 'kubelet'], kubelet })),
@@ -103,7 +106,7 @@ export function nodeCidrMaskSize(podSubnet: string | undefined, declared: number
   return declared ?? (podSubnet?.includes(':') ? 64 : 24);
 }
 
-function podSubnetProblems({ fields, nodes }: Parts, { pod }: Networks): Problem[] {
+function podSubnetProblems({ fields, nodes }: DeclarationParts, { pod }: Networks): Problem[] {
   const { pod_subnet, node_cidr_mask_size } = fields;
   if (pod === undefined) return [];
   const mask = nodeCidrMaskSize(pod_subnet, node_cidr_mask_size);
@@ -143,7 +146,7 @@ const cidrAllocationFlags = [
  * Pod CIDRs come from pod_subnet or from extra_args of the controller-manager, but not from both. A CNI file that uses `$POD_CIDR` needs
  * one of these two sources.
  */
-function nodeCidrProblems({ fields }: Parts): Problem[] {
+function nodeCidrProblems({ fields }: DeclarationParts): Problem[] {
   const { options, pod_subnet } = fields;
   if (options === undefined) return [];
   const extraArgs = options['kube-controller-manager'].extra_args;
@@ -164,7 +167,7 @@ function nodeCidrProblems({ fields }: Parts): Problem[] {
   if (!uses || flagValue(extraArgs, 'allocate-node-cidrs') === 'true') return [];
   const finding = {
     code: 'required',
-    got: shown(undefined),
+    got: redactedValueText(undefined),
     want: `a pod_subnet, because cni_conf_file uses ${POD_CIDR_PLACEHOLDER}`,
     hint: 'for example pod_subnet: 10.244.0.0/16',
   };

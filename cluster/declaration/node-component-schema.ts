@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { cniConfFindings } from './cni-conf.ts';
 import { kubeletConfig, proxyConfig } from './component-config.ts';
-import { checked, matching, placed, strict } from './field.ts';
-import type { PlacedFinding } from './field.ts';
+import { withRule, patternSchema, withPathRule, strict } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { pathFinding } from './mounts.ts';
 import { taintSchema } from './node-schema.ts';
 import type { Finding } from './problem.ts';
@@ -14,17 +14,17 @@ const bootTaints = z
   .describe(
     'Taints that a node gets when it registers. They are set again after each boot, before the kubelet starts.',
   );
-const criEndpoint = checked(z.string(), criFinding).describe('Socket of the container runtime for pods.');
+const criEndpoint = withRule(z.string(), criFinding).describe('Socket of the container runtime for pods.');
 const inPlaceUpdate = z
   .boolean()
   .describe('Whether a running kubelet is restarted when its image or configuration is outdated.');
 export const cniConfFields = strict({
-  name: matching(/^[0-9A-Za-z_.-]{1,128}$/, { want: 'a file name', hint: 'letters, digits, _, . and -' }).describe(
+  name: patternSchema(/^[0-9A-Za-z_.-]{1,128}$/, { want: 'a file name', hint: 'letters, digits, _, . and -' }).describe(
     'File name in /etc/cni/net.d.',
   ),
   content: z.string().describe('JSON of the file; `$POD_CIDR` stands for the node’s pod CIDR.'),
 });
-const cniConfFile = placed(cniConfFields, cniConfFindings).describe('CNI configuration that each node gets.');
+const cniConfFile = withPathRule(cniConfFields, cniConfFindings).describe('CNI configuration that each node gets.');
 
 /** `options.kubelet`. */
 export const kubeletSchema = strict({
@@ -53,7 +53,7 @@ export const poolKubeletSchema = strict({
   ...serviceParams('kubelet'),
   boot_taints: bootTaints.exactOptional(),
   cni_conf_file: cniConfFile.exactOptional(),
-  config: placed(kubeletConfig, domainFindings)
+  config: withPathRule(kubeletConfig, domainFindings)
     .exactOptional()
     .describe('Partial KubeletConfiguration, merged over `options.kubelet.config`.'),
   cri_endpoint: criEndpoint.exactOptional(),
@@ -68,7 +68,7 @@ export const poolKubeProxySchema = strict({
     .describe('Partial KubeProxyConfiguration, merged over `options.kube-proxy.config`.'),
 });
 
-function domainFindings({ clusterDomain }: z.output<typeof kubeletConfig>): PlacedFinding[] {
+function domainFindings({ clusterDomain }: z.output<typeof kubeletConfig>): PathFinding[] {
   return clusterDomain === undefined ? [] : [{ at: ['clusterDomain'], finding: domainOfPool }];
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { nodeAddressFinding } from './address-rules.ts';
-import { checked, matching, strict, whole } from './field.ts';
+import { withRule, patternSchema, strict, intBetween } from './field.ts';
 import { hostNameFinding, labelValueFinding, qualifiedNameFinding } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
@@ -8,26 +8,26 @@ export const MAX_NODES = 5000;
 const MAX_ATTRIBUTES = 256;
 const MAX_ANNOTATION_BYTES = 256 * 1024;
 
-export const addressSchema = checked(z.string(), nodeAddressFinding);
-export const sshPort = whole({ least: 1, most: 65_535 });
-export const sshUser = matching(/^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/, {
+export const addressSchema = withRule(z.string(), nodeAddressFinding);
+export const sshPort = intBetween({ least: 1, most: 65_535 });
+export const sshUser = patternSchema(/^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/, {
   want: 'a user name: letters, digits, _, . and -, not beginning with a dash',
   hint: 'invalid user: the login name on the node, at most 32 characters',
 });
-export const hostKeySchema = checked(z.string(), hostKeyFinding);
+export const hostKeySchema = withRule(z.string(), hostKeyFinding);
 
 export const taintSchema = strict({
-  key: checked(z.string(), qualifiedNameFinding).describe('Taint key, `[prefix/]name`.'),
-  value: checked(z.string(), labelValueFinding).default('').describe('Taint value.'),
+  key: withRule(z.string(), qualifiedNameFinding).describe('Taint key, `[prefix/]name`.'),
+  value: withRule(z.string(), labelValueFinding).default('').describe('Taint value.'),
   effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']).describe('What the taint does to pods.'),
 });
 
-export const labelsSchema = attributes(checked(z.string(), labelValueFinding)).default({});
+export const labelsSchema = attributes(withRule(z.string(), labelValueFinding)).default({});
 export const taintsSchema = z.array(taintSchema).max(100).default([]);
 
 export const nodeSchema = strict({
   address: addressSchema.describe('IP address of the node, in canonical form. It must be unique in the cluster.'),
-  hostname: checked(z.string(), hostNameFinding)
+  hostname: withRule(z.string(), hostNameFinding)
     .exactOptional()
     .describe('Kubernetes node name. Defaults to the address.'),
   user: sshUser.describe('SSH user. The user must be in the group docker on the node.'),
@@ -51,7 +51,7 @@ export const nodeSchema = strict({
 });
 
 function attributes<Value extends z.ZodType<string>>(value: Value) {
-  return checked(z.record(checked(z.string(), qualifiedNameFinding), value), sizeFinding);
+  return withRule(z.record(withRule(z.string(), qualifiedNameFinding), value), sizeFinding);
 }
 
 function sizeFinding(entries: Record<string, string>): Finding | undefined {

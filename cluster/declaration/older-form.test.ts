@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parseDeclaration } from './parse.ts';
-import type { DeclarationParsing } from './parse.ts';
+import type { DeclarationParseResult } from './parse.ts';
 import { document, nodes, options } from './testing/minimal.ts';
 
-function acceptedWithWarnings(source: string): Extract<DeclarationParsing, { outcome: 'accepted' }> {
+function acceptedWithWarnings(source: string): Extract<DeclarationParseResult, { outcome: 'accepted' }> {
   const parsing = parseDeclaration(source);
   if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems));
   return parsing;

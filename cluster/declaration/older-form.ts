@@ -1,20 +1,20 @@
 import { dropEmptyTexts } from './empty-texts.ts';
 import { isMapping, rename } from './mapping.ts';
-import type { Mapping, Report } from './mapping.ts';
+import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { convertKubelet } from './older-kubelet.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { dropRemovedAdmissionPlugins } from './admission-plugins.ts';
-import { dropLabelOfEtcdDirectory } from './own-mounts.ts';
+import { dropEtcdDataBind } from './own-mounts.ts';
 
 /**
  * Converts fields of older CKE releases (1.14 and later) to the current syntax, and returns a warning for each converted field. As in CKE,
  * null entries and empty optional strings count as absent. Does not modify `root`.
  */
-export function fromOlderForm(root: Mapping): { root: Mapping; warnings: Problem[] } {
+export function convertOldSyntax(root: Mapping): { root: Mapping; warnings: Problem[] } {
   const copy = withoutNulls(root);
   const warnings: Problem[] = [];
-  const report: Report = (steps, value, replacement) => {
+  const report: ReportOldSyntax = (steps, value, replacement) => {
     warnings.push(
       problemAt(steps, value, { code: 'older-form', want: replacement, hint: `older form: write ${replacement}` }),
     );
@@ -27,12 +27,12 @@ export function fromOlderForm(root: Mapping): { root: Mapping; warnings: Problem
   if (isMapping(options)) {
     convertKubelet(options, report);
     dropRemovedAdmissionPlugins(options, report);
-    dropLabelOfEtcdDirectory(options, report);
+    dropEtcdDataBind(options, report);
   }
   return { root: copy, warnings };
 }
 
-function convertNodes(root: Mapping, report: Report): void {
+function convertNodes(root: Mapping, report: ReportOldSyntax): void {
   const { nodes } = root;
   if (!Array.isArray(nodes)) return;
   nodes.forEach((node: unknown, index) => {
@@ -50,7 +50,7 @@ const constraintNames = [
   'wait-seconds-to-repair-rebooting',
 ];
 
-function convertConstraints(root: Mapping, report: Report): void {
+function convertConstraints(root: Mapping, report: ReportOldSyntax): void {
   const { constraints } = root;
   if (!isMapping(constraints)) return;
   for (const name of constraintNames) {
@@ -65,7 +65,7 @@ function convertConstraints(root: Mapping, report: Report): void {
  * In old CKE releases, backups were made by a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled `etcd_backup`
  * is kept, and the schema then requires a target (`directory` or `s3`).
  */
-function convertBackup(root: Mapping, report: Report): void {
+function convertBackup(root: Mapping, report: ReportOldSyntax): void {
   const backup = root['etcd_backup'];
   if (!isMapping(backup) || !('enabled' in backup || 'pvc_name' in backup || 'rotate' in backup)) return;
   if (backup['enabled'] !== true) {

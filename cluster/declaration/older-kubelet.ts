@@ -1,5 +1,5 @@
 import { isMapping, rename } from './mapping.ts';
-import type { Mapping, Report } from './mapping.ts';
+import type { Mapping, ReportOldSyntax } from './mapping.ts';
 
 /** Old fields of options.kubelet that have moved into the kubelet's configuration document. */
 const moved: [older: string, replacement: string, convert: (value: unknown) => unknown][] = [
@@ -10,7 +10,7 @@ const moved: [older: string, replacement: string, convert: (value: unknown) => u
 ];
 
 /** Converts kubelet options from the syntax of CKE 1.14–1.17 to the current syntax. */
-export function convertKubelet(options: Mapping, report: Report): void {
+export function convertKubelet(options: Mapping, report: ReportOldSyntax): void {
   const { kubelet } = options;
   if (!isMapping(kubelet)) return;
   for (const [older, replacement, convert] of moved) {
@@ -24,7 +24,7 @@ export function convertKubelet(options: Mapping, report: Report): void {
   convertRuntime(kubelet, report);
 }
 
-function convertRuntime(kubelet: Mapping, report: Report): void {
+function convertRuntime(kubelet: Mapping, report: ReportOldSyntax): void {
   if (kubelet['container_runtime'] === 'remote') {
     report(['options', 'kubelet', 'container_runtime'], 'remote', 'nothing: there is no other runtime');
     delete kubelet['container_runtime'];

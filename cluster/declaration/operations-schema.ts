@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { encryptionProviders } from '../encryption/cipher.ts';
-import { between, checked, matching, placed, strict, whole, vaultEntry } from './field.ts';
+import { numberBetween, withRule, patternSchema, withPathRule, strict, intBetween, vaultEntry } from './field.ts';
 import { addressSchema, hostKeySchema, sshPort, sshUser } from './node-schema.ts';
 import { pathFinding } from './mounts.ts';
 import type { Finding } from './problem.ts';
 import { scheduleFinding } from './schedule.ts';
 import { repeatedNames, serverNameFinding } from './server-names.ts';
-import { encryptedFinding, webhookFinding } from './webhook-url.ts';
+import { httpsUrlFinding, webhookFinding } from './webhook-url.ts';
 
 const DAY_SECONDS = 86_400;
 
@@ -22,7 +22,7 @@ export const sshSchema = strict({
   })
     .exactOptional()
     .describe('Jump host that all nodes are reached through.'),
-  authorized_keys_file: matching(/^(?!.*\.\.)[A-Za-z0-9._%/-]{1,200}$/, {
+  authorized_keys_file: patternSchema(/^(?!.*\.\.)[A-Za-z0-9._%/-]{1,200}$/, {
     want: 'a path, absolute or below the home directory of the SSH user; %u stands for that user',
     hint: 'the file that AuthorizedKeysFile of sshd_config names on the nodes',
   })
@@ -40,10 +40,10 @@ export const sshSchema = strict({
 });
 
 export const reconcileSchema = strict({
-  interval_seconds: whole({ least: 1, most: DAY_SECONDS })
+  interval_seconds: intBetween({ least: 1, most: DAY_SECONDS })
     .default(60)
     .describe('Seconds between observations of an idle cluster. An event triggers an observation immediately.'),
-  file_check_seconds: whole({ least: 10, most: DAY_SECONDS })
+  file_check_seconds: intBetween({ least: 10, most: DAY_SECONDS })
     .default(600)
     .describe('Seconds between checks that the files installed on a node are unchanged.'),
 });
@@ -52,17 +52,17 @@ export const reconcileSchema = strict({
  * The longest lifetime is ten years, as in CKE. The shortest is 72 seconds, enough to renew all certificates one after the other. Such a
  * short lifetime is for tests, and causes a warning.
  */
-export const certificatesSchema = placed(
+export const certificatesSchema = withPathRule(
   strict({
-    lifetime_hours: between({ least: 0.02, most: 87_600 })
+    lifetime_hours: numberBetween({ least: 0.02, most: 87_600 })
       .default(8760)
       .describe('Lifetime of a leaf certificate, in hours. Fractional values are meant for tests.'),
-    renew_before_hours: between({ least: 0.005, most: 58_400 })
+    renew_before_hours: numberBetween({ least: 0.005, most: 58_400 })
       .exactOptional()
       .describe(
         'Hours before expiry at which a certificate is renewed. Defaults to 720 or a third of the lifetime, whichever is less.',
       ),
-    sans: placed(z.array(checked(z.string(), serverNameFinding)).max(50), repeatedNames)
+    sans: withPathRule(z.array(withRule(z.string(), serverNameFinding)).max(50), repeatedNames)
       .exactOptional()
       .describe(
         'Additional DNS names and IP addresses to include in the API servers’ certificates, for example for a load balancer.',
@@ -82,7 +82,7 @@ const renewsTooEarly: Finding = {
 
 export const caRotationSchema = strict({
   /** Counted from the time when the new key begins to sign tokens. */
-  token_overlap_hours: whole({ least: 0, most: 87_600 })
+  token_overlap_hours: intBetween({ least: 0, most: 87_600 })
     .default(25)
     .describe(
       'Hours for which the old key still verifies service account tokens. Kubelets renew mounted tokens within a day; raise ' +
@@ -113,7 +113,7 @@ function certificatesFinding(text: string): Finding | undefined {
       };
 }
 
-export const secretsEncryptionSchema = placed(
+export const secretsEncryptionSchema = withPathRule(
   strict({
     provider: z
       .enum(encryptionProviders)
@@ -121,11 +121,11 @@ export const secretsEncryptionSchema = placed(
         'The provider that encrypts Secrets. After changing it, run `cke-client secrets rotate-key` to switch providers.',
       ),
     vault: strict({
-      address: checked(z.string(), encryptedFinding).describe(
+      address: withRule(z.string(), httpsUrlFinding).describe(
         'Address (`https://host:port`) at which the control planes reach Vault.',
       ),
       /** If absent, the system CAs of the plugin's image are used. */
-      ca: checked(z.string(), certificatesFinding)
+      ca: withRule(z.string(), certificatesFinding)
         .exactOptional()
         .describe('CA that signed Vault’s server certificate, in PEM. If absent, public CAs are trusted.'),
     })
@@ -150,16 +150,16 @@ const vaultUnused: Finding = {
   hint: 'remove the field vault; a KMS plugin that is still in use keeps running until cke-client secrets rotate-key has finished',
 };
 
-export const etcdBackupSchema = placed(
+export const etcdBackupSchema = withPathRule(
   strict({
-    schedule: checked(z.string(), scheduleFinding).describe('Cron schedule with five fields, in UTC.'),
-    retention: whole({ least: 1, most: 10_000 }).default(10).describe('How many snapshots are kept.'),
-    directory: checked(z.string(), pathFinding)
+    schedule: withRule(z.string(), scheduleFinding).describe('Cron schedule with five fields, in UTC.'),
+    retention: intBetween({ least: 1, most: 10_000 }).default(10).describe('How many snapshots are kept.'),
+    directory: withRule(z.string(), pathFinding)
       .exactOptional()
       .describe('Directory for the snapshots, on the Temporal worker’s machine.'),
     s3: strict({
-      endpoint: checked(z.string(), webhookFinding).describe('Address of the S3 service.'),
-      bucket: matching(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, {
+      endpoint: withRule(z.string(), webhookFinding).describe('Address of the S3 service.'),
+      bucket: patternSchema(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, {
         want: 'a bucket name',
         hint: '3 to 63 of a-z, 0-9, . and -',
       }).describe('Bucket.'),
@@ -182,24 +182,24 @@ const oneTarget: Finding = {
 
 export const constraintsSchema = strict({
   /** Defaults to the number of control planes in `nodes`. */
-  control_plane_count: whole({ least: 1, most: 7 })
+  control_plane_count: intBetween({ least: 1, most: 7 })
     .exactOptional()
     .describe('Number of control planes that the declaration must have.'),
-  minimum_workers_rate: whole({ least: 0, most: 100 })
+  minimum_workers_rate: intBetween({ least: 0, most: 100 })
     .default(80)
     .describe(
       'Minimum percentage of the inventory’s machines that must remain worker nodes. If an inventory update would remove ' +
         'workers and fall below this percentage, the update waits for approval.',
     ),
-  maximum_unreachable_nodes_for_reboot: whole({ least: 0, most: 5000 })
+  maximum_unreachable_nodes_for_reboot: intBetween({ least: 0, most: 5000 })
     .default(0)
     .describe('No reboot starts while more nodes than this are unreachable.'),
-  maximum_repair_queue_entries: whole({ least: 0, most: 5000 })
+  maximum_repair_queue_entries: intBetween({ least: 0, most: 5000 })
     .default(0)
     .describe(
       'The inventory queues no repairs if the repair queue would grow beyond this length. With 0, the inventory never queues repairs.',
     ),
-  wait_seconds_to_repair_rebooting: whole({ least: 0, most: DAY_SECONDS })
+  wait_seconds_to_repair_rebooting: intBetween({ least: 0, most: DAY_SECONDS })
     .default(0)
     .describe(
       'Seconds that a machine may take to reboot. After that, other reboots no longer wait for the machine, and the inventory ' +
@@ -223,7 +223,7 @@ export const approvalsSchema = strict({
     )
     .default(['data-loss'])
     .describe('Kinds of steps that wait for approval.'),
-  expire_after_hours: whole({ least: 1, most: 720 }).default(24).describe('Hours for which an approval is valid.'),
+  expire_after_hours: intBetween({ least: 1, most: 720 }).default(24).describe('Hours for which an approval is valid.'),
   by_another_person: z
     .boolean()
     .exactOptional()
@@ -235,12 +235,13 @@ export const approvalsSchema = strict({
 export const notificationsSchema = strict({
   webhooks: z
     .array(
-      placed(
+      withPathRule(
         strict({
-          name: matching(/^[a-z0-9][a-z0-9-]{0,62}$/, { want: 'a short name', hint: 'a-z, 0-9 and hyphens' }).describe(
-            'Name.',
-          ),
-          url: checked(z.string(), encryptedFinding)
+          name: patternSchema(/^[a-z0-9][a-z0-9-]{0,62}$/, {
+            want: 'a short name',
+            hint: 'a-z, 0-9 and hyphens',
+          }).describe('Name.'),
+          url: withRule(z.string(), httpsUrlFinding)
             .exactOptional()
             .describe('URL that receives each event as a JSON POST request.'),
           url_secret: vaultEntry().exactOptional().describe('Entry in the cluster’s Vault KV that holds the URL.'),
@@ -266,16 +267,16 @@ const oneUrl: Finding = {
 };
 
 export const updateStrategySchema = strict({
-  max_concurrent_updates: whole({ least: 1, most: 1000 })
+  max_concurrent_updates: intBetween({ least: 1, most: 1000 })
     .default(10)
     .describe('Maximum number of nodes on which rivers, kubelet or kube-proxy is updated at the same time.'),
-  max_concurrent_drains: whole({ least: 0, most: 1000 })
+  max_concurrent_drains: intBetween({ least: 0, most: 1000 })
     .default(0)
     .describe(
       'Maximum number of nodes that are drained at the same time for a change of the kubelet version. With 0, nodes are not ' +
         'drained and their pods keep running.',
     ),
-  api_server_drain_seconds: whole({ least: 0, most: 60 })
+  api_server_drain_seconds: intBetween({ least: 0, most: 60 })
     .default(3)
     .describe(
       'Seconds for which a stopping API server keeps answering requests after it has been taken out of service and reports ' +

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { auditPolicyFinding } from './audit-policy.ts';
 import { schedulerConfig } from './component-config.ts';
-import { checked, matching, placed, strict } from './field.ts';
+import { withRule, patternSchema, withPathRule, strict } from './field.ts';
 import { pathFinding } from './mounts.ts';
 import { kubeletSchema, kubeProxySchema } from './node-component-schema.ts';
 import type { Finding } from './problem.ts';
@@ -10,7 +10,7 @@ import { serviceParams } from './service-schema.ts';
 const etcd = strict({
   ...serviceParams('etcd'),
   /** Called `volume_name` because CKE kept etcd's data in a Docker volume. */
-  volume_name: matching(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, {
+  volume_name: patternSchema(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, {
     want: 'letters, digits, _, . and -',
     hint: 'the name of a directory, not a path',
   })
@@ -24,14 +24,14 @@ const etcdRivers = strict({
   on_workers: z.boolean().default(false).describe('Whether workers run etcd-rivers, too.'),
 });
 
-const kubeApi = placed(
+const kubeApi = withPathRule(
   strict({
     ...serviceParams('kube-api'),
     audit_log_enabled: z.boolean().default(false).describe('Whether API requests are logged.'),
-    audit_log_policy: checked(z.string(), auditPolicyFinding)
+    audit_log_policy: withRule(z.string(), auditPolicyFinding)
       .default('')
       .describe('An audit.k8s.io/v1 Policy as YAML text; needed when auditing is on.'),
-    audit_log_path: checked(z.string(), (path) => (path === '-' ? undefined : pathFinding(path)))
+    audit_log_path: withRule(z.string(), (path) => (path === '-' ? undefined : pathFinding(path)))
       .default('-')
       .describe(
         'Path of a file on the node, or `-` for standard output. The file is rotated at 100 MB, and up to 10 old files are kept for 30 days; ' +

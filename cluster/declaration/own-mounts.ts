@@ -1,11 +1,11 @@
-import type { Mapping, Report } from './mapping.ts';
+import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { isMapping } from './mapping.ts';
 
 /**
  * Removes a bind mount of etcd's data directory from etcd's extra_binds. In CKE, such a bind was the only way to give the directory an
  * SELinux label. This program always mounts and labels the directory.
  */
-export function dropLabelOfEtcdDirectory(options: Mapping, report: Report): void {
+export function dropEtcdDataBind(options: Mapping, report: ReportOldSyntax): void {
   const { etcd } = options;
   if (!isMapping(etcd) || !Array.isArray(etcd['extra_binds'])) return;
   const directory = `/var/lib/${typeof etcd['volume_name'] === 'string' ? etcd['volume_name'] : 'etcd-cke'}`;

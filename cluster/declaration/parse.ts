@@ -1,16 +1,16 @@
 import type { z } from 'zod';
-import { crossProblems } from './cross-rules.ts';
+import { crossFieldProblems } from './cross-rules.ts';
 import type { Declaration } from './declaration.ts';
 import { withDefaults } from './defaults-in-force.ts';
-import { newestDefaults } from './defaults.ts';
+import { newestDefaultsGeneration } from './defaults.ts';
 import { suspectCharacters } from './invisible-characters.ts';
 import { normalise } from './normalise.ts';
 import { isDnsLabel } from './kubernetes-names.ts';
-import { defaultKubernetesVersion, versionBeforeStored } from './minors.ts';
-import { fromOlderForm } from './older-form.ts';
-import { otherMapping, otherText } from './other-document.ts';
+import { defaultKubernetesVersion, legacyKubernetesVersion } from './minors.ts';
+import { convertOldSyntax } from './older-form.ts';
+import { notADeclarationMapping, notADeclarationText } from './other-document.ts';
 import { problemAt } from './problem.ts';
-import { inFileOrder, limited, sorted, withoutRepetition } from './problem-list.ts';
+import { inFileOrder, truncateProblems, sortByLine, deduplicateProblems } from './problem-list.ts';
 import type { Problem } from './problem.ts';
 import { rkeProblem } from './rke.ts';
 import { schemaProblems } from './schema-problems.ts';
@@ -21,7 +21,7 @@ import { withVersions, type VersionsInForce } from './versions-in-force.ts';
 import { warningsFor } from './warnings.ts';
 import { readYaml } from './yaml-document.ts';
 
-export type DeclarationParsing =
+export type DeclarationParseResult =
   | { outcome: 'accepted'; declaration: Declaration; warnings: Problem[] }
   | { outcome: 'refused'; problems: Problem[]; warnings: Problem[] };
 
@@ -32,57 +32,62 @@ export type DeclarationParsing =
 const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
 /** The cluster's current versions and defaults. They apply if a declaration's text does not specify its own. */
-export interface InForce extends VersionsInForce {
+export interface VersionsAndDefaults extends VersionsInForce {
   /** Generation (numbered set) of defaults. Absent if an older release stored none; the first generation then applies. */
   defaults?: number;
 }
 
 /** The text of a declaration that was accepted earlier, with the versions and defaults that apply if the text specifies none. */
-export interface AcceptedText extends Partial<InForce> {
+export interface AcceptedText extends Partial<VersionsAndDefaults> {
   text: string;
 }
 
-export type DeclarationOpening =
+export type AcceptedParseResult =
   { outcome: 'opened'; declaration: Declaration } | { outcome: 'refused'; problems: Problem[] };
 
 /**
  * Makes zod skip all checks. zod's types mark this option as @internal, so an update of zod may remove it. In that case
  * test/unit/accepted-declarations.test.ts fails.
  */
-export const withoutRules: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
+export const skipChecksOption: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
 
 /**
  * Parses a declaration that was accepted earlier, possibly by an older release. Validation rules are skipped, because a rule that a later
  * release adds must not block an existing cluster. So code may rely on the types and defaults of a declaration, but must not assume that
  * the declaration satisfies newer rules.
  */
-export function openDeclaration({ text, defaults, ...versions }: AcceptedText): DeclarationOpening {
+export function parseAcceptedDeclaration({ text, defaults, ...versions }: AcceptedText): AcceptedParseResult {
   const reading = readYaml(text);
   if (reading.outcome === 'refused') return reading;
-  const inForce = { kubernetesVersion: versionBeforeStored, ...versions };
-  const root = withDefaults(withVersions(fromOlderForm(reading.value).root, inForce), defaults);
-  const parsed = declarationSchema.safeParse(root, withoutRules);
-  if (!parsed.success) return { outcome: 'refused', problems: limited(schemaProblems(parsed.error.issues, root)) };
+  const inForce = { kubernetesVersion: legacyKubernetesVersion, ...versions };
+  const root = withDefaults(withVersions(convertOldSyntax(reading.value).root, inForce), defaults);
+  const parsed = declarationSchema.safeParse(root, skipChecksOption);
+  if (!parsed.success)
+    return { outcome: 'refused', problems: truncateProblems(schemaProblems(parsed.error.issues, root)) };
   return { outcome: 'opened', declaration: normalise(parsed.data) };
 }
 
 /**
  * Parses and validates a cluster.yaml that a user wants to apply. Never throws on bad input: all problems are reported at once, in the
  * order of the file. If the text specifies no versions or defaults, those of the existing cluster apply. For a text that was accepted
- * earlier, use `openDeclaration` instead.
+ * earlier, use `parseAcceptedDeclaration` instead.
  */
 export function parseDeclaration(
   source: string | Uint8Array,
-  inForce: InForce = { kubernetesVersion: defaultKubernetesVersion, defaults: newestDefaults },
-): DeclarationParsing {
+  inForce: VersionsAndDefaults = { kubernetesVersion: defaultKubernetesVersion, defaults: newestDefaultsGeneration },
+): DeclarationParseResult {
   const reading = readYaml(source);
-  const other = reading.outcome === 'refused' ? otherText(source, reading.problems) : otherMapping(reading.value);
+  const other =
+    reading.outcome === 'refused'
+      ? notADeclarationText(source, reading.problems)
+      : notADeclarationMapping(reading.value);
   if (other !== undefined) return { outcome: 'refused', problems: [other], warnings: [] };
-  if (reading.outcome === 'refused') return { outcome: 'refused', problems: limited(reading.problems), warnings: [] };
+  if (reading.outcome === 'refused')
+    return { outcome: 'refused', problems: truncateProblems(reading.problems), warnings: [] };
   const { lineOf, text, value } = reading;
   const rke = rkeProblem(value);
   if (rke !== undefined) return { outcome: 'refused', problems: [rke], warnings: [] };
-  const { root: written, warnings: older } = fromOlderForm(value);
+  const { root: written, warnings: older } = convertOldSyntax(value);
   const root = withDefaults(withVersions(written, inForce), inForce.defaults);
   const parsed = declarationSchema.safeParse(root);
   const secrets = inFileOrder(secretsInValues(value), lineOf);
@@ -90,28 +95,28 @@ export function parseDeclaration(
   const others = [
     ...schemaProblems(parsed.error?.issues ?? [], root),
     ...versionProblems(written),
-    ...crossProblems(root),
+    ...crossFieldProblems(root),
   ];
   const problems = [
     ...secrets,
     ...secretsInComments(text, secretLines),
-    ...inFileOrder(withoutRepetition(others, secrets), lineOf),
+    ...inFileOrder(deduplicateProblems(others, secrets), lineOf),
   ];
   const warnings = [...older, ...reading.warnings()];
   if (problems.length > 0 || !parsed.success)
     return {
       outcome: 'refused',
-      problems: limited(sorted([...suspectCharacters(text, problems), ...problems])),
+      problems: truncateProblems(sortByLine([...suspectCharacters(text, problems), ...problems])),
       warnings: inFileOrder(warnings, lineOf),
     };
-  return accepted(normalise(parsed.data), (more) => inFileOrder([...warnings, ...more], lineOf));
+  return acceptIfWithinSizeLimit(normalise(parsed.data), (more) => inFileOrder([...warnings, ...more], lineOf));
 }
 
 /**
  * Reads the cluster's name from a text, and whether the text names a Kubernetes version. Works even if the rest of the declaration is
  * invalid.
  */
-export function headOf(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {
+export function peekNameAndVersion(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {
   const reading = readYaml(source);
   const { name, kubernetes_version: version } = reading.outcome === 'read' ? reading.value : {};
   return {
@@ -120,10 +125,10 @@ export function headOf(source: string | Uint8Array): { cluster?: string; version
   };
 }
 
-function accepted(
+function acceptIfWithinSizeLimit(
   declaration: Declaration,
   withEarlierWarnings: (warnings: Problem[]) => Problem[],
-): DeclarationParsing {
+): DeclarationParseResult {
   const size = new TextEncoder().encode(JSON.stringify(declaration)).length;
   if (size <= MAX_NORMALISED_BYTES)
     return { outcome: 'accepted', declaration, warnings: withEarlierWarnings(warningsFor(declaration)) };

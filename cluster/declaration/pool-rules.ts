@@ -1,14 +1,14 @@
-import type { Parts } from './cross-rules.ts';
+import type { DeclarationParts } from './cross-rules.ts';
 import type { Declaration } from './declaration.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
-import { nearest } from './suggestion.ts';
+import { closestName } from './suggestion.ts';
 
 /** Reports nodes whose pool is not declared. */
-export function poolProblems({ nodes, poolNames }: Pick<Parts, 'nodes' | 'poolNames'>): Problem[] {
+export function poolProblems({ nodes, poolNames }: Pick<DeclarationParts, 'nodes' | 'poolNames'>): Problem[] {
   return nodes.flatMap(({ index, pool }) => {
     if (pool === undefined || poolNames.includes(pool)) return [];
-    const near = nearest(pool, poolNames);
+    const near = closestName(pool, poolNames);
     const hint = near === undefined ? 'declare it in pools, or remove this field' : `did you mean ${near}?`;
     const want = poolNames.length === 0 ? 'a pool that is declared' : `one of ${poolNames.slice(0, 12).join(', ')}`;
     return [problemAt(['nodes', index, 'pool'], pool, { code: 'unknown-pool', want, hint })];

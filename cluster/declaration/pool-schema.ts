@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { checked, placed, repeated, strict } from './field.ts';
+import { withRule, withPathRule, duplicateFindings, strict } from './field.ts';
 import { isDnsLabel } from './kubernetes-names.ts';
 import { poolKubeletSchema, poolKubeProxySchema } from './node-component-schema.ts';
 import { labelsSchema, taintsSchema } from './node-schema.ts';
 import type { Finding } from './problem.ts';
 
 const poolSchema = strict({
-  name: checked(z.string(), nameFinding).describe('Name of the pool. Nodes refer to this name in `nodes[].pool`.'),
+  name: withRule(z.string(), nameFinding).describe('Name of the pool. Nodes refer to this name in `nodes[].pool`.'),
   labels: labelsSchema.describe('Labels for the pool’s nodes. A node’s own label with the same key takes precedence.'),
   taints: taintsSchema.describe(
     'Taints for the pool’s nodes. A node’s own taint with the same key and effect takes precedence.',
@@ -20,7 +20,9 @@ const poolSchema = strict({
 });
 
 /** Schema of `pools`. A pool is a named group of nodes that have their own settings. */
-export const poolsSchema = placed(z.array(poolSchema).max(100), (pools) => repeated(pools, 'name', duplicateName));
+export const poolsSchema = withPathRule(z.array(poolSchema).max(100), (pools) =>
+  duplicateFindings(pools, 'name', duplicateName),
+);
 
 const duplicateName: Finding = {
   code: 'duplicate',

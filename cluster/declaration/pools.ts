@@ -26,21 +26,21 @@ export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'p
   const pool = poolOf(declaration, node);
   if (pool === undefined) return options;
   return {
-    kubelet: layered(options.kubelet, pool.kubelet),
-    'kube-proxy': layered(options['kube-proxy'], pool['kube-proxy']),
+    kubelet: mergeOptions(options.kubelet, pool.kubelet),
+    'kube-proxy': mergeOptions(options['kube-proxy'], pool['kube-proxy']),
   };
 }
 
 type Configured = ServiceParams & { config?: ConfigDocument };
 
-function layered<Settings extends Configured>(
+function mergeOptions<Settings extends Configured>(
   below: Settings,
   above: Configured & Partial<NoInfer<Settings>>,
 ): Settings {
-  return { ...below, ...above, ...layeredParams(below, above), ...layeredConfig(below.config, above.config) };
+  return { ...below, ...above, ...mergeParams(below, above), ...mergeConfig(below.config, above.config) };
 }
 
-function layeredParams(below: ServiceParams, above: ServiceParams): ServiceParams {
+function mergeParams(below: ServiceParams, above: ServiceParams): ServiceParams {
   const flags = new Set(above.extra_args.map(flagName));
   const destinations = new Set(above.extra_binds.map(({ destination }) => destination));
   return {
@@ -53,7 +53,7 @@ function layeredParams(below: ServiceParams, above: ServiceParams): ServiceParam
   };
 }
 
-function layeredConfig(below?: ConfigDocument, above?: ConfigDocument): { config?: ConfigDocument } {
+function mergeConfig(below?: ConfigDocument, above?: ConfigDocument): { config?: ConfigDocument } {
   if (below === undefined || above === undefined) return {};
   return { config: { ...overlay(below, above), apiVersion: above.apiVersion, kind: above.kind } };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bad, judge } from './testing/bad-input.ts';
+import { bad, testBadInputs } from './testing/bad-input.ts';
 import { accepted, document } from './testing/minimal.ts';
 import { loginFor } from './private-registries.ts';
 
@@ -36,5 +36,5 @@ const cases = [
 ];
 
 describe('an invalid private registry is refused', () => {
-  judge(cases);
+  testBadInputs(cases);
 });

@@ -11,16 +11,16 @@ export function inFileOrder(problems: Problem[], lineOf: (steps: PathStep[]) => 
     const line = problem.line ?? lineOf(stepsOf(problem.path));
     return line === undefined ? problem : { ...problem, line };
   });
-  return [...sorted(placed), ...problems.slice(MAX_LINE_LOOKUPS)];
+  return [...sortByLine(placed), ...problems.slice(MAX_LINE_LOOKUPS)];
 }
 
 /** Sorts problems by line number; problems without a line come first. */
-export function sorted(problems: Problem[]): Problem[] {
+export function sortByLine(problems: Problem[]): Problem[] {
   return problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0));
 }
 
 /** Keeps the first 100 problems. If there are more, a last entry reports how many were left out. */
-export function limited(problems: Problem[]): Problem[] {
+export function truncateProblems(problems: Problem[]): Problem[] {
   if (problems.length <= MAX_PROBLEMS) return problems;
   const rest = problems.length - MAX_PROBLEMS;
   const got = `${rest} more ${rest === 1 ? 'problem' : 'problems'}`;
@@ -32,7 +32,7 @@ export function limited(problems: Problem[]): Problem[] {
  * Drops each problem that repeats an earlier problem at the same path. Also drops a `secret-literal` problem if `secrets` already has a
  * problem at its path.
  */
-export function withoutRepetition(problems: Problem[], secrets: Problem[]): Problem[] {
+export function deduplicateProblems(problems: Problem[], secrets: Problem[]): Problem[] {
   const secretPaths = new Set(secrets.map(({ path }) => path));
   const seen = new Set<string>();
   return problems.filter(({ path, code, want }) => {

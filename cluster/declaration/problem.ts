@@ -36,13 +36,13 @@ export function pointer(steps: readonly PathStep[]): string {
 /** Adds the path and the value to a finding. */
 export function problemAt(steps: readonly PathStep[], value: unknown, { got, ...finding }: Finding): Problem {
   const { code, want, hint } = finding;
-  return { code, path: printable(pointer(steps), 200), got: got ?? shown(value, steps), want, hint };
+  return { code, path: printable(pointer(steps), 200), got: got ?? redactedValueText(value, steps), want, hint };
 }
 
 const LONGEST = 80;
 
 /** Formats a value for an operator: redacts secrets, escapes control characters, and truncates the result to 80 characters. */
-export function shown(value: unknown, steps: readonly PathStep[] = []): string {
+export function redactedValueText(value: unknown, steps: readonly PathStep[] = []): string {
   if (value === undefined) return 'nothing';
   if (looksSecret(value, steps)) return '(redacted)';
   if (typeof value === 'number') return String(value);

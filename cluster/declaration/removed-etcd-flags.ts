@@ -1,4 +1,4 @@
-import type { Parts } from './cross-rules.ts';
+import type { DeclarationParts } from './cross-rules.ts';
 import { etcdMinors } from './etcd-minors.ts';
 import { flagOf } from './extra-args.ts';
 import { versionOfImage } from './image-reference.ts';
@@ -8,7 +8,7 @@ import { resolveImages } from './resolved-images.ts';
 import { minorsUpTo } from './versions.ts';
 
 /** Reports flags that the declared etcd version no longer has. With such a flag, the members would crash one after another (D-11). */
-export function removedEtcdFlags({ fields: { kubernetes_version, images, options } }: Parts): Problem[] {
+export function removedEtcdFlags({ fields: { kubernetes_version, images, options } }: DeclarationParts): Problem[] {
   if (kubernetes_version === undefined || images === undefined || options === undefined) return [];
   const past = minorsUpTo(etcdMinors, versionOfImage(resolveImages(kubernetes_version, images).etcd));
   return options.etcd.extra_args.flatMap((entry, index) => {

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { problemAt } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
 import { isSecretName } from './secrets.ts';
-import { nearest } from './suggestion.ts';
+import { closestName } from './suggestion.ts';
 import { defaultKubernetesVersion } from './minors.ts';
 
 /** At most this many unknown fields are reported per mapping, each with a suggestion. */
@@ -121,7 +121,7 @@ function choiceFinding(choices: string[], steps: readonly PathStep[], value: unk
       want,
       hint: 'unsupported schema version: use a supported apiVersion, or a newer release of this program',
     };
-  const near = typeof value === 'string' ? nearest(value, choices) : undefined;
+  const near = typeof value === 'string' ? closestName(value, choices) : undefined;
   return {
     code: 'invalid-choice',
     want,
@@ -169,7 +169,7 @@ const misnamed: Readonly<Record<string, string>> = {
 function unknownField(steps: PathStep[], known: string[], root: unknown): Problem {
   const name = String(steps.at(-1));
   if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteral);
-  const near = misnamed[name] ?? nearest(name, known);
+  const near = misnamed[name] ?? closestName(name, known);
   return problemAt(steps, valueAt(root, steps), {
     code: 'unknown-field',
     want: near ?? listed(known),

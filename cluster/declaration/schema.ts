@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { resolverAddressFinding, subnetFinding } from './address-rules.ts';
 import { addonsSchema } from './addons-schema.ts';
-import { newestDefaults } from './defaults.ts';
-import { checked, strict, whole } from './field.ts';
+import { newestDefaultsGeneration } from './defaults.ts';
+import { withRule, strict, intBetween } from './field.ts';
 import { imagesSchema, privateRegistriesSchema } from './image-schema.ts';
 import {
   approvalsSchema,
@@ -27,14 +27,14 @@ import { parseVersion } from './versions.ts';
 
 export const schemaVersions = ['cke/v1'] as const;
 
-const taintKey = checked(z.string(), qualifiedNameFinding);
+const taintKey = withRule(z.string(), qualifiedNameFinding);
 
 /** The schema of cluster.yaml. Rules that involve several fields are in cross-rules.ts. */
 export const declarationSchema = strict({
   apiVersion: z.enum(schemaVersions).exactOptional().describe('Version of the file format.'),
-  name: checked(z.string(), nameFinding).describe('Name of the cluster.'),
+  name: withRule(z.string(), nameFinding).describe('Name of the cluster.'),
   /** The version has no leading v, e.g. `1.34.4`. */
-  kubernetes_version: checked(z.string(), versionFinding)
+  kubernetes_version: withRule(z.string(), versionFinding)
     .default(defaultKubernetesVersion)
     .describe(
       `Exact Kubernetes version. The supported minor versions are ${supportedMinors.join(', ')}. ` +
@@ -49,8 +49,8 @@ export const declarationSchema = strict({
         `Such a version is treated like ${newestMinor}.`,
     ),
   /** See `defaultsOf`. */
-  defaults: whole({ least: 1, most: newestDefaults })
-    .default(newestDefaults)
+  defaults: intBetween({ least: 1, most: newestDefaultsGeneration })
+    .default(newestDefaultsGeneration)
     .describe(
       'Generation (numbered set) of default settings. ' +
         'If omitted, a new cluster gets the newest generation, and an existing cluster keeps its generation. ' +
@@ -70,30 +70,30 @@ export const declarationSchema = strict({
     .default([])
     .describe('Taint keys that are tolerated when control planes are chosen from an inventory of machines.'),
   /** A CIDR. The `kubernetes` Service gets the base address + 1; see `apiServiceAddress`. */
-  service_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
+  service_subnet: withRule(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
     'Subnet for the cluster IPs of Services. The `kubernetes` Service gets the first address. The subnet cannot be changed later.',
   ),
-  pod_subnet: checked(z.string(), (text) => subnetFinding(text, { 4: [8, 28], 6: [32, 124] }))
+  pod_subnet: withRule(z.string(), (text) => subnetFinding(text, { 4: [8, 28], 6: [32, 124] }))
     .exactOptional()
     .describe(
       'Subnet from which the controller-manager allocates each node’s pod CIDR. Omit it if the network plug-in allocates pod CIDRs.',
     ),
-  node_cidr_mask_size: whole({ least: 9, most: 126 })
+  node_cidr_mask_size: intBetween({ least: 9, most: 126 })
     .exactOptional()
     .describe('Prefix length of each node’s pod CIDR within pod_subnet. The default is 24 for IPv4 and 64 for IPv6.'),
   dns_servers: z
-    .array(checked(z.string(), resolverAddressFinding))
+    .array(withRule(z.string(), resolverAddressFinding))
     .max(10)
     .default([])
     .describe('Upstream resolvers of cluster DNS.'),
-  dns_service: checked(z.string(), dnsServiceFinding)
+  dns_service: withRule(z.string(), dnsServiceFinding)
     .exactOptional()
     .describe('`namespace/name` of a ClusterIP Service that is used instead of dns_servers.'),
   dns_exporter: z
     .boolean()
     .default(false)
     .describe('Whether each node’s DNS cache runs a Prometheus exporter on port 9167 of the node.'),
-  cluster_dns_address: checked(z.string(), resolverAddressFinding)
+  cluster_dns_address: withRule(z.string(), resolverAddressFinding)
     .exactOptional()
     .describe('Cluster IP of the cluster DNS Service. The default is the tenth address of service_subnet.'),
   options: optionsSchema.prefault({}).describe('Settings of the components.'),

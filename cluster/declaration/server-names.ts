@@ -1,5 +1,5 @@
 import { canonicalAddress, nodeAddressFinding } from './address-rules.ts';
-import type { PlacedFinding } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { isDnsSubdomain } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
@@ -19,7 +19,7 @@ function reason(text: string): string {
 }
 
 /** Reports names that repeat an earlier entry. */
-export function repeatedNames(names: readonly string[]): PlacedFinding[] {
+export function repeatedNames(names: readonly string[]): PathFinding[] {
   return names.flatMap((name, index) => {
     const first = names.indexOf(name);
     const finding = { code: 'duplicate', want: 'each name once', hint: `entry ${first} has the same name` };

@@ -158,17 +158,17 @@ const repeatable = new Set([
 /** The flags that CKE's rivers accepts. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
 export const riversFlags = ['check-interval', 'dial-timeout', 'dial-keep-alive', 'shutdown-timeout'];
 
-export type FlagStanding = 'free' | 'managed' | 'forbidden';
+export type FlagRestriction = 'free' | 'managed' | 'forbidden';
 
 /** Whether a user may set a flag of a component to a value. `name` has no leading dashes. */
-export function flagStanding(component: ServiceName, name: string, value: string): FlagStanding {
+export function flagRestriction(component: ServiceName, name: string, value: string): FlagRestriction {
   const risky = forbidden[component][name];
-  if (risky !== undefined && (risky.length === 0 || risky.includes(asGoReadsIt(value)))) return 'forbidden';
+  if (risky !== undefined && (risky.length === 0 || risky.includes(normaliseGoBoolean(value)))) return 'forbidden';
   return managed[component].includes(name) ? 'managed' : 'free';
 }
 
 /** Normalises a boolean to `true` or `false`, because Go's flag parser accepts several spellings of each. */
-function asGoReadsIt(value: string): string {
+function normaliseGoBoolean(value: string): string {
   if (/^(1|t|true)$/iu.test(value)) return 'true';
   return /^(0|f|false)$/iu.test(value) ? 'false' : value;
 }

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { environmentNameFinding, environmentValueFinding } from './environment.ts';
 import { electionFinding, extraArgFinding, repeatedFlags } from './extra-args.ts';
-import { checked, placed, strict } from './field.ts';
-import type { PlacedFinding } from './field.ts';
+import { withRule, withPathRule, strict } from './field.ts';
+import type { PathFinding } from './field.ts';
 import { mountDestinationFinding, mountSourceFinding } from './mounts.ts';
 import type { ServiceName } from './service-flags.ts';
 import type { Mount } from './service-options.ts';
@@ -10,18 +10,19 @@ import type { Mount } from './service-options.ts';
 /** Schemas of the three fields that every component has. They are validated with the rules of the given component. */
 export function serviceParams(component: ServiceName) {
   return {
-    extra_args: placed(z.array(checked(z.string(), (text) => extraArgFinding(component, text))).max(200), (entries) =>
-      extraArgsFindings(component, entries),
+    extra_args: withPathRule(
+      z.array(withRule(z.string(), (text) => extraArgFinding(component, text))).max(200),
+      (entries) => extraArgsFindings(component, entries),
     )
       .default([])
       .describe('Extra command-line arguments, one `--name=value` per entry.'),
-    extra_binds: placed(z.array(mountSchema(component)).max(50), sameDestinations)
+    extra_binds: withPathRule(z.array(mountSchema(component)).max(50), sameDestinations)
       .default([])
       .describe('Extra bind mounts.'),
     extra_env: z
       .record(
-        checked(z.string(), (name) => environmentNameFinding(component, name)),
-        checked(z.string(), environmentValueFinding),
+        withRule(z.string(), (name) => environmentNameFinding(component, name)),
+        withRule(z.string(), environmentValueFinding),
       )
       .default({})
       .describe('Extra environment variables. They must not contain secrets.'),
@@ -30,8 +31,8 @@ export function serviceParams(component: ServiceName) {
 
 export function mountSchema(component: ServiceName) {
   return strict({
-    source: checked(z.string(), mountSourceFinding).describe('Path on the host.'),
-    destination: checked(z.string(), (path) => mountDestinationFinding(component, path)).describe(
+    source: withRule(z.string(), mountSourceFinding).describe('Path on the host.'),
+    destination: withRule(z.string(), (path) => mountDestinationFinding(component, path)).describe(
       'Path in the container.',
     ),
     read_only: z.boolean().default(false).describe('Whether the mount is read-only.'),
@@ -46,7 +47,7 @@ export function mountSchema(component: ServiceName) {
   });
 }
 
-function extraArgsFindings(component: ServiceName, entries: string[]): PlacedFinding[] {
+function extraArgsFindings(component: ServiceName, entries: string[]): PathFinding[] {
   const repeated = repeatedFlags(entries).map(({ index, first }) => ({
     at: [index],
     finding: {
@@ -59,7 +60,7 @@ function extraArgsFindings(component: ServiceName, entries: string[]): PlacedFin
   return timing === undefined ? repeated : [...repeated, { at: [], finding: timing }];
 }
 
-function sameDestinations(mounts: Mount[]): PlacedFinding[] {
+function sameDestinations(mounts: Mount[]): PathFinding[] {
   return mounts.flatMap(({ destination }, index) => {
     const first = mounts.findIndex((mount) => mount.destination === destination);
     if (first === index) return [];

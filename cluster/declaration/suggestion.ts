@@ -1,5 +1,5 @@
 /** The known name that is closest to a mistyped name; undefined if none is close enough. */
-export function nearest(mistyped: string, known: readonly string[]): string | undefined {
+export function closestName(mistyped: string, known: readonly string[]): string | undefined {
   const plain = folded(mistyped);
   const ranked = known
     .map((name) => ({ name, distance: editDistance(plain, folded(name)) }))

@@ -1,6 +1,6 @@
 import type { Declaration } from './declaration.ts';
 import type { Mapping } from './mapping.ts';
-import { defaultKubernetesVersion, isNotYetKnown, newestMinor, supportedMinors } from './minors.ts';
+import { defaultKubernetesVersion, isFutureMinor, newestMinor, supportedMinors } from './minors.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { minorOf, parseVersion } from './versions.ts';
@@ -10,7 +10,7 @@ export function versionProblems({ kubernetes_version: named, untested_version: u
   const version = typeof named === 'string' ? parseVersion(named) : undefined;
   if (version === undefined || supportedMinors.includes(minorOf(version))) return [];
   const minor = minorOf(version);
-  const newer = isNotYetKnown(version);
+  const newer = isFutureMinor(version);
   if (newer && untested === true) return [];
   const hint = newer
     ? `this release was not tested with Kubernetes ${minor}; to treat that version like ${newestMinor}, add untested_version: true`
@@ -22,7 +22,7 @@ export function versionProblems({ kubernetes_version: named, untested_version: u
 /** Warns if the declared Kubernetes minor version is too new for this release. It is then treated like the newest known minor version. */
 export function untestedVersion({ kubernetes_version: declared }: Pick<Declaration, 'kubernetes_version'>): Problem[] {
   const version = parseVersion(declared);
-  if (version === undefined || !isNotYetKnown(version)) return [];
+  if (version === undefined || !isFutureMinor(version)) return [];
   const finding = {
     code: 'untested-version',
     want: `a version of ${supportedMinors.join(', ')} for any cluster that you can’t afford to lose`,

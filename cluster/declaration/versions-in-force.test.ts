@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { defaultImages } from './images.ts';
-import { defaultKubernetesVersion, versionBeforeStored } from './minors.ts';
-import { openDeclaration, parseDeclaration } from './parse.ts';
+import { defaultKubernetesVersion, legacyKubernetesVersion } from './minors.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
 import { document } from './testing/minimal.ts';
 import type { VersionsInForce } from './versions-in-force.ts';
 
@@ -12,7 +12,7 @@ const older = 'v3.6.16';
 
 /** Returns the etcd image that `reconcile` would deploy, and checks that `plan` compares against the same image. */
 function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, etcd: older }): string {
-  const opening = openDeclaration({ text, ...versions });
+  const opening = parseAcceptedDeclaration({ text, ...versions });
   const wish = parseDeclaration(text, versions);
   if (opening.outcome !== 'opened' || wish.outcome !== 'accepted') return expect.fail('the declaration was refused');
   expect(wish.declaration.images.etcd).toBe(opening.declaration.images.etcd);
@@ -35,8 +35,8 @@ describe('an existing cluster’s etcd version, when a newer release pairs its K
   });
 
   test('is the current default if no etcd version was stored', () => {
-    expect(etcdIn(document(), { kubernetesVersion: versionBeforeStored })).toBe(
-      defaultImages(versionBeforeStored).etcd,
+    expect(etcdIn(document(), { kubernetesVersion: legacyKubernetesVersion })).toBe(
+      defaultImages(legacyKubernetesVersion).etcd,
     );
   });
 });

@@ -21,7 +21,7 @@ export function warningsFor(declaration: Declaration): Problem[] {
     ...idlePools(declaration),
     ...shortLivedCertificates(declaration),
     ...retiredAddons(declaration),
-    ...settingsOfInventories(declaration),
+    ...inventoryOnlyWarnings(declaration),
   ];
 }
 
@@ -60,7 +60,7 @@ function overwrittenFields({ options, pools }: Declaration): Problem[] {
 function overwrittenIn(steps: PathStep[], settings: Configured): Problem[] {
   return overwritten.flatMap(({ component, fields }) =>
     fields.flatMap((field) => {
-      const value = inside(settings[component]?.config, field);
+      const value = configValueAt(settings[component]?.config, field);
       if (value === undefined) return [];
       const finding = {
         code: 'managed-field',
@@ -72,7 +72,7 @@ function overwrittenIn(steps: PathStep[], settings: Configured): Problem[] {
   );
 }
 
-function inside(config: ConfigDocument | undefined, field: string[]): unknown {
+function configValueAt(config: ConfigDocument | undefined, field: string[]): unknown {
   return field.reduce<unknown>(
     (value, name) =>
       typeof value === 'object' && value !== null ? Object.getOwnPropertyDescriptor(value, name)?.value : undefined,
@@ -111,7 +111,7 @@ function masterAttributes({ nodes, pools }: Declaration): Problem[] {
   const places = [
     ...pools.map((pool, index) => ({ steps: ['pools', index], ...pool })),
     ...nodes.flatMap((node, index) =>
-      namesMaster(poolOf({ pools }, node)) ? [] : [{ steps: ['nodes', index], ...node }],
+      hasMasterLabelOrTaint(poolOf({ pools }, node)) ? [] : [{ steps: ['nodes', index], ...node }],
     ),
   ];
   return places.flatMap(({ steps, labels, taints }) => {
@@ -126,18 +126,18 @@ function masterAttributes({ nodes, pools }: Declaration): Problem[] {
   });
 }
 
-function namesMaster(pool: Pool | undefined): boolean {
+function hasMasterLabelOrTaint(pool: Pool | undefined): boolean {
   return pool !== undefined && (MASTER in pool.labels || pool.taints.some(({ key }) => key === MASTER));
 }
 
 /** If these settings are any lower, certificates can expire while the manager is down for a night or a weekend. */
-const shortHours = { lifetime_hours: 24, renew_before_hours: 8 };
+const minRecommendedHours = { lifetime_hours: 24, renew_before_hours: 8 };
 
 function shortLivedCertificates({ certificates }: Declaration): Problem[] {
   return (['lifetime_hours', 'renew_before_hours'] as const).flatMap((field) => {
-    if (certificates[field] >= shortHours[field]) return [];
+    if (certificates[field] >= minRecommendedHours[field]) return [];
     const hint = `if the manager is down for longer than this many hours, certificates expire before they are renewed`;
-    const finding = { code: 'short-lifetime', want: `at least ${shortHours[field]}, except in tests`, hint };
+    const finding = { code: 'short-lifetime', want: `at least ${minRecommendedHours[field]}, except in tests`, hint };
     return [problemAt(['certificates', field], certificates[field], finding)];
   });
 }
@@ -157,12 +157,12 @@ function retiredAddons({ addons }: Declaration): Problem[] {
  * Code of the warning about settings that need an inventory of machines. inventory-template.ts suppresses this warning, because the nodes
  * of a template do come from an inventory.
  */
-export const needsInventory = 'needs-inventory';
+export const needsInventoryCode = 'needs-inventory';
 
 const defaultConstraints = constraintsSchema.parse({});
 
 /** Warns about settings that only have an effect if an inventory chooses the machines. */
-function settingsOfInventories({ control_plane_tolerations, sabakan, constraints }: Declaration): Problem[] {
+function inventoryOnlyWarnings({ control_plane_tolerations, sabakan, constraints }: Declaration): Problem[] {
   const settings: { at: PathStep[]; value: unknown; isSet: boolean }[] = [
     {
       at: ['control_plane_tolerations'],
@@ -179,6 +179,6 @@ function settingsOfInventories({ control_plane_tolerations, sabakan, constraints
   const want = 'an inventory that chooses the machines (docs/inventory.md)';
   const hint = 'without an inventory, this field has no effect';
   return settings.flatMap(({ at, value, isSet }) =>
-    isSet ? [problemAt(at, value, { code: needsInventory, want, hint })] : [],
+    isSet ? [problemAt(at, value, { code: needsInventoryCode, want, hint })] : [],
   );
 }

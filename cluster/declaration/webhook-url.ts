@@ -28,7 +28,7 @@ export function webhookFinding(text: string): Finding | undefined {
 }
 
 /** Validates a URL like `webhookFinding`, and also requires https. Used for notification webhooks and for Vault. */
-export function encryptedFinding(text: string): Finding | undefined {
+export function httpsUrlFinding(text: string): Finding | undefined {
   return (
     webhookFinding(text) ??
     (text.toLowerCase().startsWith('https:')

@@ -1,11 +1,11 @@
 import { admissionFlags, requiredAdmissionPlugins } from './admission-plugins.ts';
-import type { Parts } from './cross-rules.ts';
+import type { DeclarationParts } from './cross-rules.ts';
 import { flagOf } from './extra-args.ts';
 import { minors, type Minor } from './minors.ts';
 import { problemAt } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
 import type { ConfigDocument } from './service-options.ts';
-import { nearest } from './suggestion.ts';
+import { closestName } from './suggestion.ts';
 import { minorsUpTo, parseVersion } from './versions.ts';
 
 /** The components that accept Kubernetes feature gates. */
@@ -16,7 +16,9 @@ type KubernetesComponent = (typeof withFeatureGates)[number];
 type Settings = Partial<Record<KubernetesComponent, { extra_args: string[]; config?: ConfigDocument }>>;
 
 /** Reports flags, feature gates and admission plug-ins that would prevent the declared Kubernetes version from starting (D-11). */
-export function withdrawnProblems({ fields: { kubernetes_version, options, pools = [] } }: Parts): Problem[] {
+export function withdrawnProblems({
+  fields: { kubernetes_version, options, pools = [] },
+}: DeclarationParts): Problem[] {
   const past = minorsUpTo<Minor>(minors, parseVersion(kubernetes_version ?? ''));
   const places: { steps: PathStep[]; settings: Settings }[] = [
     { steps: ['options'], settings: options ?? {} },
@@ -71,7 +73,7 @@ function pluginFindings([newest]: MinorsUpToDeclared, flag: { name: string; valu
       return [
         {
           code: 'unknown-admission-plugin',
-          want: nearest(name, admissionPlugins) ?? `no ${name} here`,
+          want: closestName(name, admissionPlugins) ?? `no ${name} here`,
           hint: `Kubernetes ${minor} has no admission plug-in ${name}: API servers would not start`,
         },
       ];

@@ -1,5 +1,5 @@
 /** The settings that a Kubernetes minor version removes or locks. From that version on, a component does not start with them. */
-export interface Withdrawn {
+export interface WithdrawnSettings {
   /** Removed flags of kubelet, without dashes. */
   kubeletFlags: readonly string[];
   /** Removed feature gates. Setting them to any value is an error. */
@@ -10,7 +10,7 @@ export interface Withdrawn {
   lockedOff: readonly string[];
 }
 
-export const withdrawnIn1_34: Withdrawn = {
+export const withdrawnIn1_34: WithdrawnSettings = {
   kubeletFlags: ['cloud-config', 'register-schedulable'],
   gates: [
     'DevicePluginCDIDevices',
@@ -49,7 +49,7 @@ export const withdrawnIn1_34: Withdrawn = {
   lockedOff: [],
 };
 
-export const withdrawnIn1_35: Withdrawn = {
+export const withdrawnIn1_35: WithdrawnSettings = {
   kubeletFlags: ['pod-infra-container-image'],
   gates: [
     'AllowServiceLBStatusOnNonLB',
@@ -80,7 +80,7 @@ export const withdrawnIn1_35: Withdrawn = {
   lockedOff: ['AllowOverwriteTerminationGracePeriodSeconds'],
 };
 
-export const withdrawnIn1_36: Withdrawn = {
+export const withdrawnIn1_36: WithdrawnSettings = {
   kubeletFlags: [],
   gates: [
     'CSIMigrationPortworx',
@@ -117,7 +117,7 @@ export const withdrawnIn1_36: Withdrawn = {
   lockedOff: ['GitRepoVolumeDriver', 'SeparateCacheWatchRPC'],
 };
 
-export const withdrawnIn1_37: Withdrawn = {
+export const withdrawnIn1_37: WithdrawnSettings = {
   kubeletFlags: [
     'application-metrics-count-limit',
     'boot-id-file',

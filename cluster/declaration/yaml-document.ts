@@ -2,7 +2,7 @@ import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from '
 import type { Document } from 'yaml';
 import { invisibleCharacters } from './invisible-characters.ts';
 import type { Mapping } from './mapping.ts';
-import { otherMapping } from './other-document.ts';
+import { notADeclarationMapping } from './other-document.ts';
 import type { PathStep, Problem } from './problem.ts';
 import { booleansOfYaml11 } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
@@ -13,7 +13,7 @@ import { structureProblems, tooDeep } from './yaml-structure.ts';
  */
 export const MAX_DOCUMENT_BYTES = 2 * 1024 * 1024;
 
-export type YamlReading =
+export type YamlReadResult =
   | {
       outcome: 'read';
       value: Record<string, unknown>;
@@ -28,7 +28,7 @@ export type YamlReading =
  * Parses one YAML 1.2 document (or JSON) into plain values, and refuses everything ambiguous: duplicate keys, tags, several documents,
  * alias bombs, deep nesting, leading zeros (D-14, D-15).
  */
-export function readYaml(source: string | Uint8Array): YamlReading {
+export function readYaml(source: string | Uint8Array): YamlReadResult {
   const decoded = decode(source);
   if (typeof decoded !== 'string') return refused(decoded);
   if (decoded.trim() === '') return refused(empty);
@@ -38,7 +38,7 @@ export function readYaml(source: string | Uint8Array): YamlReading {
   const [document, second] = documents;
   if (document === undefined) return refused(empty);
   if (second !== undefined)
-    return refused(otherMapping(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
+    return refused(notADeclarationMapping(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
   const syntax = syntaxProblems(document, lines, decoded);
   // An invisible character causes errors in the lines below it, too. So syntax errors are only reported for the lines above the first
   // invisible character.
@@ -65,7 +65,7 @@ function keysOf({ contents }: Document.Parsed): Mapping {
   return Object.fromEntries(items.map(({ key }) => [isScalar(key) ? String(key.value) : '', undefined]));
 }
 
-function plainValue(document: Document.Parsed, { text, lines }: { text: string; lines: LineCounter }): YamlReading {
+function plainValue(document: Document.Parsed, { text, lines }: { text: string; lines: LineCounter }): YamlReadResult {
   const value: unknown = document.toJS({ maxAliasCount: -1 });
   if (value === null) return refused(empty);
   if (typeof value !== 'object' || Array.isArray(value)) return refused(notAMapping(value));
@@ -140,7 +140,7 @@ function syntaxHint(code: string, around: readonly string[]): string {
   return 'check the indentation, colons and quotes in this line and the previous line';
 }
 
-const refused = (problem: Problem): YamlReading => ({ outcome: 'refused', problems: [problem] });
+const refused = (problem: Problem): YamlReadResult => ({ outcome: 'refused', problems: [problem] });
 
 const empty: Problem = {
   code: 'empty',

@@ -1,4 +1,4 @@
-import { hasText, kmsVersionsOf } from './kms-value.ts';
+import { hasAsciiPrefix, kmsVersionsOf } from './kms-value.ts';
 
 /** The providers that can encrypt a cluster's Secrets in etcd; `none` leaves them unencrypted. */
 export const encryptionProviders = ['secretbox', 'aescbc', 'kms', 'none'] as const;
@@ -54,14 +54,14 @@ export function kmsVersion(cipher: Cipher): number | undefined {
 }
 
 /** Prefix of every encrypted value in etcd. */
-const encrypted = 'k8s:enc:';
+const encryptedPrefix = 'k8s:enc:';
 
 /** Whether a value in etcd was encrypted with this cipher, given in its recorded form (such as `kms v3`). */
 export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
   const parts = splitCipher(cipher);
-  if (parts.provider === 'identity') return !hasText(value, encrypted);
+  if (parts.provider === 'identity') return !hasAsciiPrefix(value, encryptedPrefix);
   if (parts.provider === 'kms') return isOfVersion(cipher, value);
-  return hasText(value, `${encrypted}${parts.provider}:v1:${parts.key}:`);
+  return hasAsciiPrefix(value, `${encryptedPrefix}${parts.provider}:v1:${parts.key}:`);
 }
 
 /**
@@ -79,7 +79,7 @@ function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
  * Whether a value's key id names the cipher's key version, although an older version wrapped the value's data key. This happens if the
  * transit key is rotated just after the data key is wrapped. The API server considers such a value current, and would not rewrite it.
  */
-export function isTorn(cipher: Cipher, value: Uint8Array): boolean {
+export function hasStaleWrappedKey(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);
   return found !== undefined && found.named === kmsVersion(cipher) && found.wrappedBy < found.named;
 }

@@ -2,7 +2,7 @@ import { type ApprovalFacts, exclusionKind, type PendingApproval } from '../appr
 import type { Declaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Observation } from '../observation.ts';
-import { sayCipher, writingCipher, type EncryptionRecord, type KeyChange } from './key-change.ts';
+import { describeCipher, writingCipher, type EncryptionRecord, type KeyChange } from './key-change.ts';
 
 interface ExclusionFacts {
   declaration: Declaration;
@@ -15,19 +15,19 @@ interface ExclusionFacts {
  * without waiting for it. The stages `rewriting` and `dropping` wait for every declared control plane, even if its exclusion was approved
  * earlier. So the old key is never dropped until all declared control planes have the new key.
  */
-export function exclusionQuestions(facts: ExclusionFacts): PendingApproval[] {
+export function exclusionApprovalRequests(facts: ExclusionFacts): PendingApproval[] {
   const { encryption } = facts.observation.records;
   const change = encryption?.change;
   if (encryption === undefined || change === undefined) return [];
   return [
     ...(waitsForAll(change) ? [] : unobservedControlPlanes(facts)),
     ...unobservedDepartingControlPlanes(facts),
-  ].map((node) => question(facts, { record: encryption, change, node }));
+  ].map((node) => exclusionApprovalRequest(facts, { record: encryption, change, node }));
 }
 
 /** Nodes that the current stage does not wait for, because a person has approved their exclusion. */
 export function excludedNodes(facts: ExclusionFacts): string[] {
-  const allowed = exclusionQuestions(facts).filter(
+  const allowed = exclusionApprovalRequests(facts).filter(
     ({ fingerprint }) => facts.approvals.stateOf(fingerprint).state === 'approved',
   );
   return allowed.flatMap(({ nodes }) => nodes);
@@ -57,11 +57,11 @@ interface Exclusion {
   node: string;
 }
 
-function question({ approvals }: ExclusionFacts, { record, change, node }: Exclusion): PendingApproval {
-  const from = sayCipher(record.settled[0] ?? 'identity');
-  const subject = { kind: exclusionKind, target: node, from, to: sayCipher(change.to) };
+function exclusionApprovalRequest({ approvals }: ExclusionFacts, { record, change, node }: Exclusion): PendingApproval {
+  const from = describeCipher(record.settled[0] ?? 'identity');
+  const subject = { kind: exclusionKind, target: node, from, to: describeCipher(change.to) };
   const request = { ...subject, revision: approvals.revision };
-  const newCipher = sayCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }));
+  const newCipher = describeCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }));
   const because =
     `${node} can't be observed: if its API server comes back, ` +
     `that server must be replaced before it can read Secrets written with ${newCipher}`;

@@ -3,8 +3,8 @@ import { isWrittenWith, providerOf, type Cipher } from './cipher.ts';
 import {
   encryptionAfterStage,
   ciphersOf,
-  versionToKeep,
-  versionToNotice,
+  oldestKeyVersionToKeep,
+  requiredKeyVersion,
   writingCipher,
   type EncryptionRecord,
 } from './key-change.ts';
@@ -141,8 +141,8 @@ test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undef
   '%s: at each stage, which transit key version must API servers know, and which is the oldest version kept?',
   (_, from, to, notice, keep) => {
     const stages = walk(from, to);
-    expect(stages.map(versionToNotice)).toEqual(notice);
-    expect(stages.map(versionToKeep)).toEqual(keep);
+    expect(stages.map(requiredKeyVersion)).toEqual(notice);
+    expect(stages.map(oldestKeyVersionToKeep)).toEqual(keep);
   },
 );
 

@@ -37,10 +37,12 @@ export interface EncryptionRecord {
  * does not change an API server's configuration.
  */
 export function ciphersOf(record: EncryptionRecord): Cipher[] {
-  return withIdentity(wanted(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)));
+  return withIdentity(
+    wantedCiphers(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)),
+  );
 }
 
-const wanted = ({ settled, change }: EncryptionRecord): Cipher[] =>
+const wantedCiphers = ({ settled, change }: EncryptionRecord): Cipher[] =>
   change === undefined ? settled : ciphersOfStage(settled, change);
 
 function ciphersOfStage(settled: Cipher[], { stage, to }: KeyChange): Cipher[] {
@@ -60,24 +62,24 @@ const withIdentity = (ciphers: Cipher[]): Cipher[] =>
 
 /** The cipher that encrypts Secrets once all API servers are configured according to the record. */
 export function writingCipher(record: EncryptionRecord): Cipher {
-  return wanted(record)[0] ?? 'identity';
+  return wantedCiphers(record)[0] ?? 'identity';
 }
 
 /** Versions of the transit key that may still wrap data keys in etcd, the oldest first. */
 export function versionsInUse(record: EncryptionRecord): number[] {
-  return wanted(record)
+  return wantedCiphers(record)
     .flatMap((cipher) => kmsVersion(cipher) ?? [])
     .toSorted((a, b) => a - b);
 }
 
 /** The version of the transit key that every API server must know before the stage is complete; undefined without `kms`. */
-export function versionToNotice({ change }: EncryptionRecord): number | undefined {
+export function requiredKeyVersion({ change }: EncryptionRecord): number | undefined {
   if (change?.stage !== 'leading' && change?.stage !== 'rewriting') return undefined;
   return kmsVersion(change.to);
 }
 
 /** The oldest version of the transit key that is still needed after the change; undefined when all versions are kept. */
-export function versionToKeep({ settled, change }: EncryptionRecord): number | undefined {
+export function oldestKeyVersionToKeep({ settled, change }: EncryptionRecord): number | undefined {
   if (change?.stage !== 'dropping' || !settled.some((cipher) => kmsVersion(cipher) !== undefined)) return undefined;
   return kmsVersion(change.to);
 }
@@ -100,10 +102,10 @@ export function encryptionAfterStage({ change, ...record }: EncryptionRecord): E
 
 /** Describes a change for people, e.g. `secretbox key-1 → secretbox key-2`. */
 export function describeChange({ settled }: EncryptionRecord, { to }: KeyChange): string {
-  return `${sayCipher(settled[0] ?? 'identity')} → ${sayCipher(to)}`;
+  return `${describeCipher(settled[0] ?? 'identity')} → ${describeCipher(to)}`;
 }
 
-export const sayCipher = (cipher: Cipher): string => (cipher === 'identity' ? 'in clear' : cipher);
+export const describeCipher = (cipher: Cipher): string => (cipher === 'identity' ? 'in clear' : cipher);
 
 /** Describes each stage for operators. */
 export const stageText: Record<KeyChangeStage, string> = {

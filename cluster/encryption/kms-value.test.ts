@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isTorn, isWrittenWith } from './cipher.ts';
+import { hasStaleWrappedKey, isWrittenWith } from './cipher.ts';
 import { kmsVersionsOf, type KmsVersions } from './kms-value.ts';
 import { readFields } from './protobuf.ts';
 
@@ -59,8 +59,12 @@ test('a value is attributed only to the key version that wrote it', () => {
 test('a value whose id names a newer key version than the one that wrapped it matches neither version, and is detected as torn', () => {
   const torn = value({ id: '3', wrapped: 'vault:v2:x' });
   expect([isWrittenWith('kms v2', torn), isWrittenWith('kms v3', torn)]).toEqual([false, false]);
-  expect([isTorn('kms v3', torn), isTorn('kms v2', torn), isTorn('identity', torn)]).toEqual([true, false, false]);
-  expect(isTorn('kms v2', value({ id: '2', wrapped: 'vault:v2:x' }))).toBe(false);
+  expect([
+    hasStaleWrappedKey('kms v3', torn),
+    hasStaleWrappedKey('kms v2', torn),
+    hasStaleWrappedKey('identity', torn),
+  ]).toEqual([true, false, false]);
+  expect(hasStaleWrappedKey('kms v2', value({ id: '2', wrapped: 'vault:v2:x' }))).toBe(false);
 });
 
 test('a truncated value never yields wrong key versions, wherever it is cut off', () => {

@@ -15,7 +15,7 @@ export interface KmsVersions {
  */
 export function kmsVersionsOf(value: Uint8Array, plugin: string): KmsVersions | undefined {
   const prefix = `k8s:enc:kms:v2:${plugin}:`;
-  if (!hasText(value, prefix)) return undefined;
+  if (!hasAsciiPrefix(value, prefix)) return undefined;
   const object = readEncryptedObject(value.subarray(prefix.length));
   const named = /^(\d+)$/.exec(object?.keyId ?? '')?.[1];
   const wrappedBy = /^vault:v(\d+):/.exec(object?.wrappedKey ?? '')?.[1];
@@ -24,7 +24,7 @@ export function kmsVersionsOf(value: Uint8Array, plugin: string): KmsVersions | 
 }
 
 /** Whether the bytes begin with this ASCII text. */
-export function hasText(bytes: Uint8Array, text: string): boolean {
+export function hasAsciiPrefix(bytes: Uint8Array, text: string): boolean {
   return asciiOf(bytes.subarray(0, text.length)) === text;
 }
 

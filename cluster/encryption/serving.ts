@@ -4,7 +4,7 @@ import { controlPlaneNames } from '../declaration/nodes.ts';
 import type { ContainerObservation, Observation } from '../observation.ts';
 import type { Cipher } from './cipher.ts';
 
-interface ServingInput {
+interface CipherRolloutInput {
   declaration: Declaration;
   observation: Observation;
   /** The ciphers that every API server should have. */
@@ -14,13 +14,18 @@ interface ServingInput {
 }
 
 /** `complete` if every API server that may write to etcd has exactly the wanted ciphers; otherwise `open`, with the reason. */
-export type Serving = { state: 'complete' } | { state: 'open'; because: string };
+export type CipherRolloutState = { state: 'complete' } | { state: 'open'; because: string };
 
 /**
  * Checks whether a stage of a key change is complete (C-05, A-05). Every control plane must have a healthy API server with the wanted
  * ciphers, and no other node may have an API server. A control plane that can't be observed keeps the stage incomplete.
  */
-export function allServeWith({ declaration, observation, ciphers, without }: ServingInput): Serving {
+export function cipherRolloutState({
+  declaration,
+  observation,
+  ciphers,
+  without,
+}: CipherRolloutInput): CipherRolloutState {
   const declared = controlPlaneNames(declaration);
   const wanted = ciphers.join();
   const others = declaration.nodes.filter(({ name }) => !declared.includes(name)).map(({ name }) => name);
@@ -46,7 +51,7 @@ function whyNotServing({ nodes }: Observation, node: string, wanted: string): Re
   if (seen?.state !== 'observed') return { node, because: `${node} can't be observed` };
   const container = seen.containers['kube-apiserver'];
   if (container === undefined) return { node, because: `there is no API server on ${node} yet` };
-  if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };
+  if (configuredCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };
   if (container.state === 'running' && container.health.state === 'healthy') return undefined;
   return { node, because: `the API server on ${node} is not healthy yet` };
 }
@@ -76,7 +81,7 @@ function formerRole({ records: { etcd } }: Observation, node: string): 'control 
  * The ciphers in a container's label, joined by commas. Returns undefined if the container was created by an older release that did not
  * put ciphers into the label.
  */
-export function givenCiphers({ spec }: Pick<ContainerObservation, 'spec'>): string | undefined {
+export function configuredCiphers({ spec }: Pick<ContainerObservation, 'spec'>): string | undefined {
   const file = parseSpec(spec ?? '')?.files.find(({ content }) => content === 'encryption-configuration');
   return file?.content === 'encryption-configuration' ? file.ciphers?.join() : undefined;
 }

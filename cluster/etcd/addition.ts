@@ -1,7 +1,7 @@
 import type { EtcdMember } from '../observation.ts';
-import { isUndisturbed } from './alarms.ts';
+import { noAlarmOrUpgrade } from './alarms.ts';
 import {
-  atLeast,
+  hasSyncedVoters,
   countVoters,
   hasQuorum,
   leaderOf,
@@ -41,7 +41,7 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
     isNewUrl(etcd, peerUrl),
     hasNoLearner(etcd),
     allVotersSynced(etcd),
-    isUndisturbed(etcd, staying),
+    noAlarmOrUpgrade(etcd, staying),
     isStable(stableSeconds),
   );
 }
@@ -73,7 +73,7 @@ function hasNoLearner(etcd: ObservedEtcd): Verdict {
 /** I-06: failed members must be removed before a new member is added. */
 function allVotersSynced(etcd: ObservedEtcd): Verdict {
   const voters = countVoters(votersOf(etcd));
-  return atLeast({
+  return hasSyncedVoters({
     rule: 'I-06',
     voters,
     needed: voters.total,
@@ -130,9 +130,9 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
   const needed = voters.total === 1 ? 1 : quorum(voters.total + 1);
   return allOf(
     hasQuorum(etcd),
-    isUndisturbed(etcd, staying),
+    noAlarmOrUpgrade(etcd, staying),
     isCaughtUp(etcd, learner),
-    atLeast({
+    hasSyncedVoters({
       rule: 'I-07',
       voters,
       needed,

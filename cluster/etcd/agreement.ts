@@ -9,7 +9,7 @@ export interface MemberListView {
 export type Agreement = { kind: 'agreed' } | { kind: 'disagreed'; because: string };
 
 /** I-14: all views must show the same cluster and the same members, so that two clusters are never mistaken for one. */
-export function agree(views: readonly MemberListView[]): Agreement {
+export function compareMemberLists(views: readonly MemberListView[]): Agreement {
   const [first, ...others] = views;
   if (first === undefined) return { kind: 'disagreed', because: 'no member list could be read' };
   for (const other of others) {

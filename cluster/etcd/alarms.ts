@@ -19,7 +19,7 @@ export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdic
  *
  * `staying` lists the declared control planes. If it is absent, all members stay.
  */
-export function isUndisturbed({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
+export function noAlarmOrUpgrade({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);
   if (alarmed.length > 0) {
     const list = alarmed.map((member) => `${memberLabel(member)}: ${member.alarms.join(', ')}`).join('; ');

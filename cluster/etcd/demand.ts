@@ -5,7 +5,7 @@ import type { Verdict } from './verdict.ts';
  * Throws unless the verdict allows the action. Called right before each irreversible call.
  * @param act the action, e.g. `remove the etcd member of cp-2`
  */
-export function demand(verdict: Verdict, act: string): void {
+export function requireAllowed(verdict: Verdict, act: string): void {
   if (verdict.kind === 'allowed') return;
   const why = verdict.kind === 'unknown' ? 'cannot tell whether it is safe' : 'it is not safe now';
   throw new CkeError({

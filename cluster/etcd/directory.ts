@@ -31,7 +31,7 @@ export function mayWipe({ directory, container, etcd, peerUrl, condemned }: Wipe
   if (directory.state === 'unknown') return unknown('W-01', 'cannot observe the directory');
   const counted = etcd.members.find(({ id }) => id === directory.memberId);
   if (counted) return refused('W-01', `the directory holds ${memberLabel(counted)}, which is still a member`);
-  if (directory.memberId === undefined) return mayWipeUnread(etcd, peerUrl, condemned);
+  if (directory.memberId === undefined) return mayWipeUnidentified(etcd, peerUrl, condemned);
   if (directory.clusterId === etcd.clusterId || condemned === 'yes') return allowed;
   return refused(
     'W-01',
@@ -39,7 +39,7 @@ export function mayWipe({ directory, container, etcd, peerUrl, condemned }: Wipe
   );
 }
 
-function mayWipeUnread(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | 'no'): Verdict {
+function mayWipeUnidentified(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | 'no'): Verdict {
   const owner = etcd.members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
   if (owner)
     return refused(
@@ -57,7 +57,7 @@ function mayWipeUnread(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | '
  * The exception to W-01: the data of a current member may be wiped if a person has ordered the destruction of the whole cluster and the
  * member no longer runs.
  */
-export function mayGiveUp({
+export function mayWipeForDestruction({
   cluster,
   container = 'absent',
 }: {

@@ -38,7 +38,7 @@ export function countVoters(voters: readonly EtcdMember[]): VoterCount {
   };
 }
 
-interface AtLeast {
+interface SyncedVotersCheck {
   rule: string;
   /** The voters after the planned change. */
   voters: VoterCount;
@@ -53,7 +53,7 @@ interface AtLeast {
  * Whether at least `needed` voters are in sync. If too few are, the verdict is `unknown` when the unobservable voters could make up the
  * difference, and `refused` when they could not.
  */
-export function atLeast({ rule, voters, needed, when, otherwise }: AtLeast): Verdict {
+export function hasSyncedVoters({ rule, voters, needed, when, otherwise }: SyncedVotersCheck): Verdict {
   const { synced, total, unobserved } = voters;
   if (synced >= needed) return allowed;
   const numbers = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
@@ -64,7 +64,7 @@ export function atLeast({ rule, voters, needed, when, otherwise }: AtLeast): Ver
 /** I-01: a membership change is requested only if there is a quorum to commit it. */
 export function hasQuorum(etcd: Pick<ObservedEtcd, 'members'>): Verdict {
   const voters = countVoters(votersOf(etcd));
-  return atLeast({
+  return hasSyncedVoters({
     rule: 'I-01',
     voters,
     needed: quorum(voters.total),
@@ -90,7 +90,7 @@ export function stableSeconds(etcd: ObservedEtcd): number {
 }
 
 /** Seconds for which a member has been in sync (`synced`) or out of sync (`not`). Returns 0 if the member is not in the given state. */
-export function steadyFor(etcd: ObservedEtcd, memberId: string, sync: 'synced' | 'not'): number {
+export function secondsInSyncState(etcd: ObservedEtcd, memberId: string, sync: 'synced' | 'not'): number {
   const member = memberById(etcd, memberId);
   const is = member?.sync === 'synced' ? 'synced' : 'not';
   return is === sync ? Math.floor(member?.sinceSeconds ?? 0) : 0;

@@ -1,6 +1,15 @@
 import type { EtcdMember, Membership } from '../observation.ts';
-import { isUndisturbed, noCorruption } from './alarms.ts';
-import { atLeast, countVoters, hasQuorum, learnersOf, memberById, memberLabel, quorum, votersOf } from './quorum.ts';
+import { noAlarmOrUpgrade, noCorruption } from './alarms.ts';
+import {
+  hasSyncedVoters,
+  countVoters,
+  hasQuorum,
+  learnersOf,
+  memberById,
+  memberLabel,
+  quorum,
+  votersOf,
+} from './quorum.ts';
 import type { ObservedEtcd } from './quorum.ts';
 import { isStable } from './stability.ts';
 import { allOf, allowed, refused, refusedForNow, unknown } from './verdict.ts';
@@ -44,12 +53,12 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
     learnersOf(etcd).length === 0
       ? allowed
       : refused('I-04', 'there is still a learner: one membership change at a time'),
-    isUndisturbed(etcd, staying),
+    noAlarmOrUpgrade(etcd, staying),
     isStable(stableSeconds),
-    atLeast({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),
+    hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),
     withoutMargin
       ? allowed
-      : atLeast({
+      : hasSyncedVoters({
           rule: 'I-03',
           voters: after,
           needed: needed + 1,

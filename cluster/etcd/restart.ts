@@ -1,7 +1,7 @@
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
-import { atLeast, countVoters, memberById, memberLabel, quorum, votersOf } from './quorum.ts';
+import { hasSyncedVoters, countVoters, memberById, memberLabel, quorum, votersOf } from './quorum.ts';
 import type { ObservedEtcd } from './quorum.ts';
 import { noCorruption } from './alarms.ts';
 
@@ -28,7 +28,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
   if (outage === 'accepted' && voters.length <= 2)
     return allOf(
       noCorruption(etcd),
-      atLeast({
+      hasSyncedVoters({
         rule: 'A-06',
         voters: others,
         needed: others.total,
@@ -43,7 +43,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
     );
   return allOf(
     noCorruption(etcd),
-    atLeast({
+    hasSyncedVoters({
       rule: 'I-03',
       voters: { ...others, total: voters.length },
       needed: quorum(voters.length),

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../errors.ts';
-import { agree } from './agreement.ts';
+import { compareMemberLists } from './agreement.ts';
 import type { MemberListView } from './agreement.ts';
-import { isUndisturbed } from './alarms.ts';
-import { mayRestAtSize } from './declared-size.ts';
-import { demand } from './demand.ts';
+import { noAlarmOrUpgrade } from './alarms.ts';
+import { isValidClusterSize } from './declared-size.ts';
+import { requireAllowed } from './demand.ts';
 import { isReliableSnapshot } from './snapshot.ts';
 import type { SnapshotFacts } from './snapshot.ts';
 import { etcdWith } from './test-members.ts';
@@ -34,7 +34,7 @@ describe('do all members see one cluster', () => {
       'disagreed',
     ],
     ['when none of them reports a member list?', [], 'disagreed'],
-  ])('%s', (_, views, kind) => expect(agree(views).kind).toBe(kind));
+  ])('%s', (_, views, kind) => expect(compareMemberLists(views).kind).toBe(kind));
 });
 
 test.each([
@@ -46,11 +46,11 @@ test.each([
   [5, 'allowed'],
   [7, 'allowed'],
   [9, 'refused'],
-])('may etcd end up with %i members?', (size, kind) => expect(mayRestAtSize(size).kind).toBe(kind));
+])('may etcd end up with %i members?', (size, kind) => expect(isValidClusterSize(size).kind).toBe(kind));
 
 test('whether a change is safe is unknown while the members’ versions are unknown', () => {
   const members = etcdWith({ synced: 3 }).members.map(({ version: _unseen, ...member }) => member);
-  expect(isUndisturbed({ members })).toMatchObject({
+  expect(noAlarmOrUpgrade({ members })).toMatchObject({
     kind: 'unknown',
     because: 'cannot observe the version of cp-1, cp-2, cp-3',
   });
@@ -86,9 +86,9 @@ test('of several verdicts, refused wins over unknown, and unknown over allowed',
 });
 
 test('an activity stops unless the verdict is allowed, and its error names the rule', () => {
-  demand(allowed, 'remove cp-2');
-  expect(() => demand(refused('I-03', '3 of 4'), 'remove cp-2')).toThrow(CkeError);
-  expect(() => demand(unknown('I-01', 'cannot observe cp-3'), 'remove cp-2')).toThrow(
+  requireAllowed(allowed, 'remove cp-2');
+  expect(() => requireAllowed(refused('I-03', '3 of 4'), 'remove cp-2')).toThrow(CkeError);
+  expect(() => requireAllowed(unknown('I-01', 'cannot observe cp-3'), 'remove cp-2')).toThrow(
     'cannot tell whether it is safe to remove cp-2: cannot observe cp-3',
   );
 });

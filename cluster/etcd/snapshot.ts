@@ -27,7 +27,7 @@ export const checksumBytes = 32;
 export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
   return allOf(
     endsInChecksum(facts.size),
-    checksumFits(facts.checksum),
+    checksumMatches(facts.checksum),
     revisionVerdict(facts),
     facts.copy === 'elsewhere' ? allowed : refused('W-10', 'its only copy is on the node itself'),
     facts.alarms.length === 0
@@ -42,7 +42,7 @@ export function endsInChecksum(size: number): Verdict {
 }
 
 /** W-10: checks that the checksum matches the content of the file. */
-export function checksumFits(checksum: SnapshotFacts['checksum']): Verdict {
+export function checksumMatches(checksum: SnapshotFacts['checksum']): Verdict {
   if (checksum === 'matches') return allowed;
   return checksum === 'unknown'
     ? unknown('W-10', 'its checksum was not verified')

@@ -2,9 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { decide } from '../decide/decide.ts';
 import type { Facts } from '../decide/facts.ts';
 import { resized } from '../decide/testing/membership.ts';
-import { all, brief, gone, members, unreachable, type Change } from '../decide/testing/situations.ts';
+import {
+  all,
+  summarizeSteps,
+  missingContainer,
+  patchMembers,
+  unreachable,
+  type Change,
+} from '../decide/testing/situations.ts';
 import type { Membership } from '../observation.ts';
-import { withStandingMembers } from './standing-members.ts';
+import { withUnrecordedMembers } from './standing-members.ts';
 
 const restored =
   (name: string, membership?: Membership): Change =>
@@ -16,10 +23,10 @@ const restored =
     return facts;
   };
 const before: Membership = { directory: 'm-0', memberId: '999', state: 'settled' };
-const recordOf = ({ observation }: Facts) => withStandingMembers(observation).records.etcd;
+const recordOf = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
 const planned = (facts: Facts) => {
-  const seen = { ...facts, observation: withStandingMembers(facts.observation) };
-  return brief(decide(seen), seen);
+  const seen = { ...facts, observation: withUnrecordedMembers(facts.observation) };
+  return summarizeSteps(decide(seen), seen);
 };
 
 describe('the management etcd was restored from a backup taken before a member joined the cluster’s etcd', () => {
@@ -34,10 +41,10 @@ describe('the management etcd was restored from a backup taken before a member j
   });
 
   test.each<[string, Change]>([
-    ['is out of sync', members(['cp-2'], { sync: 'unsynced', because: 'it is behind' })],
-    ['is a learner', members(['cp-2'], { role: 'learner' })],
+    ['is out of sync', patchMembers(['cp-2'], { sync: 'unsynced', because: 'it is behind' })],
+    ['is a learner', patchMembers(['cp-2'], { role: 'learner' })],
     ['is on a node that can’t be observed', unreachable('cp-2')],
-    ['does not run in one of our containers', gone('etcd', 'cp-2')],
+    ['does not run in one of our containers', missingContainer('etcd', 'cp-2')],
   ])('a member that %s is not recorded, and its process is left alone', (_, change) => {
     const facts = all(restored('cp-2', before), change)(resized({ from: 3, to: 3 }));
     expect(recordOf(facts)).toBe(facts.observation.records.etcd);

@@ -9,7 +9,7 @@ import type { EtcdMember, Membership, Observation } from '../observation.ts';
  * An unrecorded member counts as ours if it is a voter in sync and its container was started from a settled spec. The settled spec is the
  * container spec for every start after a member's first start.
  */
-export function withStandingMembers(observation: Observation): Observation {
+export function withUnrecordedMembers(observation: Observation): Observation {
   const { etcd, records } = observation;
   if (etcd.state !== 'observed' || records.etcd.state !== 'done') return observation;
   const { memberships } = records.etcd;

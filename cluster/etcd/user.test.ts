@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { demandHarmless } from './user.ts';
+import { requireSafeEtcdUser } from './user.ts';
 
 test.each([
   ['access to all keys', '', 'app'],
@@ -10,10 +10,10 @@ test.each([
   ['the role of the API servers', '/app/', 'kube-apiserver'],
   ['a role whose name contains a space', '/app/', 'a b'],
 ])('an application is not given %s', (_what, prefix, role) => {
-  expect(() => demandHarmless({ user: 'app', role, prefix })).toThrow('no etcd user was created');
+  expect(() => requireSafeEtcdUser({ user: 'app', role, prefix })).toThrow('no etcd user was created');
 });
 
 test('an application is given keys of its own', () => {
-  expect(() => demandHarmless({ user: 'app', role: 'app', prefix: '/app/' })).not.toThrow();
-  expect(() => demandHarmless({ user: 'app', role: 'app', prefix: '/registry-of-mine/' })).not.toThrow();
+  expect(() => requireSafeEtcdUser({ user: 'app', role: 'app', prefix: '/app/' })).not.toThrow();
+  expect(() => requireSafeEtcdUser({ user: 'app', role: 'app', prefix: '/registry-of-mine/' })).not.toThrow();
 });

@@ -10,18 +10,22 @@ export interface EtcdUser {
 
 /** Prefix of all keys of Kubernetes. */
 const registry = '/registry/';
-const ours = ['root', 'kube-apiserver', 'etcd-rivers'];
+const reservedRoles = ['root', 'kube-apiserver', 'etcd-rivers'];
 
 /** @throws CkeError InvalidRequest for a prefix that would give access to Kubernetes' keys, or for one of our own roles */
-export function demandHarmless({ role, prefix }: EtcdUser): void {
+export function requireSafeEtcdUser({ role, prefix }: EtcdUser): void {
   if (prefix === '' || registry.startsWith(prefix) || prefix.startsWith(registry))
     throw refused(
       'the prefix overlaps the keys of Kubernetes',
       prefix,
       'a prefix that only the application uses, e.g. /app/',
     );
-  if (ours.includes(role) || !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u.test(role))
-    throw refused('the role cannot be used', role, `up to 64 letters, digits and . _ -, and not ${ours.join(', ')}`);
+  if (reservedRoles.includes(role) || !/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u.test(role))
+    throw refused(
+      'the role cannot be used',
+      role,
+      `up to 64 letters, digits and . _ -, and not ${reservedRoles.join(', ')}`,
+    );
 }
 
 function refused(sentence: string, got: string, want: string): CkeError {

@@ -2,7 +2,7 @@ import { stateTaintKey } from './node-of-machine.ts';
 import type { Machine } from './machine.ts';
 
 /** Facts about machines that the inventory does not provide. */
-export interface Candidacy {
+export interface CandidateFacts {
   /** Taint keys of each machine's Node object, by address; machines without a Node object are missing. */
   nodeTaints: Readonly<Record<string, readonly string[]>>;
   /** `control_plane_tolerations` of the template. */
@@ -23,7 +23,7 @@ const ageThresholdDays = [250, 500, 1000];
 export function bestControlPlane(
   candidates: readonly Machine[],
   controlPlanes: readonly Machine[],
-  candidacy: Candidacy,
+  candidacy: CandidateFacts,
 ): Machine | undefined {
   const { nodeTaints, spareTaintKey } = candidacy;
   const untainted = candidates.filter(({ address }) =>
@@ -44,18 +44,18 @@ export function worstControlPlane(controlPlanes: readonly Machine[], now: Date):
   return byScore(sick.length > 0 ? sick : controlPlanes, controlPlanes, now).at(-1);
 }
 
-function isTolerated(key: string, { tolerations, spareTaintKey }: Candidacy): boolean {
+function isTolerated(key: string, { tolerations, spareTaintKey }: CandidateFacts): boolean {
   if (key.startsWith('node.kubernetes.io/')) return true;
   return [stateTaintKey, 'cke.cybozu.com/master', spareTaintKey, ...tolerations].includes(key);
 }
 
 /** Sorts by score, the best first. Equal machines are sorted by serial number, so that the same facts give the same result. */
 function byScore(machines: readonly Machine[], controlPlanes: readonly Machine[], now: Date): Machine[] {
-  const score = (machine: Machine) => 10 * (100 - inRackOf(machine, controlPlanes)) + ageScore(machine, now);
+  const score = (machine: Machine) => 10 * (100 - countInSameRack(machine, controlPlanes)) + ageScore(machine, now);
   return machines.toSorted((a, b) => score(b) - score(a) || (a.serial < b.serial ? -1 : 1));
 }
 
-function inRackOf({ rack }: Machine, controlPlanes: readonly Machine[]): number {
+function countInSameRack({ rack }: Machine, controlPlanes: readonly Machine[]): number {
   return rack === undefined ? 0 : controlPlanes.filter((other) => other.rack === rack).length;
 }
 

@@ -20,7 +20,7 @@ export interface FleetTemplate {
 }
 
 /** Whether a template applies to a machine. A template without a role label applies to all machines. */
-export function isFor({ labels }: NodeTemplate, { role }: Machine): boolean {
+export function templateMatches({ labels }: NodeTemplate, { role }: Machine): boolean {
   const wanted = labels[roleLabel] ?? '';
   return wanted === '' || wanted === role;
 }

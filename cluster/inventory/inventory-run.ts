@@ -1,4 +1,4 @@
-import type { Story } from '../notification.ts';
+import type { Notification } from '../notification.ts';
 import type { InventoryRefusal, WithheldRemovals } from './next-nodes.ts';
 
 /** Result of one inventory run, which reads the machine inventory and derives the declared nodes from it. `at` is a time in RFC 3339. */
@@ -26,19 +26,23 @@ export interface InventoryChange {
 }
 
 /** Whether the run's result needs no action from a person. */
-export function isCalm(run: InventoryRun): boolean {
+export function needsNoAction(run: InventoryRun): boolean {
   return (run.outcome === 'changed' || run.outcome === 'unchanged') && run.withheld === undefined;
 }
 
 /** The notifications to send about a run. Omits a notification that the previous run already caused. */
-export function inventoryStories(cluster: string, run: InventoryRun, before: InventoryRun | undefined): Story[] {
-  const story = storyOf(cluster, run);
+export function inventoryNotifications(
+  cluster: string,
+  run: InventoryRun,
+  before: InventoryRun | undefined,
+): Notification[] {
+  const story = runNotification(cluster, run);
   if (story === undefined) return [];
-  const previousKeys = before && storyOf(cluster, before)?.keys;
+  const previousKeys = before && runNotification(cluster, before)?.keys;
   return JSON.stringify(previousKeys) === JSON.stringify(story.keys) ? [] : [story];
 }
 
-function storyOf(cluster: string, run: InventoryRun): Story | undefined {
+function runNotification(cluster: string, run: InventoryRun): Notification | undefined {
   if (run.outcome === 'failed')
     return {
       event: 'failed',

@@ -1,7 +1,7 @@
 import { quorum } from '../etcd/quorum.ts';
 import { memoByIdentity } from '../memo.ts';
-import { bestControlPlane, worstControlPlane, type Candidacy } from './choose-control-planes.ts';
-import { isFor, roleLabel, type FleetTemplate, type NodeTemplate } from './fleet-template.ts';
+import { bestControlPlane, worstControlPlane, type CandidateFacts } from './choose-control-planes.ts';
+import { templateMatches, roleLabel, type FleetTemplate, type NodeTemplate } from './fleet-template.ts';
 import type { Machine } from './machine.ts';
 import { nodeOfMachine, type NodeEntry } from './node-of-machine.ts';
 
@@ -10,7 +10,7 @@ import { nodeOfMachine, type NodeEntry } from './node-of-machine.ts';
  */
 const retiredSeconds = 300;
 
-export interface FleetFacts extends Candidacy {
+export interface FleetFacts extends CandidateFacts {
   template: FleetTemplate;
   machines: readonly Machine[];
   /** `nodes` of the current declaration; empty for a new cluster. */
@@ -59,7 +59,7 @@ export interface InventoryRefusal {
  * approved.
  */
 export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): NextNodes {
-  const refusal = incompleteAnswer(facts);
+  const refusal = incompleteInventoryRefusal(facts);
   if (refusal !== undefined) return { outcome: 'refused', refusal };
   const controlPlanes = nextControlPlanes(facts);
   if (controlPlanes.outcome === 'refused') return controlPlanes;
@@ -79,7 +79,7 @@ export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): 
 /**
  * An inventory that is empty or lists fewer than half of the cluster's nodes is considered broken. The omitted nodes must not be removed.
  */
-function incompleteAnswer({ machines, nodes }: FleetFacts): InventoryRefusal | undefined {
+function incompleteInventoryRefusal({ machines, nodes }: FleetFacts): InventoryRefusal | undefined {
   const listed = new Set(machines.map(({ address }) => address));
   const found = nodes.filter(({ address }) => listed.has(address)).length;
   if (machines.length > 0 && found * 2 >= nodes.length) return undefined;
@@ -106,7 +106,8 @@ function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
 
   while (chosen.length < wanted) {
     const free = machines.filter(
-      (machine) => machine.state === 'healthy' && isFor(template.controlPlane, machine) && !chosen.includes(machine),
+      (machine) =>
+        machine.state === 'healthy' && templateMatches(template.controlPlane, machine) && !chosen.includes(machine),
     );
     const unused = free.filter(({ address }) => !inForce.has(address));
     const best = bestControlPlane(unused, chosen, facts) ?? bestControlPlane(free, chosen, facts);
@@ -123,7 +124,7 @@ function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
   }
 
   const staying = chosen.filter(({ address }) => before.includes(address)).length;
-  if (before.length > 0 && staying < quorum(before.length)) return refused(minority(before.length, staying));
+  if (before.length > 0 && staying < quorum(before.length)) return refused(quorumLossRefusal(before.length, staying));
   return { outcome: 'chosen', machines: chosen, reasons };
 }
 
@@ -143,7 +144,7 @@ function noCandidate(
   };
 }
 
-function minority(before: number, staying: number): InventoryRefusal {
+function quorumLossRefusal(before: number, staying: number): InventoryRefusal {
   return {
     message: 'too many control planes would be replaced at once',
     got: `${staying} of ${before} control planes would stay`,
@@ -198,7 +199,7 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
 
 /** The worker template for a machine; undefined when the inventory does not list the machine, or when no template matches its role. */
 const workerTemplate = (machine: Machine | undefined, { workers }: FleetTemplate): NodeTemplate | undefined =>
-  machine && workers.find((one) => isFor(one, machine));
+  machine && workers.find((one) => templateMatches(one, machine));
 
 /** Cached, because one run needs the node entries of thousands of machines several times. */
 const workersOf = memoByIdentity((template: NodeTemplate) =>
@@ -239,7 +240,7 @@ function exceededLimits(
   if (leaving === 0) return [];
   const { maximumRemovals, minimumWorkersRate } = limits;
   const ours = machines.filter((machine) =>
-    [template.controlPlane, ...template.workers].some((one) => isFor(one, machine)),
+    [template.controlPlane, ...template.workers].some((one) => templateMatches(one, machine)),
   );
   const all = new Set([...ours, ...nodes].map(({ address }) => address)).size;
   const rate = Math.floor((left / all) * 100);

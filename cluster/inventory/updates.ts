@@ -1,4 +1,4 @@
-import { list, quoted } from '../components/drift-text.ts';
+import { shortList, shortValueText } from '../components/drift-text.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { settingDifferences } from '../declaration/differences.ts';
 
@@ -40,7 +40,7 @@ export function updatesBetween(before: Declaration, after: Declaration): string[
   const alike = Map.groupBy(updated, ({ updates }) => updates.map(({ deed, key }) => `${deed} ${key}`).join());
   const sentences = [...alike.values()].map(
     (nodes) =>
-      `update ${list(nodes.map(({ name }) => name))}: ${describeUpdates(nodes.flatMap(({ updates }) => updates))}`,
+      `update ${shortList(nodes.map(({ name }) => name))}: ${describeUpdates(nodes.flatMap(({ updates }) => updates))}`,
   );
   return [...sentences, ...settingDifferences(before, after)];
 }
@@ -73,5 +73,5 @@ function describeUpdates(updates: readonly Update[]): string {
  */
 function describeField(key: string, updates: readonly Update[]): string {
   const [value = '', ...others] = new Set(updates.map((update) => update.value));
-  return value === '' || others.length > 0 ? key : `${key}=${quoted(value)}`;
+  return value === '' || others.length > 0 ? key : `${key}=${shortValueText(value)}`;
 }

@@ -1,6 +1,6 @@
 import type { Declaration } from '../declaration/declaration.ts';
-import type { RepairWish } from '../observation.ts';
-import { bootLimit } from '../reboot.ts';
+import type { RepairRequest } from '../observation.ts';
+import { bootTimeoutSeconds } from '../reboot.ts';
 import type { Machine } from './machine.ts';
 
 interface RepairFacts {
@@ -22,11 +22,11 @@ export function wantedRepairs({
   declaration,
   nodes,
   rebooting,
-}: RepairFacts): (RepairWish & { source: 'inventory' })[] {
+}: RepairFacts): (RepairRequest & { source: 'inventory' })[] {
   return machines.flatMap(({ address, serial, state, type, secondsInState }) => {
     if ((state !== 'unhealthy' && state !== 'unreachable') || type === undefined) return [];
     const mayBoot = state === 'unreachable' && (rebooting.has(address) || !nodes.has(address));
-    if (mayBoot && secondsInState < bootLimit(declaration)) return [];
+    if (mayBoot && secondsInState < bootTimeoutSeconds(declaration)) return [];
     const procedure = declaration.repair?.repair_procedures.find(({ machine_types }) => machine_types.includes(type));
     if (!procedure?.repair_operations.some(({ operation }) => operation === state)) return [];
     return [{ address, machineType: type, operation: state, serial, by: 'inventory', source: 'inventory' }];

@@ -3,7 +3,7 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
 import type { OwnedAttributes } from '../observation.ts';
 import { attributeChanges } from './attribute-changes.ts';
-import { ownedTogether } from './owned-keys.ts';
+import { mergeOwnedAttributes } from './owned-keys.ts';
 
 const worker: NodeDeclaration = {
   name: 'worker-1',
@@ -128,5 +128,5 @@ test('once the changes are applied and recorded, nothing is left to do', () => {
   const owned = changes?.owned ?? nobodys;
   const live = { labels: { a: '1' }, annotations: { b: '2' }, taints: [gpu] };
   expect(attributeChanges({ declaration, node, live, owned })).toBeUndefined();
-  expect(ownedTogether(owned, { labels: ['z'], annotations: [], taints: [] }).labels).toEqual(['a', 'z']);
+  expect(mergeOwnedAttributes(owned, { labels: ['z'], annotations: [], taints: [] }).labels).toEqual(['a', 'z']);
 });

@@ -1,6 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
-import { list, quoted, shorten } from '../components/drift-text.ts';
+import { shortList, shortValueText, shorten } from '../components/drift-text.ts';
 import type { KubernetesNode, OwnedAttributes } from '../observation.ts';
 import { sameSet } from '../same-set.ts';
 import { isReserved, taintId } from './owned-keys.ts';
@@ -53,7 +53,7 @@ export function attributeChanges({ declaration, node, live, owned }: AttributeIn
   ];
   if (reasons.length === 0 && sameOwnership(owned, next)) return undefined;
   return {
-    because: reasons.length === 0 ? 'what we own is to be recorded' : shorten(list(reasons), 160),
+    because: reasons.length === 0 ? 'what we own is to be recorded' : shorten(shortList(reasons), 160),
     labels,
     annotations,
     ...(taints.reasons.length > 0 && { taints: taints.list }),
@@ -72,8 +72,8 @@ function mapReasons(what: string, changes: Record<string, string | null>, live: 
     if (value === null) return `${what} ${key} removed`;
     const before = live[key];
     return before === undefined
-      ? `${what} ${key}=${quoted(value)} added`
-      : `${what} ${key}: ${quoted(before)} → ${quoted(value)}`;
+      ? `${what} ${key}=${shortValueText(value)} added`
+      : `${what} ${key}: ${shortValueText(before)} → ${shortValueText(value)}`;
   });
 }
 
@@ -90,7 +90,7 @@ function taintChanges(wanted: Taint[], live: Taint[], isOurs: (taint: Taint) => 
     reasons: [
       ...added.map((taint) => `taint ${taintId(taint)} added`),
       ...removed.map((taint) => `taint ${taintId(taint)} removed`),
-      ...changed.map((taint) => `taint ${taintId(taint)} is to have the value ${quoted(taint.value)}`),
+      ...changed.map((taint) => `taint ${taintId(taint)} is to have the value ${shortValueText(taint.value)}`),
     ],
   };
 }

@@ -29,7 +29,7 @@ export function isReserved(key: string, node: NodeDeclaration): boolean {
  * Union of the old and the new record of owned attributes. The union is stored before the Node object is changed, so that we still know
  * all our attributes after a crash during the change.
  */
-export function ownedTogether(a: OwnedAttributes, b: OwnedAttributes): OwnedAttributes {
+export function mergeOwnedAttributes(a: OwnedAttributes, b: OwnedAttributes): OwnedAttributes {
   return {
     labels: union(a.labels, b.labels),
     annotations: union(a.annotations, b.annotations),

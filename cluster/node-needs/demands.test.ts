@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document, nodes, withKms } from '../declaration/testing/minimal.ts';
-import { type Demands, demandsOf, demandsWithAddons } from './demands.ts';
+import { type NodeRequirements, requirementsOf, requirementsWithAddons } from './demands.ts';
 
 const config = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const declaration = accepted(
@@ -22,7 +22,7 @@ const declaration = accepted(
 );
 
 test('a node’s requirements follow from the settings of its pool', () => {
-  const [, worker, member] = declaration.nodes.map((node) => demandsOf(declaration, node));
+  const [, worker, member] = declaration.nodes.map((node) => requirementsOf(declaration, node));
   expect(worker).toMatchObject({
     swap: 'refused',
     cgroup: 'only version 2',
@@ -32,7 +32,7 @@ test('a node’s requirements follow from the settings of its pool', () => {
 });
 
 test('a firewall must let the manager reach the components’ health ports', () => {
-  const [controlPlane, worker] = declaration.nodes.map((node) => demandsOf(declaration, node).healthPorts);
+  const [controlPlane, worker] = declaration.nodes.map((node) => requirementsOf(declaration, node).healthPorts);
   expect(controlPlane?.toSorted()).toEqual([10248, 10249, 10257, 10259]);
   expect(worker?.toSorted()).toEqual([10248, 10249]);
 });
@@ -44,8 +44,8 @@ test.each([
   'br_netfilter for %s: does "apply" require it, and does "nodes prepare" load it?',
   (_which, index, byApply, byPrepare) => {
     const node = declaration.nodes[index]!;
-    const demanded = ({ settings }: Demands) => settings.some(({ module }) => module === 'br_netfilter');
-    expect([demandsOf, demandsWithAddons].map((demands) => demanded(demands(declaration, node)))).toEqual([
+    const demanded = ({ settings }: NodeRequirements) => settings.some(({ module }) => module === 'br_netfilter');
+    expect([requirementsOf, requirementsWithAddons].map((demands) => demanded(demands(declaration, node)))).toEqual([
       byApply,
       byPrepare,
     ]);
@@ -54,6 +54,6 @@ test.each([
 
 test('a firewall need not let the manager reach ports on the loopback interface', () => {
   const second = accepted(document({ defaults: 'defaults: 2', ...withKms }));
-  const healthPorts = second.nodes.map((node) => demandsOf(second, node).healthPorts);
+  const healthPorts = second.nodes.map((node) => requirementsOf(second, node).healthPorts);
   expect(healthPorts).toEqual([[], []]);
 });

@@ -1,15 +1,15 @@
 import { componentsOf, componentSpec } from '../components/component-spec.ts';
-import { type Component, namingOf } from '../components/component.ts';
+import { type Component, componentInfo } from '../components/component.ts';
 import { ports } from '../components/endpoint.ts';
 import { healthPortOf } from '../components/health-port.ts';
 import { runtimeUrl } from '../components/kubelet-config.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { rulesOf, type Minor } from '../declaration/minors.ts';
+import { kubernetesMinorFacts, type Minor } from '../declaration/minors.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import type { KubeletOptions } from '../declaration/service-options.ts';
 
 /** What Kubernetes requires of a node. */
-export interface Demands {
+export interface NodeRequirements {
   settings: KernelSetting[];
   cgroup: 'any version' | 'only version 2';
   ports: { port: number; component: Component }[];
@@ -52,7 +52,7 @@ const bridgeNetfilter: KernelSetting = {
 };
 
 /** Derives a node's requirements from its components and its kubelet's settings. */
-export function demandsOf(declaration: Declaration, node: NodeDeclaration): Demands {
+export function requirementsOf(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
   const { kubelet } = optionsOf(declaration, node);
   const components = componentsOf(declaration, node);
   const cni = cniOf(kubelet);
@@ -63,10 +63,10 @@ export function demandsOf(declaration: Declaration, node: NodeDeclaration): Dema
       ...(cni?.programs.includes('bridge') ? [bridgeNetfilter] : []),
     ],
     cgroup: needsCgroup2(declaration, kubelet) ? 'only version 2' : 'any version',
-    ports: components.flatMap((component) => namingOf[component].ports.map((port) => ({ port, component }))),
+    ports: components.flatMap((component) => componentInfo[component].ports.map((port) => ({ port, component }))),
     swap: kubelet.config?.['failSwapOn'] === false ? 'tolerated' : 'refused',
     criSocket: runtimeUrl(kubelet.cri_endpoint).replace(/^unix:\/\//, ''),
-    oldRuntime: rulesOf(declaration.kubernetes_version).oldRuntime,
+    oldRuntime: kubernetesMinorFacts(declaration.kubernetes_version).oldRuntime,
     cni,
     sharedPaths: sharedPathsOf(declaration, node),
     peers: [
@@ -86,16 +86,16 @@ export function demandsOf(declaration: Declaration, node: NodeDeclaration): Dema
  * add-on may put pods on a bridge. For example, Flannel does not start without the module, and Docker 27.3 and later don't load it.
  * `apply` does not require the module, because other add-ons work without it.
  */
-export function demandsWithAddons(declaration: Declaration, node: NodeDeclaration): Demands {
-  const demands = demandsOf(declaration, node);
+export function requirementsWithAddons(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
+  const demands = requirementsOf(declaration, node);
   return demands.cni ? demands : { ...demands, settings: [...demands.settings, bridgeNetfilter] };
 }
 
 function needsCgroup2({ kubernetes_version: version }: Declaration, { config }: KubeletOptions): boolean {
-  return rulesOf(version).cgroup1 === 'if told so' && config?.['failCgroupV1'] !== false;
+  return kubernetesMinorFacts(version).cgroup1 === 'if told so' && config?.['failCgroupV1'] !== false;
 }
 
-function cniOf({ cni_conf_file: file }: KubeletOptions): Demands['cni'] {
+function cniOf({ cni_conf_file: file }: KubeletOptions): NodeRequirements['cni'] {
   if (file === undefined) return undefined;
   const named = [...file.content.matchAll(/"type":\s*"([^"]+)"/g)].map(([, program = '']) => program);
   return { file: file.name, programs: [...new Set([...named, 'loopback'])] };

@@ -1,5 +1,5 @@
 import { parseSubnet, subnetsOverlap } from '../declaration/subnet.ts';
-import type { Demands } from './demands.ts';
+import type { NodeRequirements } from './demands.ts';
 import type { NodeFacts } from './facts.ts';
 import { commands, shellWord, type Lack } from './lack.ts';
 
@@ -7,7 +7,7 @@ import { commands, shellWord, type Lack } from './lack.ts';
  * Reports cluster traffic that firewalld blocks. RHEL and its derivatives enable firewalld, which by default admits only SSH, so etcd
  * members could not reach each other. Nothing is reported if only health check ports are closed, because that merely causes delays.
  */
-export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: Demands): Lack[] {
+export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: NodeRequirements): Lack[] {
   if (firewalld === 'off') return [];
   const isClosed = (port: number) => !firewalld.open.includes(port);
   const untrustedPeers = peers.filter((peer) => !firewalld.trusted.some((source) => covers(source, peer)));

@@ -1,10 +1,10 @@
-import type { Demands, KernelSetting } from './demands.ts';
+import type { NodeRequirements, KernelSetting } from './demands.ts';
 import type { NodeFacts } from './facts.ts';
 import { advice, commands, shellWord, type Cure, type Lack } from './lack.ts';
 import { bootWithCgroup2 } from './packages.ts';
 
 /** Unmet requirements for swap, kernel modules, kernel settings, mounts and cgroups. Each fix also survives a reboot. */
-export function kernelLacks(facts: NodeFacts, demands: Demands): Lack[] {
+export function kernelLacks(facts: NodeFacts, demands: NodeRequirements): Lack[] {
   return [
     ...swapLacks(facts, demands),
     ...(facts.filesystems.includes('overlay')
@@ -16,7 +16,7 @@ export function kernelLacks(facts: NodeFacts, demands: Demands): Lack[] {
   ];
 }
 
-function swapLacks({ swaps }: NodeFacts, { swap }: Demands): Lack[] {
+function swapLacks({ swaps }: NodeFacts, { swap }: NodeRequirements): Lack[] {
   if (swap === 'tolerated' || swaps.length === 0) return [];
   return [
     {
@@ -26,7 +26,7 @@ function swapLacks({ swaps }: NodeFacts, { swap }: Demands): Lack[] {
   ];
 }
 
-function cgroupLacks({ cgroupVersion, system }: NodeFacts, { cgroup }: Demands): Lack[] {
+function cgroupLacks({ cgroupVersion, system }: NodeFacts, { cgroup }: NodeRequirements): Lack[] {
   if (cgroup === 'any version' || cgroupVersion === 2) return [];
   return [
     {
@@ -61,7 +61,7 @@ function loadModule(module: string): string[] {
  * Docker refuses to start the kubelet's container unless the mounts that hold `sharedPaths` have shared propagation. systemd makes all
  * mounts shared; other init systems don't.
  */
-function mountLacks({ mounts }: NodeFacts, { sharedPaths }: Demands): Lack[] {
+function mountLacks({ mounts }: NodeFacts, { sharedPaths }: NodeRequirements): Lack[] {
   const around = sharedPaths.flatMap((path) => mountOf(path, mounts) ?? []);
   return [...new Set(around)]
     .filter(({ propagation }) => propagation === 'private')

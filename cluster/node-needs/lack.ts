@@ -37,7 +37,7 @@ export function lackText({ what, cure }: Lack): string {
 }
 
 /** Turns the commands of a fix into advice, so that no program runs them. */
-export function leftToPerson({ what, cure }: Lack): Lack {
+export function withManualCure({ what, cure }: Lack): Lack {
   return { what, cure: advice(cureText(cure)) };
 }
 

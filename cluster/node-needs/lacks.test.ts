@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import type { Demands } from './demands.ts';
+import type { NodeRequirements } from './demands.ts';
 import type { NodeFacts } from './facts.ts';
 import { lackText } from './lack.ts';
 import { lacksOf } from './lacks.ts';
-import { ordinaryDemands, readyNode } from './testing/ready-node.ts';
+import { ordinaryRequirements, readyNode } from './testing/ready-node.ts';
 
 interface Case {
   node: string;
   facts?: Partial<NodeFacts>;
   docker?: Partial<typeof readyNode.docker>;
   containerd?: Partial<NodeFacts['containerd']>;
-  demands?: Partial<Demands>;
+  demands?: Partial<NodeRequirements>;
   lacks: string[];
 }
 
@@ -299,7 +299,7 @@ test.each<Case>([
     ...(docker && { docker: { ...readyNode.docker, ...docker } }),
     ...(containerd && { containerd: { ...readyNode.containerd, ...containerd } }),
   };
-  expect(lacksOf(seen, { ...ordinaryDemands, ...demands }).map(lackText)).toEqual(lacks);
+  expect(lacksOf(seen, { ...ordinaryRequirements, ...demands }).map(lackText)).toEqual(lacks);
 });
 
 test('all unmet requirements are reported at once', () => {
@@ -309,7 +309,7 @@ test('all unmet requirements are reported at once', () => {
     settings: {},
     containerd: { ...readyNode.containerd, disabledPlugins: '["cri"]', cniDirectory: '/usr/lib/cni' },
   };
-  expect(lacksOf(node, ordinaryDemands).map(({ what }) => what)).toEqual([
+  expect(lacksOf(node, ordinaryRequirements).map(({ what }) => what)).toEqual([
     'containerd runs without its CRI plugin',
     'containerd looks for CNI programs in /usr/lib/cni, want /opt/cni/bin',
     'swap is on (/swap), and failSwapOn is not false in the kubelet’s config',
@@ -322,6 +322,6 @@ test.each([
   ['a node in use, whose containers would restart', ['kubelet'], 'commands on a drained node'],
 ])('how containerd is upgraded on %s', (_question, running, by) => {
   const docker = { ...readyNode.docker, containerd: '1.7.24' };
-  const lacks = lacksOf({ ...readyNode, docker, running }, { ...ordinaryDemands, oldRuntime: 'refused' });
+  const lacks = lacksOf({ ...readyNode, docker, running }, { ...ordinaryRequirements, oldRuntime: 'refused' });
   expect(lacks.map(({ cure }) => cure.by)).toEqual([by]);
 });

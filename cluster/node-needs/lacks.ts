@@ -1,18 +1,18 @@
-import type { Demands } from './demands.ts';
+import type { NodeRequirements } from './demands.ts';
 import { dockerLacks } from './docker-lacks.ts';
 import type { NodeFacts } from './facts.ts';
 import { firewallLacks } from './firewall-lacks.ts';
 import { kernelLacks } from './kernel-lacks.ts';
 import { advice, shellWord, type Lack } from './lack.ts';
-import { keepTime } from './packages.ts';
+import { installChrony } from './packages.ts';
 import { runtimeLacks } from './runtime-lacks.ts';
 
-const mostSkewMilliseconds = 500;
-const leastMemoryMebibytes = 1536;
-const leastDiskMebibytes = 5120;
+const maxSkewMilliseconds = 500;
+const minMemoryMebibytes = 1536;
+const minDiskMebibytes = 5120;
 
 /** All unmet requirements of a node, in the order in which they are fixed. */
-export function lacksOf(facts: NodeFacts, demands: Demands): Lack[] {
+export function lacksOf(facts: NodeFacts, demands: NodeRequirements): Lack[] {
   return [
     ...clockLacks(facts),
     ...sizeLacks(facts),
@@ -28,29 +28,31 @@ export function lacksOf(facts: NodeFacts, demands: Demands): Lack[] {
 
 function clockLacks({ clockOffset: { milliseconds, uncertainty }, system }: NodeFacts): Lack[] {
   const skew = Math.max(0, Math.abs(milliseconds) - uncertainty);
-  if (skew <= mostSkewMilliseconds) return [];
-  return [{ what: `its clock is off by ${skew} ms, want at most ${mostSkewMilliseconds} ms`, cure: keepTime(system) }];
+  if (skew <= maxSkewMilliseconds) return [];
+  return [
+    { what: `its clock is off by ${skew} ms, want at most ${maxSkewMilliseconds} ms`, cure: installChrony(system) },
+  ];
 }
 
 function sizeLacks({ memoryKilobytes, freeKilobytes }: NodeFacts): Lack[] {
   const memory = Math.round((memoryKilobytes ?? Infinity) / 1024);
   const disk = Math.round((freeKilobytes ?? Infinity) / 1024);
   return [
-    ...(memory < leastMemoryMebibytes
-      ? [{ what: `it has ${memory} MiB of memory`, cure: advice(`give it ${leastMemoryMebibytes} MiB`) }]
+    ...(memory < minMemoryMebibytes
+      ? [{ what: `it has ${memory} MiB of memory`, cure: advice(`give it ${minMemoryMebibytes} MiB`) }]
       : []),
-    ...(disk < leastDiskMebibytes
+    ...(disk < minDiskMebibytes
       ? [
           {
             what: `/var/lib has ${disk} MiB free`,
-            cure: advice(`free ${leastDiskMebibytes} MiB, or give it a larger disk`),
+            cure: advice(`free ${minDiskMebibytes} MiB, or give it a larger disk`),
           },
         ]
       : []),
   ];
 }
 
-function portLacks({ listening, running }: NodeFacts, { ports }: Demands): Lack[] {
+function portLacks({ listening, running }: NodeFacts, { ports }: NodeRequirements): Lack[] {
   return ports
     .filter(({ port, component }) => listening.includes(port) && !running.includes(component))
     .map(({ port, component }) => ({
@@ -60,7 +62,7 @@ function portLacks({ listening, running }: NodeFacts, { ports }: Demands): Lack[
 }
 
 /** Container runtimes use the CNI configuration whose file name sorts first. */
-function networkLacks({ cniFiles }: NodeFacts, { cni }: Demands): Lack[] {
+function networkLacks({ cniFiles }: NodeFacts, { cni }: NodeRequirements): Lack[] {
   if (cni === undefined) return [];
   return cniFiles
     .filter((name) => /\.(conf|conflist|json)$/.test(name) && name < cni.file)

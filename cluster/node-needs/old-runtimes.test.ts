@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { converged } from '../decide/testing/fleet.ts';
-import { isOldRuntime, losingSupport, oldRuntimes, oldRuntimeTexts } from './old-runtimes.ts';
+import { isOldRuntime, deprecatedRuntimes, oldRuntimes, oldRuntimeTexts } from './old-runtimes.ts';
 
 test.each([
   ['containerd://1.6.20~ds1', true],
@@ -67,5 +67,5 @@ test.each([
     declaration: { ...declaration, kubernetes_version: version },
     observation: { kubernetes: { ...kubernetes, nodes } },
   };
-  expect(losingSupport(look).flatMap((one) => one.nodes)).toEqual(names);
+  expect(deprecatedRuntimes(look).flatMap((one) => one.nodes)).toEqual(names);
 });

@@ -1,15 +1,15 @@
-import { list } from '../components/drift-text.ts';
+import { shortList } from '../components/drift-text.ts';
 import type { Declaration } from '../declaration/declaration.ts';
-import { endOfOldRuntimes, rulesOf } from '../declaration/minors.ts';
+import { minorRefusingOldRuntimes, kubernetesMinorFacts } from '../declaration/minors.ts';
 import type { Observation } from '../observation.ts';
 import { advice, cureLines, type Cure } from './lack.ts';
-import { systemCalled, upgradeContainerd } from './packages.ts';
+import { systemFromDisplayName, upgradeContainerd } from './packages.ts';
 
 /**
  * A node's container runtime and operating system as its kubelet reports them, e.g. `containerd://1.7.24` and `Debian GNU/Linux 13
  * (trixie)`.
  */
-export interface TellingNode {
+export interface NodeRuntimeInfo {
   name: string;
   runtime?: string;
   system?: string;
@@ -37,7 +37,7 @@ export function isOldRuntime(runtime: string): boolean {
 }
 
 /** Old runtimes, grouped by runtime and system. */
-export function oldRuntimes(nodes: readonly TellingNode[]): OldRuntime[] {
+export function oldRuntimes(nodes: readonly NodeRuntimeInfo[]): OldRuntime[] {
   const old = nodes.flatMap(({ name: node, runtime = '', system = 'an unknown system' }) => {
     const [name = '', version = ''] = runtime.split(/:\/\/v?/);
     return isOldRuntime(runtime) ? [{ node, name, version, system }] : [];
@@ -48,17 +48,18 @@ export function oldRuntimes(nodes: readonly TellingNode[]): OldRuntime[] {
     if (first === undefined) return [];
     const { name, system } = first;
     const versions = [...new Set(group.map(({ version }) => version))];
-    const cure = name === 'containerd' ? upgradeContainerd(systemCalled(system)) : upgradeCriO;
-    return [{ nodes: group.map(({ node }) => node), runtime: `${name} ${list(versions)}`, system, cure }];
+    const cure = name === 'containerd' ? upgradeContainerd(systemFromDisplayName(system)) : upgradeCriO;
+    return [{ nodes: group.map(({ node }) => node), runtime: `${name} ${shortList(versions)}`, system, cure }];
   });
 }
 
 const upgradeCriO = advice('install the CRI-O release that matches the node’s Kubernetes minor version');
 
 /** The old runtimes on the declared nodes. Empty if the declared version of Kubernetes still fully supports old runtimes. */
-export function losingSupport({ declaration, observation }: ObservedCluster): OldRuntime[] {
+export function deprecatedRuntimes({ declaration, observation }: ObservedCluster): OldRuntime[] {
   const { kubernetes } = observation;
-  if (kubernetes.state !== 'observed' || rulesOf(declaration.kubernetes_version).oldRuntime === 'works') return [];
+  if (kubernetes.state !== 'observed' || kubernetesMinorFacts(declaration.kubernetes_version).oldRuntime === 'works')
+    return [];
   const declared = new Set(declaration.nodes.map(({ name }) => name));
   return oldRuntimes(kubernetes.nodes.filter(({ name }) => declared.has(name)));
 }
@@ -69,7 +70,7 @@ interface ObservedCluster {
 }
 
 /** Heading of the warning about old runtimes that still work, but that a later Kubernetes version refuses. */
-export const losingSupportTitle = `Container runtimes that Kubernetes ${endOfOldRuntimes} refuses`;
+export const deprecatedRuntimesTitle = `Container runtimes that Kubernetes ${minorRefusingOldRuntimes} refuses`;
 
 /** The command that upgrades all old runtimes. It drains one node at a time and runs the upgrade commands on that node. */
 export const upgradeCommand = 'cke-client nodes prepare cluster.yaml --upgrade-runtime';
@@ -86,7 +87,7 @@ export function oldRuntimeTexts(old: readonly OldRuntime[]): string[] {
 }
 
 function oldRuntimeText({ nodes, runtime, system, cure }: OldRuntime): string {
-  const have = nodes.length === 1 ? `${list(nodes)} has` : `${nodes.length} nodes have`;
-  const names = nodes.length === 1 ? '' : `: ${list(nodes)}`;
+  const have = nodes.length === 1 ? `${shortList(nodes)} has` : `${nodes.length} nodes have`;
+  const names = nodes.length === 1 ? '' : `: ${shortList(nodes)}`;
   return [`${have} ${runtime} on ${system}${names}`, ...cureLines(cure).map((line) => `    ${line}`)].join('\n');
 }

@@ -14,7 +14,7 @@ function familyOf({ id, like }: System): Family {
 }
 
 /** Whether we know the system's package manager. If we don't, all fixes are left to a person. */
-export function isKnown(system: System): boolean {
+export function hasKnownPackageManager(system: System): boolean {
   return familyOf(system) !== 'unknown';
 }
 
@@ -89,7 +89,7 @@ function dockerRepositoryForApt({ id, like }: System): string {
 }
 
 /** The os-release ids of a system, from its display name such as `Debian GNU/Linux 13 (trixie)`; empty for an unknown system. */
-export function systemCalled(name: string): System {
+export function systemFromDisplayName(name: string): System {
   const found = names.find(([pattern]) => pattern.test(name));
   return found?.[1] ?? { id: '', like: [] };
 }
@@ -103,7 +103,7 @@ const names: [RegExp, System][] = [
 ];
 
 /** Installs chrony, and waits up to two minutes until the clock is synchronised. */
-export function keepTime(system: System): Cure {
+export function installChrony(system: System): Cure {
   const wait = 'chronyc waitsync 12 0.1';
   switch (familyOf(system)) {
     case 'apt':

@@ -1,4 +1,4 @@
-import type { Demands } from './demands.ts';
+import type { NodeRequirements } from './demands.ts';
 import type { NodeFacts } from './facts.ts';
 import { advice, commands, shellWord, type Lack } from './lack.ts';
 import { isOldRuntime } from './old-runtimes.ts';
@@ -11,7 +11,7 @@ const restart = 'systemctl restart containerd';
 const cniDirectory = '/opt/cni/bin';
 
 /** Unmet requirements for the container runtime, such as a missing CRI socket, or containerd running without its CRI plugin. */
-export function runtimeLacks(facts: NodeFacts, demands: Demands): Lack[] {
+export function runtimeLacks(facts: NodeFacts, demands: NodeRequirements): Lack[] {
   const { criSocket } = demands;
   const known = /\/(containerd|crio)\/\1\.sock$/.exec(criSocket)?.[1];
   if (criSocket.startsWith('/run/') && !facts.sockets.includes(criSocket))
@@ -20,7 +20,7 @@ export function runtimeLacks(facts: NodeFacts, demands: Demands): Lack[] {
 }
 
 /** An upgrade of containerd restarts all containers on a node, including the etcd member of a control plane. */
-function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: Demands): Lack[] {
+function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: NodeRequirements): Lack[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
   const cure = upgradeContainerd(system);
@@ -38,7 +38,7 @@ function missingSocket({ programs, docker }: NodeFacts, socket: string, runtime:
   return [{ what, cure: advice('install and start the runtime, or correct cri_endpoint of the kubelet in the YAML') }];
 }
 
-function containerdLacks({ containerd }: NodeFacts, { cni }: Demands): Lack[] {
+function containerdLacks({ containerd }: NodeFacts, { cni }: NodeRequirements): Lack[] {
   const lacks = [...pluginLacks(containerd.disabledPlugins), ...directoryLacks(containerd, cni)];
   if (lacks.length > 0 || containerd.configuration === 'in force') return lacks;
   return [{ what: `${configuration} was changed after containerd had started`, cure: commands(restart) }];
@@ -75,7 +75,10 @@ function sedForPluginList(names: string[]): string {
  * the declared network needs. The fix replaces the directory with a symlink to /opt/cni/bin. Unlike an edit of config.toml, a symlink
  * works with every version of that file's format, and with packages that install plug-ins into Debian's directory.
  */
-function directoryLacks({ cniDirectory: seen, cniPrograms }: NodeFacts['containerd'], cni: Demands['cni']): Lack[] {
+function directoryLacks(
+  { cniDirectory: seen, cniPrograms }: NodeFacts['containerd'],
+  cni: NodeRequirements['cni'],
+): Lack[] {
   if (seen === undefined || seen === cniDirectory) return [];
   if (cni?.programs.every((program) => cniPrograms.includes(program))) return [];
   const path = shellWord(seen);

@@ -1,9 +1,9 @@
 import { ports } from '../components/endpoint.ts';
-import { endpointSlice, type BareService, type Endpoints } from './endpoint-slice.ts';
+import { endpointSlice, type SelectorlessService, type Endpoints } from './endpoint-slice.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
 /** The Service by which pods reach the API. We maintain its endpoints; the API servers don't (`--endpoint-reconciler-type=none`). */
-export const apiService: BareService = {
+export const apiService: SelectorlessService = {
   namespace: 'default',
   name: 'kubernetes',
   port: { name: 'https', port: ports.apiServer },

@@ -20,7 +20,7 @@ export function endpointsIn({ ready, notReady, draining = [] }: Endpoints): Endp
 }
 
 /** A Service without a selector: we maintain its endpoints. */
-export interface BareService {
+export interface SelectorlessService {
   namespace: string;
   name: string;
   port: { name: string; port: number };
@@ -30,7 +30,7 @@ const managedBy = 'cke.cybozu.com';
 
 /** The EndpointSlice of a Service without a selector, which kube-proxy and cluster DNS read. */
 export function endpointSlice(
-  { namespace, name, port }: BareService,
+  { namespace, name, port }: SelectorlessService,
   { ready, notReady, draining = [] }: Endpoints,
 ): KubernetesObject {
   const conditionsOf = (address: string) => ({

@@ -6,7 +6,7 @@ import type { KubernetesObject } from './kubernetes-object.ts';
 export const fieldManager = 'cke';
 
 /** Whether an entry of `managedFields` comes from our server-side apply. */
-export const isApplied = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
+export const isOurApplyEntry = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
 /** The path of a field in an object, both as readable text and as `managedFields` tokens. */
@@ -32,11 +32,11 @@ const root: ObjectField = { text: '', tokens: [] };
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';
   const managers = managersOf(live);
-  const ours = managers.find(isApplied)?.fieldsV1;
+  const ours = managers.find(isOurApplyEntry)?.fieldsV1;
   if (ours === undefined) return 'it was made by somebody else';
   // Skip `apiVersion` and `kind`: `managedFields` never lists them, and the items in a list response omit them.
   const { apiVersion: _version, kind: _kind, ...fields } = wanted;
-  const found = difference(fields, { live, ours }, root) ?? superfluous(fields, ours, root);
+  const found = difference(fields, { live, ours }, root) ?? findStaleOwnedField(fields, ours, root);
   if (found === undefined) return undefined;
   const other = managers.find((one) => one.manager !== fieldManager && owns(one.fieldsV1, found.tokens));
   return other?.manager === undefined ? found.because : `${found.because} (set by ${other.manager})`;
@@ -84,7 +84,7 @@ function listDifference(wanted: unknown[], { live, ours }: LiveValue, field: Obj
 }
 
 /** Finds a field that we still own but no longer set. The next apply removes that field. */
-function superfluous(wanted: unknown, ours: FieldSet, field: ObjectField): Difference | undefined {
+function findStaleOwnedField(wanted: unknown, ours: FieldSet, field: ObjectField): Difference | undefined {
   return firstDifference(Object.keys(ours), (token) => {
     if (token === '.') return undefined;
     const isField = token.startsWith('f:');
@@ -92,7 +92,7 @@ function superfluous(wanted: unknown, ours: FieldSet, field: ObjectField): Diffe
     const text = isField ? childField(field, token.slice(2)).text : `${field.text}[${token.slice(2)}]`;
     const tokens = [...field.tokens, token];
     if (value === undefined) return { because: `${text} is not wanted any more`, tokens };
-    return superfluous(value, ours[token] ?? {}, { text, tokens });
+    return findStaleOwnedField(value, ours[token] ?? {}, { text, tokens });
   });
 }
 

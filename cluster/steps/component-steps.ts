@@ -50,7 +50,7 @@ export const componentSteps = {
       await activities.pullImages(place);
       await activities.createFileContainer(place);
     },
-    after: (seen, { node }, { prepared }) => prepared(seen, node),
+    after: (seen, { node }, { predictPrepared }) => predictPrepared(seen, node),
   }),
 
   'run-component': onEachNode<RunComponent>({
@@ -63,7 +63,8 @@ export const componentSteps = {
       await activities.replaceContainer({ ...onComponent, ...(containerId !== undefined && { containerId }) });
       await activities.awaitHealthy(onComponent);
     },
-    after: (seen, { node }, { serving }, { component }) => serving(seen, node, component),
+    after: (seen, { node }, { predictComponentHealthy }, { component }) =>
+      predictComponentHealthy(seen, node, component),
   }),
 
   'renew-certificates': onEachNode<RenewCertificates>({
@@ -73,7 +74,8 @@ export const componentSteps = {
       await activities.installFiles({ ...place, component });
       await activities.awaitCertificates({ ...place, component, containerId });
     },
-    after: (seen, { node }, { withContainer }, { component }) => withContainer(seen, node, component),
+    after: (seen, { node }, { predictContainerRunning }, { component }) =>
+      predictContainerRunning(seen, node, component),
   }),
 
   'start-component': onEachNode<StartComponent>({
@@ -84,7 +86,8 @@ export const componentSteps = {
       await activities.startContainer({ ...place, component, containerId });
       await activities.awaitHealthy({ ...place, component });
     },
-    after: (seen, { node }, { serving }, { component }) => serving(seen, node, component),
+    after: (seen, { node }, { predictComponentHealthy }, { component }) =>
+      predictComponentHealthy(seen, node, component),
   }),
 
   'stop-component': onEachNode<StopComponent>({
@@ -92,7 +95,8 @@ export const componentSteps = {
     title: (step) => `stop ${step.component} on ${nodesAndReasons(step)}`,
     run: ({ step: { component }, target: { containerId = '' }, place, activities }) =>
       activities.stopContainer({ ...place, component, containerId }),
-    after: (seen, { node }, { withoutContainer }, { component }) => withoutContainer(seen, node, component),
+    after: (seen, { node }, { predictContainerRemoved }, { component }) =>
+      predictContainerRemoved(seen, node, component),
   }),
 };
 

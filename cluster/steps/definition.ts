@@ -13,7 +13,7 @@ export interface Unit {
   run(activities: StepActivities): Promise<void>;
 }
 
-/** Defines how one kind of step is described, run and forecast. Created by `onEachNode` or `asAWhole`. */
+/** Defines how one kind of step is described, run and forecast. Created by `onEachNode` or `singleUnitStep`. */
 export interface StepDefinition<S extends StepBase> {
   phase(step: S): Phase;
   /** One line for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
@@ -61,7 +61,7 @@ export function onEachNode<S extends StepBase & { targets: Target[]; component?:
 }
 
 /** A step that succeeds or fails as a whole. */
-export function asAWhole<S extends StepBase & { target?: Target }>({
+export function singleUnitStep<S extends StepBase & { target?: Target }>({
   phase,
   title,
   component,

@@ -1,5 +1,5 @@
 import type { ContainerTarget, StepBase, Target } from './base.ts';
-import { asAWhole, nodesIn } from './definition.ts';
+import { singleUnitStep, nodesIn } from './definition.ts';
 
 /** Starts a new etcd cluster on all control planes, with a new token (W-04). The cluster starts empty, or with the data of a snapshot. */
 export interface BootstrapEtcd extends StepBase {
@@ -31,7 +31,7 @@ export interface RestartEtcdMember extends StepBase {
 }
 
 export const etcdSteps = {
-  'bootstrap-etcd': asAWhole<BootstrapEtcd>({
+  'bootstrap-etcd': singleUnitStep<BootstrapEtcd>({
     phase: 'etcd-bootstrap',
     component: 'etcd',
     title: (step) =>
@@ -43,7 +43,7 @@ export const etcdSteps = {
       if (restore === undefined) {
         // The cluster token and the members are recorded before any etcd process starts (W-04).
         await activities.recordBootstrap(mandate);
-        await onAll(places, async (place) => {
+        await runAllOrThrow(places, async (place) => {
           await activities.createDataDirectory(place);
           await activities.installFiles(place);
           await activities.replaceContainer(place);
@@ -51,26 +51,26 @@ export const etcdSteps = {
       } else {
         // All old members are stopped before any data directory is restored. No member starts until all data directories are restored
         // (W-09).
-        await onAll(places, (place) => activities.stopForRestore(place));
-        await onAll(places, (place) => activities.restoreDirectory(place));
-        await onAll(places, async (place) => {
+        await runAllOrThrow(places, (place) => activities.stopForRestore(place));
+        await runAllOrThrow(places, (place) => activities.restoreDirectory(place));
+        await runAllOrThrow(places, async (place) => {
           await activities.installFiles(place);
           await activities.replaceContainer(place);
         });
       }
       await activities.concludeBootstrap(mandate);
     },
-    after: (_step, seen, { bornEtcd }) => bornEtcd(seen),
+    after: (_step, seen, { predictEtcdBootstrap }) => predictEtcdBootstrap(seen),
   }),
 
-  'enable-etcd-authentication': asAWhole<EnableEtcdAuthentication>({
+  'enable-etcd-authentication': singleUnitStep<EnableEtcdAuthentication>({
     phase: 'etcd-maintenance',
     title: ({ because }) => `enable etcd authentication: ${because}`,
     run: (_step, mandate, activities) => activities.enableEtcdAuthentication(mandate),
-    after: (_step, seen, { authenticatedEtcd }) => authenticatedEtcd(seen),
+    after: (_step, seen, { predictEtcdAuthEnabled }) => predictEtcdAuthEnabled(seen),
   }),
 
-  'restart-etcd-member': asAWhole<RestartEtcdMember>({
+  'restart-etcd-member': singleUnitStep<RestartEtcdMember>({
     phase: 'etcd-maintenance',
     component: 'etcd',
     title: ({ manner = 'restart', target }) => `${manner} the etcd member on ${target.node}: ${target.because}`,
@@ -84,12 +84,12 @@ export const etcdSteps = {
       await activities.restartMember(withContainerId);
       await activities.awaitMemberSynced(place);
     },
-    after: ({ target }, seen, { withContainer }) => withContainer(seen, target.node, 'etcd'),
+    after: ({ target }, seen, { predictContainerRunning }) => predictContainerRunning(seen, target.node, 'etcd'),
   }),
 };
 
 /** Calls `visit` for all items in parallel. Waits for every call to finish, and then throws the first error, if any. */
-async function onAll<T>(items: readonly T[], visit: (item: T) => Promise<void>): Promise<void> {
+async function runAllOrThrow<T>(items: readonly T[], visit: (item: T) => Promise<void>): Promise<void> {
   const results = await Promise.allSettled(items.map(visit));
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }

@@ -1,5 +1,5 @@
 import type { StepBase, Target } from './base.ts';
-import { asAWhole } from './definition.ts';
+import { singleUnitStep } from './definition.ts';
 
 /**
  * Steps that change etcd's membership. Each activity that they call has one irreversible effect, checks its safety rules against the
@@ -49,7 +49,7 @@ export interface RetireEtcdMember extends StepBase {
 const onEtcd = { phase: 'etcd-maintenance', component: 'etcd' } as const;
 
 export const membershipSteps = {
-  'add-etcd-member': asAWhole<AddEtcdMember>({
+  'add-etcd-member': singleUnitStep<AddEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `add an etcd learner on ${target.node}: ${target.because}`,
     // Writes our own record of the member first, then adds the member to etcd, and only then starts its process (W-04).
@@ -63,10 +63,10 @@ export const membershipSteps = {
       await activities.addLearner(place);
       await activities.startLearner(place);
     },
-    after: ({ target }, seen, { addedMember }) => addedMember(seen, target.node),
+    after: ({ target }, seen, { predictMemberAdded }) => predictMemberAdded(seen, target.node),
   }),
 
-  'settle-etcd-member': asAWhole<SettleEtcdMember>({
+  'settle-etcd-member': singleUnitStep<SettleEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `settle the etcd learner on ${target.node}: ${target.because}`,
     async run({ target: { node } }, mandate, activities) {
@@ -75,18 +75,18 @@ export const membershipSteps = {
       await activities.restartMember(place);
       await activities.awaitMemberSynced(place);
     },
-    after: ({ target }, seen, { settledMember }) => settledMember(seen, target.node),
+    after: ({ target }, seen, { predictMemberSettled }) => predictMemberSettled(seen, target.node),
   }),
 
-  'promote-etcd-member': asAWhole<PromoteEtcdMember>({
+  'promote-etcd-member': singleUnitStep<PromoteEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `promote the etcd learner on ${target.node}: ${target.because}`,
     run: ({ target: { node }, memberId }, mandate, activities) =>
       activities.promoteLearner({ ...mandate, node, memberId }),
-    after: ({ memberId }, seen, { promotedMember }) => promotedMember(seen, memberId),
+    after: ({ memberId }, seen, { predictMemberPromoted }) => predictMemberPromoted(seen, memberId),
   }),
 
-  'remove-etcd-member': asAWhole<RemoveEtcdMember>({
+  'remove-etcd-member': singleUnitStep<RemoveEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `remove the etcd member of ${target.node}: ${target.because}`,
     async run({ target: { node }, memberId, manner }, mandate, activities) {
@@ -98,10 +98,10 @@ export const membershipSteps = {
       // A removed member's process exits, and Docker would keep restarting it. That restart loop would slow down every observation.
       if (manner === 'healthy-voter') await activities.stopRemovedMember(removal);
     },
-    after: ({ target, memberId }, seen, { removedMember }) => removedMember(seen, memberId, target.node),
+    after: ({ target, memberId }, seen, { predictMemberRemoved }) => predictMemberRemoved(seen, memberId, target.node),
   }),
 
-  'retire-etcd-member': asAWhole<RetireEtcdMember>({
+  'retire-etcd-member': singleUnitStep<RetireEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `clean up after the removed etcd member on ${target.node}: ${target.because}`,
     // Runs only after the removal: a member that is still in the member list keeps its process and its data (W-08).
@@ -112,6 +112,6 @@ export const membershipSteps = {
       await activities.trashDirectory(place);
       await activities.dropMembership(place);
     },
-    after: ({ target }, seen, { retiredMember }) => retiredMember(seen, target.node),
+    after: ({ target }, seen, { predictMemberRetired }) => predictMemberRetired(seen, target.node),
   }),
 };

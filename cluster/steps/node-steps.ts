@@ -44,7 +44,7 @@ export interface InstallCniConfiguration extends StepBase {
  * The order in which components are removed from a node. The kubelet is first, because it would otherwise register the node again. The
  * other components follow in reverse start order. etcd is not listed, because separate steps have already removed the member.
  */
-export const dismantlingOrder = [
+export const componentRemovalOrder = [
   'kubelet' as const,
   ...components.toReversed().filter((component) => component !== 'kubelet' && component !== 'etcd'),
 ];
@@ -61,14 +61,14 @@ export const nodeSteps = {
     phase: ({ before }) => phasesOfDrains[before],
     title: (step) => `drain ${nodesAndReasons(step)}`,
     run: ({ step: { before }, place, activities }) => activities.evictPods({ ...place, before }),
-    after: (seen, { node }, { drained }, { before }) => drained(seen, node, before),
+    after: (seen, { node }, { predictDrained }, { before }) => predictDrained(seen, node, before),
   }),
 
   'uncordon-node': onEachNode<UncordonNode>({
     phase: 'components',
     title: (step) => `uncordon ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.uncordonNode(place),
-    after: (seen, { node }, { uncordoned }) => uncordoned(seen, node),
+    after: (seen, { node }, { predictUncordoned }) => predictUncordoned(seen, node),
   }),
 
   'remove-node': onEachNode<RemoveNode>({
@@ -76,27 +76,27 @@ export const nodeSteps = {
     title: (step) => `remove ${nodesAndReasons(step)}`,
     // The file container is the helper container through which the node's files are deleted, so it is removed after the files.
     async run({ place, activities }) {
-      for (const component of dismantlingOrder) await activities.removeContainer({ ...place, component });
+      for (const component of componentRemovalOrder) await activities.removeContainer({ ...place, component });
       await activities.deleteNodeObject(place);
       await activities.removeFiles(place);
       await activities.removeFileContainer(place);
       await activities.forgetNode(place);
     },
-    after: (seen, { node }, { withoutNode }) => withoutNode(seen, node),
+    after: (seen, { node }, { predictNodeRemoved }) => predictNodeRemoved(seen, node),
   }),
 
   'delete-node-object': onEachNode<DeleteNodeObject>({
     phase: 'departures',
     title: (step) => `delete the Node object of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.deleteNodeObject(place),
-    after: (seen, { node }, { withoutNodeObject }) => withoutNodeObject(seen, node),
+    after: (seen, { node }, { predictNodeObjectDeleted }) => predictNodeObjectDeleted(seen, node),
   }),
 
   'update-node-attributes': onEachNode<UpdateNodeAttributes>({
     phase: 'node-attributes',
     title: (step) => `update attributes of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.updateNodeAttributes(place),
-    after: (seen, { node }, { attributed }) => attributed(seen, node),
+    after: (seen, { node }, { predictNodeAttributes }) => predictNodeAttributes(seen, node),
   }),
 
   'install-cni-configuration': onEachNode<InstallCniConfiguration>({
@@ -104,6 +104,6 @@ export const nodeSteps = {
     title: (step) => `install the CNI configuration on ${nodesAndReasons(step)}`,
     run: ({ target: { podCidr }, place, activities }) =>
       activities.installCniConfiguration({ ...place, ...(podCidr !== undefined && { podCidr }) }),
-    after: (seen, { node }, { networked }) => networked(seen, node),
+    after: (seen, { node }, { predictCniConfigured }) => predictCniConfigured(seen, node),
   }),
 };

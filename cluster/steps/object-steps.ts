@@ -3,7 +3,7 @@ import { resourceListText } from '../plan.ts';
 import { endpointsIn, type Endpoints } from '../resources/endpoint-slice.ts';
 import type { ResourceKey } from '../resources/user/resource-key.ts';
 import type { StepBase } from './base.ts';
-import { asAWhole, listNames } from './definition.ts';
+import { singleUnitStep, listNames } from './definition.ts';
 
 /** Applies built-in Kubernetes objects. */
 export interface ApplyObjects extends StepBase {
@@ -49,15 +49,15 @@ const batchSize = 100;
 const phase = 'kubernetes-objects';
 
 export const objectSteps = {
-  'apply-objects': asAWhole<ApplyObjects>({
+  'apply-objects': singleUnitStep<ApplyObjects>({
     phase,
     title: ({ objects }) => `apply ${objects.length} Kubernetes objects: ${objects.map(({ key }) => key).join(', ')}`,
     run: ({ objects }, mandate, activities) =>
       activities.applyObjects({ ...mandate, keys: objects.map(({ key }) => key) }),
-    after: (_step, seen, { withObjects }) => withObjects(seen),
+    after: (_step, seen, { predictObjectsApplied }) => predictObjectsApplied(seen),
   }),
 
-  'apply-resources': asAWhole<ApplyResources>({
+  'apply-resources': singleUnitStep<ApplyResources>({
     phase,
     title: ({ keys, because }) => `apply ${resourceListText(keys)}: ${because}`,
     // Batches are applied sequentially, because later objects may depend on earlier objects.
@@ -65,35 +65,37 @@ export const objectSteps = {
       for (let at = 0; at < keys.length; at += batchSize)
         await activities.applyResources({ ...mandate, keys: keys.slice(at, at + batchSize) });
     },
-    after: (_step, seen, { withResources }) => withResources(seen),
+    after: (_step, seen, { predictResourcesSynced }) => predictResourcesSynced(seen),
   }),
 
-  'delete-resources': asAWhole<DeleteResources>({
+  'delete-resources': singleUnitStep<DeleteResources>({
     phase,
     title: ({ keys, because }) => `delete ${resourceListText(keys)}: ${because}`,
     run: ({ keys }, mandate, activities) => activities.deleteResources({ ...mandate, keys }),
-    after: (_step, seen, { withResources }) => withResources(seen),
+    after: (_step, seen, { predictResourcesSynced }) => predictResourcesSynced(seen),
   }),
 
-  'sign-requests': asAWhole<SignRequests>({
+  'sign-requests': singleUnitStep<SignRequests>({
     phase,
     title: ({ requests }) => `sign approved CertificateSigningRequests: ${listNames(requests.map(({ name }) => name))}`,
     run: ({ requests }, mandate, activities) =>
       activities.signRequests({ ...mandate, names: requests.map(({ name }) => name) }),
-    after: (_step, seen, { inKubernetes }) => inKubernetes(seen, { approvedRequests: [] }),
+    after: (_step, seen, { patchObservedKubernetes }) => patchObservedKubernetes(seen, { approvedRequests: [] }),
   }),
 
-  'update-api-endpoints': asAWhole<UpdateApiEndpoints>({
+  'update-api-endpoints': singleUnitStep<UpdateApiEndpoints>({
     phase: 'api-servers',
     title: ({ because }) => `update the endpoints of default/kubernetes: ${because}`,
     run: (step, mandate, activities) => activities.updateApiEndpoints({ ...mandate, ...endpointsIn(step) }),
-    after: (step, seen, { inKubernetes }) => inKubernetes(seen, { apiEndpoints: endpointsIn(step) }),
+    after: (step, seen, { patchObservedKubernetes }) =>
+      patchObservedKubernetes(seen, { apiEndpoints: endpointsIn(step) }),
   }),
 
-  'update-etcd-endpoints': asAWhole<UpdateEtcdEndpoints>({
+  'update-etcd-endpoints': singleUnitStep<UpdateEtcdEndpoints>({
     phase,
     title: ({ because }) => `update the endpoints of kube-system/cke-etcd: ${because}`,
     run: (step, mandate, activities) => activities.updateEtcdEndpoints({ ...mandate, ...endpointsIn(step) }),
-    after: (step, seen, { inKubernetes }) => inKubernetes(seen, { etcdEndpoints: endpointsIn(step) }),
+    after: (step, seen, { patchObservedKubernetes }) =>
+      patchObservedKubernetes(seen, { etcdEndpoints: endpointsIn(step) }),
   }),
 };

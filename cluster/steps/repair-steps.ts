@@ -29,7 +29,7 @@ export const repairSteps = {
     phase,
     title: (step) => `check the health of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.checkRepair(place),
-    after: (seen, { node }, { repaired }) => repaired(seen, node),
+    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
   }),
 
   'repair-machine': onEachNode<RepairMachine>({
@@ -39,13 +39,13 @@ export const repairSteps = {
       if (runs === 'etcd') await activities.moveLeaderAway(place);
       await activities.repairMachine(place);
     },
-    after: (seen, { node }, { repaired }) => repaired(seen, node),
+    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
   }),
 
   'postpone-repair': onEachNode<PostponeRepair>({
     phase,
     title: (step) => `postpone the repair of ${nodesAndReasons(step)}`,
     run: ({ place, target: { because }, activities }) => activities.postponeRepair({ ...place, because }),
-    after: (seen, { node }, { repaired }) => repaired(seen, node),
+    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
   }),
 };

@@ -38,7 +38,7 @@ export const describeStep = (step: Step): string => stepDefinitionOf(step).title
  * Kinds of steps that are expected to recur unchanged in several rounds. An operation normally limits how often the same step may recur;
  * these kinds are exempt, and have their own limits.
  */
-export const asksAgain: ReadonlySet<Step['kind']> = new Set([
+export const recurringStepKinds: ReadonlySet<Step['kind']> = new Set([
   'drain-node',
   'check-boot',
   'check-repair',

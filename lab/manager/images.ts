@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
-import { run, stream } from '../command.ts';
+import { run, spawnOutputStream } from '../command.ts';
 import type { LabNode } from '../lab-node.ts';
 import { LabError } from '../errors.ts';
 import { runInside } from '../node/machine.ts';
@@ -85,9 +85,9 @@ export async function makeManagerImages(
         for (const tool of needed) cpSync(tools(tool), join(context, tool));
         for (const [as, [module, path]] of Object.entries(sources))
           cpSync(join(await moduleDirectory(module), path), join(context, as), { recursive: true });
-        if (folder === 'node') await addNode(context);
+        if (folder === 'node') await addNodeJsToContext(context);
         const building = ['docker', 'build', '--quiet', '--network', 'none', '--tag', name, '-'];
-        await runInside(pid, building, stream('tar', ['-C', context, '-c', '.']));
+        await runInside(pid, building, spawnOutputStream('tar', ['-C', context, '-c', '.']));
       } finally {
         rmSync(context, { recursive: true, force: true });
       }
@@ -104,7 +104,7 @@ async function moduleDirectory(module: string): Promise<string> {
 }
 
 /** Adds the running Node.js binary, and the packages that the Dockerfile installs, to the build context. */
-async function addNode(context: string): Promise<void> {
+async function addNodeJsToContext(context: string): Promise<void> {
   cpSync(execPath, join(context, 'node'));
   const packages = join(context, 'packages');
   mkdirSync(packages);

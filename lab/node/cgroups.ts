@@ -2,22 +2,22 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileS
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const top = '/sys/fs/cgroup';
+const cgroupMountPoint = '/sys/fs/cgroup';
 
 /** The cgroup version that this machine's kernel gives the nodes. */
 export function cgroupVersion(): 1 | 2 {
-  return existsSync(join(top, 'cgroup.controllers')) ? 2 : 1;
+  return existsSync(join(cgroupMountPoint, 'cgroup.controllers')) ? 2 : 1;
 }
 
 /** The machine's cgroup hierarchies: one directory on v2, one per controller on v1. */
 function hierarchies(): string[] {
-  if (cgroupVersion() === 2) return [top];
+  if (cgroupVersion() === 2) return [cgroupMountPoint];
   return readFileSync('/proc/self/cgroup', 'utf8')
     .trim()
     .split('\n')
     .map((line) => line.split(':')[1] ?? '')
     .filter((controllers) => controllers !== '')
-    .map((controllers) => join(top, controllers.replace(/^name=/, '')))
+    .map((controllers) => join(cgroupMountPoint, controllers.replace(/^name=/, '')))
     .filter((directory) => existsSync(directory));
 }
 
@@ -26,7 +26,7 @@ export function makeCgroup(path: string): string[] {
   return hierarchies().map((hierarchy) => {
     let parent = hierarchy;
     for (const part of path.split('/')) {
-      passControllersOn(parent);
+      delegateControllers(parent);
       const directory = join(parent, part);
       mkdirSync(directory, { recursive: true });
       inheritCpuset(parent, directory);
@@ -40,14 +40,14 @@ export function makeCgroup(path: string): string[] {
  * On v2, moves the parent process of a node's init out of the node's cgroup. A cgroup that contains processes can't delegate its
  * controllers.
  */
-export function moveStarterOut(path: string, pid: number): void {
+export function moveInitParentOut(path: string, pid: number): void {
   if (cgroupVersion() === 1) return;
   for (const group of makeCgroup(join(dirname(path), 'outside')))
     writeFileSync(join(group, 'cgroup.procs'), String(pid));
 }
 
 /** On v2 a controller is available in a cgroup only if the parent cgroup delegates it. */
-function passControllersOn(directory: string): void {
+function delegateControllers(directory: string): void {
   const file = join(directory, 'cgroup.subtree_control');
   if (!existsSync(file)) return;
   for (const controller of readFileSync(join(directory, 'cgroup.controllers'), 'utf8').trim().split(' ')) {
@@ -74,16 +74,16 @@ export async function removeCgroup(path: string): Promise<string[]> {
   for (let attempts = 0; attempts < 40; attempts++) {
     left = hierarchies()
       .map((hierarchy) => join(hierarchy, path))
-      .filter((directory) => existsSync(directory) && !removedTree(directory));
+      .filter((directory) => existsSync(directory) && !tryRemoveTree(directory));
     if (left.length === 0) return [];
     await sleep(50);
   }
   return left;
 }
 
-function removedTree(directory: string): boolean {
+function tryRemoveTree(directory: string): boolean {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (entry.isDirectory() && !removedTree(join(directory, entry.name))) return false;
+    if (entry.isDirectory() && !tryRemoveTree(join(directory, entry.name))) return false;
   }
   try {
     rmdirSync(directory);
@@ -95,9 +95,9 @@ function removedTree(directory: string): boolean {
 
 /** Processor time that a node has used so far, in milliseconds, or undefined when its group is gone. */
 export function processorMilliseconds(path: string): number | undefined {
-  const v1 = join(top, 'cpuacct', path, 'cpuacct.usage');
+  const v1 = join(cgroupMountPoint, 'cpuacct', path, 'cpuacct.usage');
   if (existsSync(v1)) return Number(readFileSync(v1, 'utf8')) / 1e6;
-  const v2 = join(top, path, 'cpu.stat');
+  const v2 = join(cgroupMountPoint, path, 'cpu.stat');
   const usage = existsSync(v2) ? /usage_usec (\d+)/.exec(readFileSync(v2, 'utf8'))?.[1] : undefined;
   return usage === undefined ? undefined : Number(usage) / 1e3;
 }

@@ -33,10 +33,10 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
   const { system, setup } = kindOf(node);
   const authorizedKey = `${options.authorizedKey.trim()}\n`;
   return [
-    plain('etc/hostname', `${node.name}\n`),
-    plain('etc/hosts', hosts(lab.nodes, node)),
-    plain('etc/machine-id', `${machineId}\n`),
-    plain(
+    nodeFile('etc/hostname', `${node.name}\n`),
+    nodeFile('etc/hosts', hosts(lab.nodes, node)),
+    nodeFile('etc/machine-id', `${machineId}\n`),
+    nodeFile(
       'etc/lab-node.env',
       `NODE_ADDRESS=${node.address}\nNODE_PREFIX=${lab.prefixLength}\nNODE_GATEWAY=${lab.gateway}\nNODE_SETUP=${setup}\n`,
     ),
@@ -44,26 +44,26 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
       ? preparedFiles({ ...options, authorizedKey })
       : [
           ...Object.entries(installedFiles({ system, gateway: lab.gateway, authorizedKey })).map(([path, text]) =>
-            plain(path, text),
+            nodeFile(path, text),
           ),
           // Docker and containerd keep their default settings here, so the wrapper is put on PATH under the name runc.
-          ...(options.runtime === 'wrapped-runc' ? [plain('usr/local/sbin/runc', runcWrapper, 0o755)] : []),
+          ...(options.runtime === 'wrapped-runc' ? [nodeFile('usr/local/sbin/runc', runcWrapper, 0o755)] : []),
         ]),
   ];
 }
 
 function preparedFiles({ authorizedKey, runtime }: NodeFilesOptions): NodeFile[] {
   return [
-    plain('etc/resolv.conf', 'options timeout:1 attempts:1\n'),
-    plain('etc/ssh/sshd_config', sshdConfig),
-    plain('etc/ssh/authorized_keys/cke', authorizedKey),
-    plain('etc/docker/daemon.json', dockerConfig(runtime)),
-    plain('etc/containerd/config.toml', containerdConfig(runtime)),
-    ...(runtime === 'wrapped-runc' ? [plain(wrapper.slice(1), runcWrapper, 0o755)] : []),
+    nodeFile('etc/resolv.conf', 'options timeout:1 attempts:1\n'),
+    nodeFile('etc/ssh/sshd_config', sshdConfig),
+    nodeFile('etc/ssh/authorized_keys/cke', authorizedKey),
+    nodeFile('etc/docker/daemon.json', dockerConfig(runtime)),
+    nodeFile('etc/containerd/config.toml', containerdConfig(runtime)),
+    ...(runtime === 'wrapped-runc' ? [nodeFile(wrapper.slice(1), runcWrapper, 0o755)] : []),
   ];
 }
 
-function plain(path: string, text: string, mode = 0o644): NodeFile {
+function nodeFile(path: string, text: string, mode = 0o644): NodeFile {
   return { path, text, mode };
 }
 

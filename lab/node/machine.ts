@@ -3,11 +3,11 @@ import { request } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { attempt, run } from '../command.ts';
+import { tryRun, run } from '../command.ts';
 import type { RunOptions, RunResult } from '../command.ts';
-import { goneWithin, runningProcess, signalIfThere, startProcess, stopProcess, waitUntil } from '../processes.ts';
+import { exitsWithin, runningProcess, signalIfRunning, startProcess, stopProcess, waitUntil } from '../processes.ts';
 import type { NodeContext } from '../state.ts';
-import { makeCgroup, moveStarterOut, removeCgroup } from './cgroups.ts';
+import { makeCgroup, moveInitParentOut, removeCgroup } from './cgroups.ts';
 
 /** A set of namespaces with an init process, independent of any lab. */
 export interface Machine {
@@ -36,7 +36,7 @@ export async function bootMachine(machine: Machine): Promise<number> {
   });
   const waiting = { log: machine.log, record: machine.record };
   const pid = await waitUntil('the node’s init', async () => initPid(machine), waiting);
-  moveStarterOut(machine.cgroup, starter);
+  moveInitParentOut(machine.cgroup, starter);
   return pid;
 }
 
@@ -67,9 +67,13 @@ export function nodePid({ paths, node }: Pick<NodeContext, 'paths' | 'node'>): n
 export async function waitForServices(machine: Machine, address: string | undefined): Promise<void> {
   const waiting = { log: machine.log, record: machine.record, timeoutMilliseconds: 90_000 };
   const docker = dockerSocket(machine);
-  await waitUntil('Docker in the node', async () => (docker && (await pings(docker))) || undefined, waiting);
+  await waitUntil(
+    'Docker in the node',
+    async () => (docker && (await answersDockerPing(docker))) || undefined,
+    waiting,
+  );
   if (address !== undefined) {
-    await waitUntil('sshd in the node', async () => (await accepts(address, 22)) || undefined, waiting);
+    await waitUntil('sshd in the node', async () => (await isPortOpen(address, 22)) || undefined, waiting);
   }
 }
 
@@ -79,7 +83,7 @@ export function dockerSocket(machine: Pick<Machine, 'record'>): string | undefin
   return pid === undefined ? undefined : `/proc/${pid}/root/run/docker.sock`;
 }
 
-function pings(socketPath: string): Promise<boolean> {
+function answersDockerPing(socketPath: string): Promise<boolean> {
   return new Promise((resolve) => {
     const asked = request({ socketPath, path: '/_ping', timeout: 2000 }, (response) => {
       response.resume();
@@ -92,7 +96,7 @@ function pings(socketPath: string): Promise<boolean> {
 }
 
 /** Whether `host` accepts TCP connections on `port`. */
-export function accepts(host: string, port: number): Promise<boolean> {
+export function isPortOpen(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 });
     const answer = (open: boolean) => {
@@ -112,21 +116,21 @@ const environment = {
 };
 
 /** The command line that runs `argv` inside the machine whose init is `pid`. */
-export function enter(pid: number, argv: readonly string[]): string[] {
+export function nsenterCommand(pid: number, argv: readonly string[]): string[] {
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--cgroup'];
   return ['nsenter', '--target', String(pid), ...namespaces, '--', ...argv];
 }
 
 /** Runs a command as root inside the machine and returns its output. Throws LabError if the command fails. */
 export function runInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<string> {
-  const [command = 'nsenter', ...rest] = enter(pid, argv);
+  const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
   return run(command, rest, withInput(input));
 }
 
 /** Like runInside, but returns the exit code instead of throwing when the command fails. */
 export function attemptInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<RunResult> {
-  const [command = 'nsenter', ...rest] = enter(pid, argv);
-  return attempt(command, rest, withInput(input));
+  const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
+  return tryRun(command, rest, withInput(input));
 }
 
 function withInput(input: string | Readable | undefined): RunOptions {
@@ -136,13 +140,13 @@ function withInput(input: string | Readable | undefined): RunOptions {
 /** Kills every process of the machine at once, like a power failure, and returns when all have exited. */
 export async function killMachine(machine: Machine): Promise<void> {
   const pid = initPid(machine);
-  if (pid !== undefined) signalIfThere(pid, 'SIGKILL');
+  if (pid !== undefined) signalIfRunning(pid, 'SIGKILL');
   // The init's parent must live long enough to reap it; otherwise a zombie stays with whichever process adopts the init.
-  await goneWithin(machine.record, 10_000);
+  await exitsWithin(machine.record, 10_000);
   await stopProcess(machine.record, { signal: 'SIGKILL' });
 }
 
 /** Removes a dead machine's cgroups from the host, but not its directory. Returns the cgroups that are still busy. */
-export function forgetMachine(machine: Machine): Promise<string[]> {
+export function removeMachineCgroups(machine: Machine): Promise<string[]> {
   return removeCgroup(machine.cgroup);
 }

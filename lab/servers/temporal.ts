@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { flags } from '../command.ts';
-import { accepts } from '../node/machine.ts';
+import { isPortOpen } from '../node/machine.ts';
 import { ensureProcess, waitUntil } from '../processes.ts';
 import { answersOk } from './http.ts';
 import type { Server } from './server.ts';
@@ -11,7 +11,7 @@ const searchAttributes = ['Cluster=Keyword', 'Phase=Keyword', 'Outcome=Keyword']
 const pragmas = ['journal_mode=WAL', 'synchronous=NORMAL'].map((pragma) => `--sqlite-pragma=${pragma}`);
 
 /** Collecting garbage less often costs about 150 MB of memory, but saves CPU time that the lab's nodes need. */
-const fewCollections = { GOGC: '300' };
+const goGcEnvironment = { GOGC: '300' };
 
 /** Temporal's dev server with its Web UI. The history is stored in a file, so that it survives a restart. */
 export const temporal: Server = {
@@ -36,10 +36,10 @@ export const temporal: Server = {
       record,
       log,
       cwd: paths.server('temporal'),
-      env: { ...process.env, ...fewCollections },
+      env: { ...process.env, ...goGcEnvironment },
     });
     const up = async () =>
-      ((await accepts('127.0.0.1', ports.temporal)) &&
+      ((await isPortOpen('127.0.0.1', ports.temporal)) &&
         (await answersOk(`http://127.0.0.1:${ports.temporalUi}/api/v1/namespaces/default`))) ||
       undefined;
     await waitUntil('Temporal', up, { log, record, timeoutMilliseconds: 180_000 });

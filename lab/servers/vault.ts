@@ -11,7 +11,7 @@ import type { Server } from './server.ts';
 const vaultKeys = z.object({ unsealKey: z.string(), rootToken: z.string() });
 type VaultKeys = Readonly<z.infer<typeof vaultKeys>>;
 
-const initialised = z.object({ keys_base64: z.tuple([z.string()]), root_token: z.string() });
+const initResponseSchema = z.object({ keys_base64: z.tuple([z.string()]), root_token: z.string() });
 
 /** A real Vault (not the dev mode) with raft storage and TLS; initialised at the first start and unsealed at every start. */
 export const vault: Server = {
@@ -68,7 +68,7 @@ function listenerText({ host, ports, paths }: Pick<LabRecord, 'ports'> & { host:
 async function initialise(lab: LabRecord, paths: LabPaths): Promise<void> {
   if (existsSync(paths.vaultKeys)) return;
   const answer = await call({ lab, paths, path: 'sys/init', body: { secret_shares: 1, secret_threshold: 1 } });
-  const made = initialised.safeParse(answer.body);
+  const made = initResponseSchema.safeParse(answer.body);
   if (!made.success) {
     throw new LabError({
       what: `Vault could not be initialised (status ${answer.code})`,

@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
-import { applyDeclaration, initialise, takeKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
+import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
-import { quantile, seconds, whole, type Figure } from './figures.ts';
+import { quantile, seconds, roundedText, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
@@ -13,7 +13,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
   const began = Date.now();
   const { milliseconds } = await applyDeclaration(lab, progress, declaration);
   const operations = await operationsSince(client, cluster, began);
-  await takeKubeconfig(lab);
+  await saveKubeconfig(lab);
   const ready = performance.now();
   await waitForNodes(lab);
   process.stdout.write(`${roundsText(operations)}\n${activitiesText(operations)}\n`);
@@ -38,7 +38,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
 export function roundsText(operations: OperationHistory[]): string {
   const table = new Table({ head: ['round', 'phase', 'steps', 'looking', 'acting'], style: { head: [], border: [] } });
   for (const [index, { phase, steps, looking, acting }] of operations.flatMap(roundsOf).entries())
-    table.push([index + 1, phase, steps, whole(looking, 'ms'), whole(acting, 'ms')]);
+    table.push([index + 1, phase, steps, roundedText(looking, 'ms'), roundedText(acting, 'ms')]);
   return table.toString();
 }
 
@@ -59,7 +59,7 @@ export function activitiesText(operations: OperationHistory[]): string {
   });
   for (const { name, failed, times, all } of rows.sort((a, b) => b.all - a.all)) {
     const [half, most] = [quantile(times, 0.5), Math.max(...times)];
-    table.push([name, times.length, failed, whole(half, 'ms'), whole(most, 'ms'), whole(all, 'ms')]);
+    table.push([name, times.length, failed, roundedText(half, 'ms'), roundedText(most, 'ms'), roundedText(all, 'ms')]);
   }
   return table.toString();
 }

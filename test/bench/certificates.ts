@@ -13,7 +13,7 @@ const [amount, lanes] = [200, 10];
  */
 export async function certificates(site: Site): Promise<Figure[]> {
   await site.settled();
-  const { milliseconds, requests } = await issuing(site);
+  const { milliseconds, requests } = await measureIssuing(site);
   const began = performance.now();
   const { code, stderr } = await site.lab.run('cke-client', ['certificates', 'rotate', '--cluster', site.cluster]);
   if (code !== 0) throw new Error(`certificates rotate ended with ${code}: ${stderr.slice(-1000)}`);
@@ -24,7 +24,7 @@ export async function certificates(site: Site): Promise<Figure[]> {
   ];
 }
 
-async function issuing({ settings, cluster }: Site): Promise<{ milliseconds: number; requests: number }> {
+async function measureIssuing({ settings, cluster }: Site): Promise<{ milliseconds: number; requests: number }> {
   const ports = openPorts(settings);
   try {
     const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');

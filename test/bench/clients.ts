@@ -2,27 +2,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
 import { applyDeclaration } from '../../lab/demo-cluster.ts';
-import { startRiversClients, type Asked } from '../workload/rivers-clients.ts';
+import { startRiversClients, type RiversRequest } from '../workload/rivers-clients.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { clientCredentialsOf } from './look.ts';
 import { operationsSince, type OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
-export interface Measured {
+export interface ApplyMeasurement {
   /** In milliseconds, like all times in this interface. */
   took: number;
   operations: OperationHistory[];
-  requests: Asked[];
+  requests: RiversRequest[];
   /** When each write of a continuously writing etcd client was acknowledged, in milliseconds since 1970. */
   writes: number[];
 }
 
 /** Applies a declaration while a client on each node calls the API servers through rivers, and another client writes to etcd. */
-export async function underClients(site: Site, declaration: string): Promise<Measured> {
+export async function applyWithClients(site: Site, declaration: string): Promise<ApplyMeasurement> {
   const { lab, progress, client, cluster } = site;
   const credentials = await clientCredentialsOf(site);
   const clients = startRiversClients(lab.nodes(), credentials.kubernetes);
-  const writer = writeAllTheTime(site, credentials.etcd);
+  const writer = startEtcdWriter(site, credentials.etcd);
   const since = Date.now();
   const { milliseconds: took } = await applyDeclaration(lab, progress, declaration);
   const [requests, writes] = [clients.stop(), await writer.stop()];
@@ -32,7 +32,7 @@ export async function underClients(site: Site, declaration: string): Promise<Mea
 }
 
 /** Three counts as text: all requests, retried requests, and requests that failed in the end. */
-export function asked(requests: readonly Asked[]): string {
+export function requestCountsText(requests: readonly RiversRequest[]): string {
   const again = requests.filter(({ failures }) => failures.length > 0).length;
   return `${requests.length}, ${again}, ${requests.filter(({ outcome }) => outcome === 'failed').length}`;
 }
@@ -45,7 +45,7 @@ export function gapsOf(writes: readonly number[]): number[] {
 type Credentials = Awaited<ReturnType<typeof clientCredentialsOf>>['etcd'];
 
 /** Writes to etcd continuously. Like an API server, the client knows every member and switches to the next when a write fails. */
-function writeAllTheTime({ lab }: Site, credentials: Credentials) {
+function startEtcdWriter({ lab }: Site, credentials: Credentials) {
   const members = lab.nodes().filter(({ name }) => name.startsWith('cp-'));
   const doors = members.map(({ address }) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials, timeoutMs: 500 }),

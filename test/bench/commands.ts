@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { execPath } from 'node:process';
 import { repository } from '../../lab/state.ts';
-import { whole, type Figure } from './figures.ts';
+import { roundedText, type Figure } from './figures.ts';
 
 const runs = 8;
 
@@ -12,7 +12,7 @@ const lines = ['--version', '--help', 'completion bash', 'versions', 'validate e
 export function commands(): Figure[] {
   return lines.map((line) => {
     const spent = Array.from({ length: runs }, () => processorTimeOf(line));
-    return { what: `cke-client ${line}: CPU time`, ours: whole(Math.min(...spent), 'ms') };
+    return { what: `cke-client ${line}: CPU time`, ours: roundedText(Math.min(...spent), 'ms') };
   });
 }
 

@@ -15,9 +15,9 @@ export function quantile(values: readonly number[], share: number): number {
 
 export const seconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(1)} s`;
 
-export const whole = (value: number, unit: string): string => `${Math.round(value)} ${unit}`;
+export const roundedText = (value: number, unit: string): string => `${Math.round(value)} ${unit}`;
 
 /** `p50 / p95` of durations in milliseconds. */
-export function spread(durations: readonly number[], say: (milliseconds: number) => string = seconds): string {
+export function p50AndP95Text(durations: readonly number[], say: (milliseconds: number) => string = seconds): string {
   return `${say(quantile(durations, 0.5))} / ${say(quantile(durations, 0.95))}`;
 }

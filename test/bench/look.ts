@@ -4,7 +4,7 @@ import { observeCluster } from '../../activities/observe/observe-cluster.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
 import type { Site } from './site.ts';
 
-export interface Views {
+export interface BenchObserver {
   /** Observes the cluster as a worker does at the start of each round. */
   look(): Promise<void>;
   close(): void;
@@ -23,7 +23,10 @@ export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'set
 }
 
 /** Sets up the worker's observation code to run in this process. */
-export async function createViews({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>): Promise<Views> {
+export async function createBenchObserver({
+  settings,
+  cluster,
+}: Pick<Site, 'settings' | 'cluster'>): Promise<BenchObserver> {
   const ports = openPorts(settings);
   const credentials = ownCredentials(ports.vault);
   const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');

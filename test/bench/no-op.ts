@@ -1,6 +1,6 @@
 import { clusterWorkflowId } from '../../workflows/contracts.ts';
-import { createViews } from './look.ts';
-import { quantile, spread, whole, type Figure } from './figures.ts';
+import { createBenchObserver } from './look.ts';
+import { quantile, p50AndP95Text, roundedText, type Figure } from './figures.ts';
 import { lastOperation } from './operation-history.ts';
 import { countRequests } from './requests.ts';
 import type { Site } from './site.ts';
@@ -21,11 +21,11 @@ export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
   const costs: number[] = [];
   for (let round = 0; round < rounds; round++) costs.push(await site.costOfReconcile());
   return [
-    { what: 'no-op pass, request to answer, p50 / p95', ours: spread(walls, inMilliseconds), goal: '< 200 ms' },
-    { what: '… its operation alone', ours: whole(operation.milliseconds, 'ms'), cke: '629 ms' },
+    { what: 'no-op pass, request to answer, p50 / p95', ours: p50AndP95Text(walls, inMilliseconds), goal: '< 200 ms' },
+    { what: '… its operation alone', ours: roundedText(operation.milliseconds, 'ms'), cke: '629 ms' },
     {
       what: '… CPU time of the worker',
-      ours: whole(quantile(costs, 0.5), 'ms'),
+      ours: roundedText(quantile(costs, 0.5), 'ms'),
       cke: '76 ms, and 25 docker CLI processes',
     },
     {
@@ -33,15 +33,15 @@ export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
       ours: `${operation.events} + ${Math.round(entityEvents)}`,
       goal: '< 30',
     },
-    ...(await looks(site, rounds)),
+    ...(await measureObservations(site, rounds)),
   ];
 }
 
-const inMilliseconds = (value: number): string => whole(value, 'ms');
+const inMilliseconds = (value: number): string => roundedText(value, 'ms');
 
 /** Measures the observation alone, in this process and without Temporal. */
-async function looks(site: Site, rounds: number): Promise<Figure[]> {
-  const views = await createViews(site);
+async function measureObservations(site: Site, rounds: number): Promise<Figure[]> {
+  const views = await createBenchObserver(site);
   try {
     const first = await countRequests(async () => views.look());
     await views.look();
@@ -55,7 +55,7 @@ async function looks(site: Site, rounds: number): Promise<Figure[]> {
     const { http, grpc, fetch } = steady;
     const all = http + grpc + fetch;
     return [
-      { what: '… the observation alone, p50', ours: whole(quantile(times, 0.5), 'ms') },
+      { what: '… the observation alone, p50', ours: roundedText(quantile(times, 0.5), 'ms') },
       {
         what: '… requests over the network: HTTP + gRPC',
         ours: `${http + fetch} + ${grpc}`,

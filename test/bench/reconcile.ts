@@ -15,12 +15,12 @@ export async function reconcileOnce(
   onNoWorker: (line: string) => void,
 ): Promise<number> {
   const began = performance.now();
-  const hasEnded = await begin(client, cluster, onNoWorker);
+  const hasEnded = await beginReconcile(client, cluster, onNoWorker);
   while (!(await hasEnded())) await sleep(pollMilliseconds);
   return performance.now() - began;
 }
 
-interface Measured {
+interface ReconcileCostInput {
   client: Client;
   cluster: string;
   onNoWorker: (line: string) => void;
@@ -33,29 +33,29 @@ interface Measured {
  * Temporal CPU time, so this sleeps instead of polling closely. The CPU time that the processes use when idle for an equally long period
  * is subtracted.
  */
-export async function costOfReconcile({ client, cluster, onNoWorker, pids }: Measured): Promise<number[]> {
-  const [began, worked] = [performance.now(), countFor(pids)];
-  const hasEnded = await begin(client, cluster, onNoWorker);
+export async function costOfReconcile({ client, cluster, onNoWorker, pids }: ReconcileCostInput): Promise<number[]> {
+  const [began, worked] = [performance.now(), startCpuMeter(pids)];
+  const hasEnded = await beginReconcile(client, cluster, onNoWorker);
   let [cost, took] = [worked(), 0];
   do {
     await sleep(quietMilliseconds);
     [cost, took] = [worked(), performance.now() - began];
   } while (!(await hasEnded()));
-  const rested = countFor(pids);
+  const rested = startCpuMeter(pids);
   await sleep(took);
   const rest = rested();
   return cost.map((spent, index) => spent - (rest[index] ?? 0));
 }
 
 /** Requests a reconcile. Returns a function that reports whether the reconcile has ended. */
-async function begin(client: Client, cluster: string, onNoWorker: (line: string) => void) {
+async function beginReconcile(client: Client, cluster: string, onNoWorker: (line: string) => void) {
   const request = { requestedBy: 'bench', because: 'it is measured' };
   const ticket = await askToReconcile(client, { cluster, request, onNoWorker });
   return async () => ((await askStatus(client, cluster))?.completedTicket ?? 0) >= ticket;
 }
 
 /** Returns a function that reports how much CPU time each process has used since this call. */
-function countFor(pids: readonly number[]): () => number[] {
+function startCpuMeter(pids: readonly number[]): () => number[] {
   const before = pids.map(processorMilliseconds);
   return () => pids.map((pid, index) => processorMilliseconds(pid) - (before[index] ?? 0));
 }

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Docker from 'dockerode';
-import { components, namingOf, type Component } from '../../cluster/components/component.ts';
+import { components, componentInfo, type Component } from '../../cluster/components/component.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
-import { spread, type Figure } from './figures.ts';
+import { p50AndP95Text, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
 /** Ways to end a container. After the first two, the worker must bring it back; after the last, Docker's restart policy does. */
-const ways = ['docker kill', 'docker rm -f', 'kill -9'] as const;
-type Way = (typeof ways)[number];
+const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;
+type KillMethod = (typeof killMethods)[number];
 
 /** Each way is used at most three times, on a different node each time: more kills would look like a crash loop. */
 const mostRounds = 3;
@@ -23,16 +23,16 @@ const cke: Partial<Record<Component, string>> = {
 export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const component of components.filter((one) => one !== 'vault-kms')) {
-    const times = new Map<Way, number[]>(ways.map((way) => [way, []]));
+    const times = new Map<KillMethod, number[]>(killMethods.map((way) => [way, []]));
     for (let round = 0; round < Math.min(rounds, mostRounds); round++)
-      for (const way of ways) {
+      for (const way of killMethods) {
         await site.settled();
-        times.get(way)?.push(await endAndWait(nodeFor(site, component, round), component, way));
+        times.get(way)?.push(await timeContainerRecovery(nodeFor(site, component, round), component, way));
       }
     const bar = cke[component];
     figures.push({
-      what: `${component}: ${ways.join(', ')} → running, p50 / p95`,
-      ours: ways.map((way) => spread(times.get(way) ?? [])).join(',  '),
+      what: `${component}: ${killMethods.join(', ')} → running, p50 / p95`,
+      ours: killMethods.map((way) => p50AndP95Text(times.get(way) ?? [])).join(',  '),
       ...(bar !== undefined && { cke: bar }),
       ...(component === 'rivers' && { goal: '< 2 s' }),
     });
@@ -42,13 +42,15 @@ export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
 }
 
 function nodeFor({ lab }: Site, component: Component, round: number): LabNode {
-  const nodes = lab.nodes().filter(({ name }) => namingOf[component].runsOn === 'every node' || name.startsWith('cp-'));
+  const nodes = lab
+    .nodes()
+    .filter(({ name }) => componentInfo[component].runsOn === 'every node' || name.startsWith('cp-'));
   const node = nodes[round % nodes.length];
   if (node === undefined) throw new Error(`no node runs ${component}`);
   return node;
 }
 
-async function endAndWait(node: LabNode, component: Component, way: Way): Promise<number> {
+async function timeContainerRecovery(node: LabNode, component: Component, way: KillMethod): Promise<number> {
   const docker = new Docker({ socketPath: node.dockerSocket() });
   const container = docker.getContainer(component);
   const before = await container.inspect();

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askStatus } from '../../client/requests.ts';
-import { shown } from '../../lab/demo-commands.ts';
+import { runShowingStderr } from '../../lab/demo-commands.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { seconds, type Figure } from './figures.ts';
@@ -20,9 +20,9 @@ export async function replacement(site: Site): Promise<Figure[]> {
   await site.reconcile();
   const healthy = await replaceAndClean(site, there, spare);
   await spare.powerOff();
-  const noticed = await noticedAfter(site);
+  const noticed = await timeUntilFailureShown(site);
   const dead = await replaceAndClean(site, spare, there);
-  const cleaned = await cleanedAfterPowerOn(site, spare);
+  const cleaned = await timeCleanupAfterPowerOn(site, spare);
   return [
     {
       what: 'replacement of a healthy control plane, old machine drained and cleaned',
@@ -42,7 +42,7 @@ export async function replacement(site: Site): Promise<Figure[]> {
 }
 
 /** Milliseconds until status shows an operation that did not converge. That is when an operator would order the replacement. */
-async function noticedAfter({ client, cluster }: Site): Promise<number> {
+async function timeUntilFailureShown({ client, cluster }: Site): Promise<number> {
   const begun = performance.now();
   while ((await askStatus(client, cluster))?.lastReport?.outcome === 'converged') await sleep(200);
   return performance.now() - begun;
@@ -52,7 +52,7 @@ async function noticedAfter({ client, cluster }: Site): Promise<number> {
 async function replaceAndClean({ lab, client, cluster }: Site, old: LabNode, fresh: LabNode): Promise<number> {
   const [since, begun] = [Date.now(), performance.now()];
   const words = ['replace', old.name, '--with', fresh.address, '--hostname', fresh.name, '--cluster', cluster];
-  const { code, stdout } = await shown(lab, 'cke-client', ...words);
+  const { code, stdout } = await runShowingStderr(lab, 'cke-client', ...words);
   const milliseconds = performance.now() - begun;
   const operations = await operationsSince(client, cluster, since);
   process.stdout.write(`${roundsText(operations)}\n${activitiesText(operations)}\n`);
@@ -60,7 +60,7 @@ async function replaceAndClean({ lab, client, cluster }: Site, old: LabNode, fre
   return milliseconds;
 }
 
-async function cleanedAfterPowerOn({ lab }: Site, node: LabNode): Promise<number> {
+async function timeCleanupAfterPowerOn({ lab }: Site, node: LabNode): Promise<number> {
   await lab.node(node.name).powerOn();
   const begun = performance.now();
   const left = () => node.exec(['docker', 'ps', '--all', '--quiet']);

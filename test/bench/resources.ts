@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { LabError } from '../../lab/errors.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { manyObjects } from '../e2e/manifests.ts';
-import { seconds, spread, whole, type Figure } from './figures.ts';
+import { seconds, p50AndP95Text, roundedText, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
 /** Measures how long it takes to apply user-defined objects, and to reconcile them when unchanged. The objects stay in the cluster. */
@@ -28,7 +28,7 @@ export async function resources(site: Site, rounds: number): Promise<Figure[]> {
     },
     {
       what: '… a reconcile that finds them unchanged, p50 / p95',
-      ours: spread(walls, (milliseconds) => whole(milliseconds, 'ms')),
+      ours: p50AndP95Text(walls, (milliseconds) => roundedText(milliseconds, 'ms')),
       goal: '< 1 s',
     },
   ];

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { asked, gapsOf, underClients, type Measured } from './clients.ts';
-import { quantile, seconds, whole, type Figure } from './figures.ts';
+import { requestCountsText, gapsOf, applyWithClients, type ApplyMeasurement } from './clients.ts';
+import { quantile, seconds, roundedText, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
 /** Maximum number of changes to etcd's flags. Each change restarts all three members. */
@@ -12,24 +12,32 @@ const mostChanges = 4;
 /** Measures rolling restarts, first of the etcd members and then of the API servers, triggered by changing a harmless flag. */
 export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
   const gaps: number[] = [];
-  const requests: Measured['requests'] = [];
+  const requests: ApplyMeasurement['requests'] = [];
   for (let change = 0; change < Math.min(rounds, mostChanges); change++) {
     await site.settled();
-    const measured = await underClients(site, withFlag(site, 'etcd', `--max-txn-ops=${200 + change}`));
+    const measured = await applyWithClients(site, withFlag(site, 'etcd', `--max-txn-ops=${200 + change}`));
     gaps.push(...longestGaps(measured));
     requests.push(...measured.requests);
   }
   await site.settled();
-  const servers = await underClients(site, withFlag(site, 'kube-api', '--max-requests-inflight=401'));
+  const servers = await applyWithClients(site, withFlag(site, 'kube-api', '--max-requests-inflight=401'));
   return [
     {
       what: `planned restart of an etcd member, ${gaps.length} times: longest gap in a client's writes, p50 / p99 / longest`,
-      ours: [0.5, 0.99, 1].map((share) => whole(quantile(gaps, share), 'ms')).join(' / '),
+      ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gaps, share), 'ms')).join(' / '),
       goal: 'p99 < 250 ms',
     },
-    { what: '… requests through rivers: all, tried again, failed', ours: asked(requests), goal: '0 failed' },
+    {
+      what: '… requests through rivers: all, tried again, failed',
+      ours: requestCountsText(requests),
+      goal: '0 failed',
+    },
     { what: 'restart of three API servers, one by one', ours: seconds(servers.took) },
-    { what: '… requests through rivers: all, tried again, failed', ours: asked(servers.requests), goal: '0 failed' },
+    {
+      what: '… requests through rivers: all, tried again, failed',
+      ours: requestCountsText(servers.requests),
+      goal: '0 failed',
+    },
   ];
 }
 
@@ -46,7 +54,7 @@ function withFlag({ lab }: Site, component: 'etcd' | 'kube-api', flag: string): 
 const partsOfRestart = ['moveLeaderAway', 'restartMember', 'awaitMemberSynced'];
 
 /** For each restart of a member, the longest time without an acknowledged write. */
-function longestGaps({ operations, writes }: Measured): number[] {
+function longestGaps({ operations, writes }: ApplyMeasurement): number[] {
   const parts = operations.flatMap(({ activities }) => activities).filter(({ name }) => partsOfRestart.includes(name));
   const gaps = gapsOf(writes).map((lasted, index) => ({ lasted, began: writes[index] ?? 0 }));
   return [...Map.groupBy(parts, ({ place }) => place.node).values()].map((runs) => {

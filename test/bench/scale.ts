@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { exponent, growth } from './scale/growth.ts';
 import { inOwnNetwork } from '../fleet/own-network.ts';
-import { looks, looksColumns } from './scale/looks.ts';
+import { measureFleetObservations, observationColumns } from './scale/looks.ts';
 import { printTable } from './scale/print-table.ts';
 import type { ProgramOptions } from './scale/program.ts';
 
 /**
- * `growth` measures a worker's computation. `looks` measures its observations and its watch over SSH. `program` measures everything from
+ * `growth` measures a worker's computation. `measureFleetObservations` measures its observations and its watch over SSH. `program` measures everything from
  * `apply` on, with a real Temporal, Vault, etcd and API server, and needs root.
  */
 const parts = ['growth', 'looks', 'program'] as const;
@@ -64,7 +64,11 @@ if (options.only.includes('growth')) {
 }
 if (options.only.includes('looks')) {
   const { nodes, silent, closed } = options;
-  printTable(`${nodes} nodes, ${silent + closed} of them down`, looksColumns, await looks(options));
+  printTable(
+    `${nodes} nodes, ${silent + closed} of them down`,
+    observationColumns,
+    await measureFleetObservations(options),
+  );
 }
 if (options.only.includes('program')) {
   const { nodes, workers, rounds, latency, seed } = options;

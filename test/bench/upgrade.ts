@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { applyDeclaration, initialise, takeKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
+import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { present, previous } from '../../lab/versions.ts';
-import { asked, gapsOf, underClients } from './clients.ts';
-import { quantile, seconds, whole, type Figure } from './figures.ts';
+import { presentVersions, previousVersions } from '../../lab/versions.ts';
+import { requestCountsText, gapsOf, applyWithClients } from './clients.ts';
+import { quantile, seconds, roundedText, type Figure } from './figures.ts';
 import type { OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
@@ -16,35 +16,46 @@ export async function upgrade(site: Site): Promise<Figure[]> {
   const { lab, progress } = site;
   await initialise(lab);
   await lab.startWorkers();
-  await applyDeclaration(lab, progress, versions(site, previous));
-  await takeKubeconfig(lab);
+  await applyDeclaration(lab, progress, writeVersionedDeclaration(site, previousVersions));
+  await saveKubeconfig(lab);
   await waitForNodes(lab);
   await site.settled();
-  const minor = await underClients(site, versions(site, { ...previous, kubernetes: present.kubernetes }));
+  const minor = await applyWithClients(
+    site,
+    writeVersionedDeclaration(site, { ...previousVersions, kubernetes: presentVersions.kubernetes }),
+  );
   await site.settled();
-  const member = await underClients(site, versions(site, present));
-  const shares = sharesOf(minor.operations);
+  const member = await applyWithClients(site, writeVersionedDeclaration(site, presentVersions));
+  const shares = nodeUpgradeSpans(minor.operations);
   const slowest = Math.max(...shares.map(({ began, ended }) => ended - began));
   return [
     { what: 'Kubernetes minor upgrade, 3 + 2 nodes, no drain', ours: seconds(minor.took), goal: '< 2 min' },
     {
       what: '… its kubelets and kube-proxies, first to last; slowest node',
-      ours: `${seconds(nodesTook(shares))}; ${seconds(slowest)}`,
+      ours: `${seconds(totalSpanMilliseconds(shares))}; ${seconds(slowest)}`,
       goal: `⌈5/10⌉ × slowest + 10 s = ${seconds(slowest + 10_000)}`,
     },
-    { what: '… requests through rivers: all, tried again, failed', ours: asked(minor.requests), goal: '0 failed' },
+    {
+      what: '… requests through rivers: all, tried again, failed',
+      ours: requestCountsText(minor.requests),
+      goal: '0 failed',
+    },
     { what: 'etcd minor upgrade, three members', ours: seconds(member.took) },
-    { what: '… requests through rivers: all, tried again, failed', ours: asked(member.requests), goal: '0 failed' },
+    {
+      what: '… requests through rivers: all, tried again, failed',
+      ours: requestCountsText(member.requests),
+      goal: '0 failed',
+    },
     {
       what: '… write gaps of a client of etcd: p50 / p99 / longest',
-      ours: [0.5, 0.99, 1].map((share) => whole(quantile(gapsOf(member.writes), share), 'ms')).join(' / '),
+      ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gapsOf(member.writes), share), 'ms')).join(' / '),
       goal: 'p99 < 250 ms',
     },
   ];
 }
 
 /** Writes the demo's declaration with these versions to the lab's directory, and returns its path. */
-function versions({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
+function writeVersionedDeclaration({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
   const file = writeDeclaration(lab);
   const text = readFileSync(file, 'utf8').replace(/^kubernetes_version: .*$/m, `kubernetes_version: ${kubernetes}`);
   writeAtomically(file, `${text}\nimages:\n  etcd: quay.io/coreos/etcd:v${etcd}\n`);
@@ -52,7 +63,7 @@ function versions({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etc
 }
 
 /** When the upgrade of each node's kubelet and kube-proxy began and ended, from pulling the images until both are healthy. */
-function sharesOf(operations: OperationHistory[]): { began: number; ended: number }[] {
+function nodeUpgradeSpans(operations: OperationHistory[]): { began: number; ended: number }[] {
   const theirs = operations
     .flatMap(({ activities }) => activities)
     .filter(({ place: { component = '' } }) => ['kubelet', 'kube-proxy'].includes(component));
@@ -62,6 +73,6 @@ function sharesOf(operations: OperationHistory[]): { began: number; ended: numbe
   }));
 }
 
-function nodesTook(shares: ReturnType<typeof sharesOf>): number {
+function totalSpanMilliseconds(shares: ReturnType<typeof nodeUpgradeSpans>): number {
   return Math.max(...shares.map(({ ended }) => ended)) - Math.min(...shares.map(({ began }) => began));
 }

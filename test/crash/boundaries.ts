@@ -41,50 +41,50 @@ const replacement = [
   'finishOperation',
 ];
 
-const from = (first: string, last: string) =>
+const activityRange = (first: string, last: string) =>
   replacement.slice(replacement.indexOf(first), replacement.indexOf(last) + 1);
 
 /** A dead member is removed first, on its own. Its machine is cleaned up when the machine comes back. */
 const deadReplacement = [
-  ...from('checkNode', 'createFileContainer'),
+  ...activityRange('checkNode', 'createFileContainer'),
   'takeEtcdSnapshot',
   'removeMember',
   'recordRemoval',
   'recordMembership',
-  ...from('createDataDirectory', 'startLearner'),
-  ...from('recordSettled', 'promoteLearner'),
-  ...from('stopRemovedMember', 'removeContainer'),
-  ...from('removeFiles', 'forgetNode'),
+  ...activityRange('createDataDirectory', 'startLearner'),
+  ...activityRange('recordSettled', 'promoteLearner'),
+  ...activityRange('stopRemovedMember', 'removeContainer'),
+  ...activityRange('removeFiles', 'forgetNode'),
 ];
 
 const additions = [
-  ...from('enrolNode', 'createFileContainer'),
-  ...from('takeEtcdSnapshot', 'startLearner'),
-  ...from('recordSettled', 'promoteLearner'),
+  ...activityRange('enrolNode', 'createFileContainer'),
+  ...activityRange('takeEtcdSnapshot', 'startLearner'),
+  ...activityRange('recordSettled', 'promoteLearner'),
 ];
-const removals = ['evictPods', ...from('stopContainer', 'forgetNode')];
+const removals = ['evictPods', ...activityRange('stopContainer', 'forgetNode')];
 
 /** A member that has lost its data is removed, and rejoins as a new member with a new data directory. */
-const remade = [
+const memberRecreation = [
   'takeEtcdSnapshot',
-  ...from('removeMember', 'dropMembership'),
-  ...from('recordMembership', 'startLearner'),
-  ...from('recordSettled', 'promoteLearner'),
+  ...activityRange('removeMember', 'dropMembership'),
+  ...activityRange('recordMembership', 'startLearner'),
+  ...activityRange('recordSettled', 'promoteLearner'),
 ];
 
 /** The boundaries of each scenario. A boundary is the moment just before or just after an activity; the worker is killed there. */
 export const boundariesOf = {
-  healthy: bothSides(replacement),
-  dead: bothSides(deadReplacement),
-  additions: bothSides(additions),
-  removals: bothSides(removals),
-  remade: bothSides(remade),
+  healthy: boundariesAround(replacement),
+  dead: boundariesAround(deadReplacement),
+  additions: boundariesAround(additions),
+  removals: boundariesAround(removals),
+  remade: boundariesAround(memberRecreation),
 };
 
 /** The activities that have boundaries in a replacement. If a replacement calls any other activity, this list is incomplete. */
-export const known: readonly string[] = replacement;
+export const replacementActivities: readonly string[] = replacement;
 
-function bothSides(activities: readonly string[]): Boundary[] {
+function boundariesAround(activities: readonly string[]): Boundary[] {
   return activities.flatMap((activity) => [
     { activity, when: 'before' as const },
     { activity, when: 'after' as const },

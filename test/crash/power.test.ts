@@ -1,32 +1,32 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { cast } from '../e2e/cast.ts';
-import { replaceThroughDeaths } from '../e2e/deaths.ts';
-import { saysMissing } from '../e2e/power-loss.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { pickReplacementNodes } from '../e2e/cast.ts';
+import { replaceDespiteDeaths } from '../e2e/deaths.ts';
+import { reportsNodeBlocker } from '../e2e/power-loss.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { lab, memberNames, until } from '../e2e/story.ts';
-import type { Load } from '../e2e/under-load.ts';
+import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';
-import { patienceSeconds, survivesEach, untilSettled } from './surviving.ts';
+import { patienceSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
 const patience = { seconds: patienceSeconds, everyMilliseconds: 500 };
 
 describe('a control plane loses power while another is being replaced, and the worker dies', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('at every activity boundary: no member is removed until that node is back, then the replacement completes', async () =>
-    survivesEach('power lost', [...boundariesOf.additions, ...boundariesOf.removals], await powerLost()));
+    expectSurvivesEachDeath('power lost', [...boundariesOf.additions, ...boundariesOf.removals], await powerLost()));
 });
 
 async function powerLost() {
-  const { goes, stays, free } = await cast();
+  const { goes, stays, free } = await pickReplacementNodes();
   const [off = ''] = stays;
-  return async (load: Load) => {
-    const replacing = replaceThroughDeaths(goes, free);
+  return async (load: DowntimeExcuses) => {
+    const replacing = replaceDespiteDeaths(goes, free);
     replacing.catch(() => undefined);
     await until('the new member', async () => (await memberNames()).find((name) => name.startsWith(free)), patience);
     load.excuse(off);
     await lab.node(off).powerOff();
-    await until('status reports the powered-off node', () => saysMissing(off), patience);
+    await until('status reports the powered-off node', () => reportsNodeBlocker(off), patience);
     const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
     expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
     await lab.node(off).powerOn();

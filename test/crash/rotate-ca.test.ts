@@ -2,22 +2,33 @@ import { join } from 'node:path';
 import { env } from 'node:process';
 import { stringify } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import type { RotationProgress } from '../../workflows/contracts.ts';
 import { newIdentity, retryingApiClient } from '../e2e/api-client.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { sampleShowings, showings } from '../e2e/doors.ts';
+import { sampleCredentials, captureCredentials } from '../e2e/doors.ts';
 import { webhookConfiguration, webhookSecret } from '../e2e/manifests.ts';
-import { prepareKubectl, standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, kubectl, lab, reconcile, seconds, status, until } from '../e2e/story.ts';
-import { issuersOf, podsKnowTheNewCaOnly, rotate } from '../e2e/rotations.ts';
-import { sampleTalks, talkersOf } from '../e2e/talks.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
+import {
+  apply,
+  cke,
+  cluster,
+  printMeasurement,
+  kubectl,
+  lab,
+  reconcile,
+  seconds,
+  status,
+  until,
+} from '../e2e/story.ts';
+import { issuersOf, expectOnlyNewCaPublished, rotate } from '../e2e/rotations.ts';
+import { sampleTlsConnections, tlsClientsOf } from '../e2e/talks.ts';
 
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
-const rotated = rotatables.filter((of) => of !== pluginAuthority);
+const rotated = rotatables.filter((of) => of !== kmsPluginAuthority);
 
 /** A worker dies at each activity boundary, unless `CKE_CRASH_DEATHS=0` asks for the rotations alone. */
 const deaths = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
@@ -42,7 +53,7 @@ const always = ['beginRotation', 'lookAtRotation', 'settleHolders', 'advanceRota
 
 describe('CAs are rotated while workers die and components keep communicating', { timeout: longest }, () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
     await kubectl('delete', 'deployment', 'ca-reader', '--ignore-not-found');
     await kubectl('create', 'deployment', 'ca-reader', '--image=cke.lab/echo:1', '--replicas=2');
@@ -62,17 +73,17 @@ describe('CAs are rotated while workers die and components keep communicating', 
 
   test.each(rotated)('%s: no request is lost, and the old credentials are refused at the end', async (of) => {
     await prepareKubectl();
-    const before = await showings(of);
+    const before = await captureCredentials(of);
     for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
     const old = await newIdentity();
     const client = retryingApiClient(controlPlanes);
-    const sampler = talkersOf(of).length > 0 ? sampleTalks(of) : sampleShowings(of);
+    const sampler = tlsClientsOf(of).length > 0 ? sampleTlsConnections(of) : sampleCredentials(of);
     const begun = performance.now();
     const { from, to } = await (deaths === 'at each boundary' ? rotateThroughDeaths(of) : rotate(of));
-    figure(`rotation of ${of}`, seconds(performance.now() - begun));
+    printMeasurement(`rotation of ${of}`, seconds(performance.now() - begun));
     const [answered, { samples, talks, away, disbelief }] = [await client.stop(), await sampler.stop()];
-    figure(`requests answered during the rotation of ${of}`, answered);
-    figure('samples, connections accepted, connections unanswered', [samples, talks, away].join(', '));
+    printMeasurement(`requests answered during the rotation of ${of}`, answered);
+    printMeasurement('samples, connections accepted, connections unanswered', [samples, talks, away].join(', '));
     expect(answered).toBeGreaterThan(0);
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     expect(talks, 'accepted connections between components').toBeGreaterThan(away);
@@ -82,11 +93,11 @@ describe('CAs are rotated while workers die and components keep communicating', 
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     await prepareKubectl();
-    for (const { what, isBelieved } of await showings(of))
+    for (const { what, isBelieved } of await captureCredentials(of))
       expect(await isBelieved(), `${what}, with the new credentials`).toBe('yes');
     for (const { what, isBelieved } of before)
       expect(await isBelieved(), `${what}, with the old credentials`).not.toBe('yes');
-    if (of === 'kubernetes') await podsKnowTheNewCaOnly(old);
+    if (of === 'kubernetes') await expectOnlyNewCaPublished(old);
   });
 });
 
@@ -98,7 +109,7 @@ async function rotateThroughDeaths(of: Rotatable): Promise<RotationProgress> {
     ended = await rotate(of);
   }, spared);
   for (const boundary of died) met.add(boundary);
-  figure(`deaths in the rotation of ${of}`, `${died.length}: ${died.join(', ')}`);
+  printMeasurement(`deaths in the rotation of ${of}`, `${died.length}: ${died.join(', ')}`);
   expect(always.filter((boundary) => !met.has(boundary))).toEqual([]);
   if (ended === undefined) throw new Error(`the rotation of ${of} did not end`);
   return ended;

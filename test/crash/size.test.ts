@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { boundaryText, insist, type Boundary } from '../e2e/deaths.ts';
+import { boundaryText, retryUntilDeclared, type Boundary } from '../e2e/deaths.ts';
 import { spare } from '../e2e/declaration.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { apply, lab } from '../e2e/story.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
 import { boundariesOf, runsOf } from './boundaries.ts';
-import { survives, survivesEach, untilSettled } from './surviving.ts';
+import { expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
 const added = [spare, otherSpare];
@@ -13,11 +13,11 @@ const five = [...three, ...added];
 const none: Boundary[] = [];
 
 beforeAll(async () => {
-  await standingCluster();
+  await ensureCluster();
   await lab.addNode(otherSpare);
 });
 afterAll(async () => {
-  await standingCluster();
+  await ensureCluster();
   await lab.removeNode(otherSpare);
 });
 
@@ -29,12 +29,12 @@ const rounds = Array.from({ length: Math.max(growing.length, shrinking.length) }
 
 describe('3 → 5 → 3 control planes, and the worker dies', () => {
   test('at every activity boundary while control planes are added', () =>
-    survivesEach('3 → 5', boundariesOf.additions, resized(five, [])));
+    expectSurvivesEachDeath('3 → 5', boundariesOf.additions, resized(five, [])));
   test('at every activity boundary while control planes are removed', () =>
-    survivesEach('5 → 3', boundariesOf.removals, resized(three, added)));
+    expectSurvivesEachDeath('5 → 3', boundariesOf.removals, resized(three, added)));
   test.each(rounds)('$at', async ({ grow, shrink }) => {
-    await survives(grow, resized(five, []));
-    await survives(shrink, resized(three, added));
+    await expectSurvivesDeaths(grow, resized(five, []));
+    await expectSurvivesDeaths(shrink, resized(three, added));
   });
 });
 
@@ -44,7 +44,7 @@ describe('3 → 5 → 3 control planes, and the worker dies', () => {
  */
 function resized(names: readonly string[], left: readonly string[]): () => Promise<void> {
   return async () => {
-    await insist(() => apply(withControlPlanes(names)), { come: names, go: left });
+    await retryUntilDeclared(() => apply(withControlPlanes(names)), { come: names, go: left });
     await untilSettled(names, left);
   };
 }

@@ -1,43 +1,43 @@
 import { expect } from 'vitest';
 import { boundaryText, withDeathAtEach, withDeaths, type Boundary } from '../e2e/deaths.ts';
 import { untilClean } from '../e2e/standing.ts';
-import { figure, memberNames, nothingLeft, reconcile, seconds, until } from '../e2e/story.ts';
-import { underLoad, type Load } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { printMeasurement, memberNames, reconcileIsNoOp, reconcile, seconds, until } from '../e2e/story.ts';
+import { underLoad, type DowntimeExcuses } from '../e2e/under-load.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 /** Each worker death takes 10 s to be noticed, and a scenario has about 70 deaths. */
 export const patienceSeconds = 2400;
 
-type Story = (load: Load) => Promise<void>;
+type Story = (load: DowntimeExcuses) => Promise<void>;
 
 /**
  * Runs the scenario and kills the worker once at every activity boundary reached; these must include all of `known`. Afterwards nothing
  * may be lost, half done or duplicated.
  */
-export async function survivesEach(what: string, known: readonly Boundary[], story: Story): Promise<void> {
+export async function expectSurvivesEachDeath(what: string, known: readonly Boundary[], story: Story): Promise<void> {
   const begun = performance.now();
   const tried = await underLoad(what, (load) => withDeathAtEach(() => story(load)));
-  figure(`${what}: ${tried.length} deaths`, seconds(performance.now() - begun));
-  figure('died', tried.join(', '));
-  await expectWholeAgain();
+  printMeasurement(`${what}: ${tried.length} deaths`, seconds(performance.now() - begun));
+  printMeasurement('died', tried.join(', '));
+  await expectRecovered();
   expect(
     known.map(boundaryText).filter((boundary) => !tried.includes(boundary)),
     'never reached',
   ).toEqual([]);
 }
 
-/** Like `survivesEach`, but kills the worker only at the boundaries in `run`, in that order. */
-export async function survives(run: readonly Boundary[], story: Story): Promise<void> {
+/** Like `expectSurvivesEachDeath`, but kills the worker only at the boundaries in `run`, in that order. */
+export async function expectSurvivesDeaths(run: readonly Boundary[], story: Story): Promise<void> {
   const begun = performance.now();
   const what = run.map(boundaryText).join(', ');
   await underLoad(what, (load) => withDeaths(run, () => story(load)));
-  figure('… duration, including recovery', seconds(performance.now() - begun));
-  await expectWholeAgain();
+  printMeasurement('… duration, including recovery', seconds(performance.now() - begun));
+  await expectRecovered();
 }
 
-async function expectWholeAgain(): Promise<void> {
+async function expectRecovered(): Promise<void> {
   expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
-  await expectStanding();
+  await expectLabAsDeclared();
 }
 
 /** Waits, while workers die, until etcd has exactly `members`, the machines in `left` are clean, and nothing is left to do. */
@@ -46,5 +46,5 @@ export async function untilSettled(members: readonly string[], left: readonly st
   const patience = { seconds: patienceSeconds, everyMilliseconds: 2000 };
   await until(`the members ${wanted}`, async () => (await memberNames()).join() === wanted || undefined, patience);
   for (const name of left) await untilClean(name, patienceSeconds);
-  await until('an operation that finds nothing to do', nothingLeft, patience);
+  await until('an operation that finds nothing to do', reconcileIsNoOp, patience);
 }

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
-import { insist } from '../e2e/deaths.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { retryUntilDeclared } from '../e2e/deaths.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { apply, lab } from '../e2e/story.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
 import { boundariesOf } from './boundaries.ts';
-import { survivesEach, untilSettled } from './surviving.ts';
+import { expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];
@@ -13,7 +13,7 @@ const after = [spare, ...added];
 
 describe('one declaration replaces all three control planes with other machines', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     for (const name of added) await lab.addNode(name);
   });
   afterAll(async () => {
@@ -23,9 +23,9 @@ describe('one declaration replaces all three control planes with other machines'
   });
 
   test('even if the worker dies at every activity boundary', () =>
-    survivesEach('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
+    expectSurvivesEachDeath('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
       const wished = withControlPlanes(after, { replaced: 'rolling' });
-      await insist(() => apply(wished), { come: after, go: before });
+      await retryUntilDeclared(() => apply(wished), { come: after, go: before });
       await untilSettled(after, before);
     }));
 });

@@ -15,7 +15,7 @@ interface Kubeconfig {
   users: { user: { 'client-certificate-data': string; 'client-key-data': string } }[];
 }
 
-const clear = (data = ''): string => Buffer.from(data, 'base64').toString();
+const decodeBase64 = (data = ''): string => Buffer.from(data, 'base64').toString();
 
 /** A new administrator certificate, and the CAs that cke-client currently lists as trusted. */
 export async function newIdentity(): Promise<Identity> {
@@ -25,9 +25,9 @@ export async function newIdentity(): Promise<Identity> {
 export function identityOf(kubeconfig: string): Identity {
   const { clusters, users }: Kubeconfig = parse(kubeconfig);
   return {
-    ca: clear(clusters[0]?.cluster['certificate-authority-data']),
-    cert: clear(users[0]?.user['client-certificate-data']),
-    key: clear(users[0]?.user['client-key-data']),
+    ca: decodeBase64(clusters[0]?.cluster['certificate-authority-data']),
+    cert: decodeBase64(users[0]?.user['client-certificate-data']),
+    key: decodeBase64(users[0]?.user['client-key-data']),
   };
 }
 

@@ -8,7 +8,7 @@ import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
 import { allContainers } from './containers.ts';
 import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
-import { kubernetesNodes, standingCluster } from './standing.ts';
+import { kubernetesNodes, ensureCluster } from './standing.ts';
 import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './story.ts';
 
 const signingKey = 'a-key-of-the-story';
@@ -25,7 +25,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
   let receiver: Server;
 
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     receiver = createServer((request, response) => {
       let body = '';
       request.on('data', (chunk: Buffer) => (body += chunk.toString()));

@@ -5,7 +5,7 @@ import type { BackupRecord, Drill } from '../../cluster/etcd/backup.ts';
 import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { standingCluster } from './standing.ts';
+import { ensureCluster } from './standing.ts';
 import { apply, cluster, lab, run, status, until } from './story.ts';
 import { withTemporal } from './temporal-server.ts';
 
@@ -29,8 +29,8 @@ const scheduled = () =>
   });
 
 describe('backups of etcd', () => {
-  beforeAll(standingCluster);
-  afterAll(standingCluster);
+  beforeAll(ensureCluster);
+  afterAll(ensureCluster);
 
   test('a backup requested by hand is verified, listed, and shown in status', async () => {
     const outcome = fromJson<BackupOutcome>(await run('cke-client', 'etcd', 'backup', ...json));

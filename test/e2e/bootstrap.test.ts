@@ -4,7 +4,7 @@ import { repository } from '../../lab/state.ts';
 import { containerIds, replaced } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { freshLab, kubernetesNodes, prepareKubectl } from './standing.ts';
-import { apply, figure, history, kubectl, lab, reconcile, seconds, until } from './story.ts';
+import { apply, printMeasurement, history, kubectl, lab, reconcile, seconds, until } from './story.ts';
 
 describe('from five bare machines to a cluster', () => {
   beforeAll(async () => {
@@ -15,7 +15,7 @@ describe('from five bare machines to a cluster', () => {
   test('apply ends converged, and five nodes are Ready', async () => {
     const begun = performance.now();
     const report = await apply(writeDeclaration());
-    figure('bootstrap of 3 control planes and 2 workers', seconds(performance.now() - begun));
+    printMeasurement('bootstrap of 3 control planes and 2 workers', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [], waits: [] });
     await prepareKubectl();
     const nodes = await kubernetesNodes();
@@ -43,7 +43,7 @@ describe('from five bare machines to a cluster', () => {
     const [before, told] = [await containerIds(), await history()];
     const begun = performance.now();
     const report = await reconcile();
-    figure('reconcile of a cluster that is as declared, with cke-client', seconds(performance.now() - begun));
+    printMeasurement('reconcile of a cluster that is as declared, with cke-client', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', done: [], rounds: 1 });
     expect(replaced(before, await containerIds())).toEqual([]);
     expect(await history()).toEqual(told);

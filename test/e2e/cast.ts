@@ -1,7 +1,7 @@
 import { acceptedDeclaration } from './servers.ts';
 import { lab, reconcile, untilConverged } from './story.ts';
 
-export interface Cast {
+export interface ReplacementNodes {
   /** The control plane to be replaced. */
   readonly goes: string;
   /** The other control planes. */
@@ -11,7 +11,7 @@ export interface Cast {
 }
 
 /** Chooses the nodes for a replacement. First finishes any work that an earlier test, or an earlier try, has left behind. */
-export async function cast(): Promise<Cast> {
+export async function pickReplacementNodes(): Promise<ReplacementNodes> {
   await lab.startWorkers();
   for (const node of lab.nodes()) await node.powerOn();
   await reconcile();

@@ -19,7 +19,7 @@ export interface Pair {
 export async function pairsOn(node: LabNode): Promise<Pair[]> {
   const files = await filesOn(node);
   return [...files].flatMap(([path, text]) => {
-    const found = path.endsWith('/kubeconfig') ? ofKubeconfig(text) : ofFile(files, path, text);
+    const found = path.endsWith('/kubeconfig') ? pairFromKubeconfig(text) : pairFromFiles(files, path, text);
     return found === undefined ? [] : [{ node: node.name, path, ...found }];
   });
 }
@@ -32,9 +32,9 @@ async function filesOn(node: LabNode): Promise<Map<string, string>> {
   return new Map(parts.map((part) => [part.slice(0, part.indexOf('\n')), part.slice(part.indexOf('\n') + 1)]));
 }
 
-type Found = Pick<Pair, 'serial' | 'fits'> | undefined;
+type PairDetails = Pick<Pair, 'serial' | 'fits'> | undefined;
 
-function ofFile(files: ReadonlyMap<string, string>, path: string, text: string): Found {
+function pairFromFiles(files: ReadonlyMap<string, string>, path: string, text: string): PairDetails {
   const key = files.get(path.replace(/\.crt$/u, '.key'));
   if (!path.endsWith('.crt') || key === undefined || !text.includes('BEGIN CERTIFICATE')) return undefined;
   return pair(text, key);
@@ -44,22 +44,22 @@ interface Kubeconfig {
   users: { user: { 'client-certificate-data': string; 'client-key-data': string } }[];
 }
 
-function ofKubeconfig(text: string): Found {
+function pairFromKubeconfig(text: string): PairDetails {
   const { users }: Kubeconfig = parse(text);
   const user = users[0]?.user;
   if (user === undefined) return undefined;
-  return pair(clear(user['client-certificate-data']), clear(user['client-key-data']));
+  return pair(decodeBase64(user['client-certificate-data']), decodeBase64(user['client-key-data']));
 }
 
-const clear = (data: string): string => Buffer.from(data, 'base64').toString();
+const decodeBase64 = (data: string): string => Buffer.from(data, 'base64').toString();
 
-function pair(certificate: string, key: string): Found {
+function pair(certificate: string, key: string): PairDetails {
   const leaf = new X509Certificate(certificate);
-  return { serial: bare(leaf.serialNumber), fits: leaf.checkPrivateKey(createPrivateKey(key)) };
+  return { serial: canonicalSerial(leaf.serialNumber), fits: leaf.checkPrivateKey(createPrivateKey(key)) };
 }
 
 /** Normalises a serial number, which different tools format differently. */
-export const bare = (serial: string): string => serial.replaceAll(':', '').toLowerCase().replace(/^0+/u, '');
+export const canonicalSerial = (serial: string): string => serial.replaceAll(':', '').toLowerCase().replace(/^0+/u, '');
 
 /** Serial numbers of the certificates that Vault issued for the nodes. Those of the CAs, the worker and users are left out. */
 export async function serialsForNodes(): Promise<string[]> {
@@ -74,7 +74,8 @@ async function issuedBy(authority: Authority): Promise<string[]> {
   for (const serial of serials) {
     const text = await run('vault', 'read', '-field=certificate', `${mount}/cert/${serial}`);
     const certificate = new X509Certificate(text);
-    if (!certificate.ca && !/^CN=(root|cke:user:admin)$/mu.test(certificate.subject)) found.push(bare(serial));
+    if (!certificate.ca && !/^CN=(root|cke:user:admin)$/mu.test(certificate.subject))
+      found.push(canonicalSerial(serial));
   }
   return found;
 }

@@ -14,7 +14,7 @@ import type { Kinds } from './conformance/kinds.ts';
 import { lifetimes } from './conformance/lifetimes.ts';
 import { machinery } from './conformance/machinery.ts';
 import { names } from './conformance/names.ts';
-import { openPlace } from './conformance/place.ts';
+import { createCheckNamespace } from './conformance/place.ts';
 import { probes } from './conformance/probes.ts';
 import { quotas } from './conformance/quotas.ts';
 import { scheduling } from './conformance/scheduling.ts';
@@ -23,14 +23,14 @@ import { services } from './conformance/services.ts';
 import { storage } from './conformance/storage.ts';
 import { workloads } from './conformance/workloads.ts';
 import { webhooks } from './conformance/webhooks.ts';
-import { standingCluster } from './standing.ts';
+import { ensureCluster } from './standing.ts';
 import { kubectl, lab, until } from './story.ts';
 
 let opened: Api | undefined;
 const api = (): Api => opened ?? expect.fail('the cluster was not set up');
 
 async function run({ run: check, labels }: Check): Promise<void> {
-  const place = await openPlace(api(), labels);
+  const place = await createCheckNamespace(api(), labels);
   try {
     await check(place);
   } finally {
@@ -42,7 +42,7 @@ const leftNamespaces = async () =>
   (await api().json<{ items: Kinds['Namespace'][] }>({ path: '/api/v1/namespaces?labelSelector=check' })).items;
 
 beforeAll(async () => {
-  await standingCluster();
+  await ensureCluster();
   for (const workload of ['daemonset/node-dns', 'deployment/cluster-dns'])
     await kubectl('rollout', 'status', '--namespace', 'kube-system', workload, '--timeout=240s');
   opened = openApi(lab.node('cp-1').address, await newIdentity());

@@ -49,14 +49,14 @@ export async function withDeathAtEach(act: () => Promise<void>, spared: readonly
 async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number) => string | undefined): Promise<T> {
   await lab.endWorkers();
   let deaths = 0;
-  await startDoomed(killAt(deaths));
+  await startDoomedWorker(killAt(deaths));
   let over = false;
   const acting = act().finally(() => (over = true));
   acting.catch(() => undefined);
   while (!over) {
     if (isDead()) {
       await lab.endWorkers('kill');
-      await startDoomed(killAt(++deaths));
+      await startDoomedWorker(killAt(++deaths));
     }
     await sleep(100);
   }
@@ -68,7 +68,7 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
 const isDead = (): boolean => runningProcess(lab.paths.record('worker-1')) === undefined;
 
 /** Starts a worker that will die at `killAt`. A death during startup is not an error. */
-async function startDoomed(killAt: string | undefined): Promise<void> {
+async function startDoomedWorker(killAt: string | undefined): Promise<void> {
   try {
     await lab.startWorkers({ environment: killAt === undefined ? {} : { CKE_TEST_KILL_AT: killAt } });
   } catch (error) {
@@ -77,14 +77,14 @@ async function startDoomed(killAt: string | undefined): Promise<void> {
 }
 
 /** Requests the replacement of a node, and retries while workers keep dying until the request is accepted. */
-export const replaceThroughDeaths = (goes: string, free: string): Promise<void> =>
-  insist(() => replaceNode(goes, free), { come: [free], go: [goes] });
+export const replaceDespiteDeaths = (goes: string, free: string): Promise<void> =>
+  retryUntilDeclared(() => replaceNode(goes, free), { come: [free], go: [goes] });
 
 /**
  * Repeats a command, as a person would while workers keep dying, until the accepted declaration contains all nodes in `come` and none in
  * `go`. The work then continues automatically.
  */
-export async function insist(
+export async function retryUntilDeclared(
   command: () => Promise<unknown>,
   { come, go }: { come: readonly string[]; go: readonly string[] },
 ): Promise<void> {

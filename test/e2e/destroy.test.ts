@@ -6,10 +6,10 @@ import { allContainers } from './containers.ts';
 import { withDeaths } from './deaths.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { prepareKubectl, standingCluster } from './standing.ts';
-import { apply, cke, cluster, figure, history, lab, reconcile, seconds, status } from './story.ts';
+import { prepareKubectl, ensureCluster } from './standing.ts';
+import { apply, cke, cluster, printMeasurement, history, lab, reconcile, seconds, status } from './story.ts';
 import { hasSchedule } from './temporal-server.ts';
-import { expectWhole } from './whole.ts';
+import { expectClusterIntact } from './whole.ts';
 
 const ours = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d'];
 
@@ -22,7 +22,7 @@ async function filesOn(node: LabNode): Promise<string[]> {
 
 describe('destroying a cluster', () => {
   const away = 'worker-2';
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('nothing is destroyed unless the cluster’s name is given as confirmation', async () => {
     const before = await allContainers();
@@ -41,7 +41,10 @@ describe('destroying a cluster', () => {
       [{ activity: 'stopCondemnedMember', when: 'after', nth: 2 }],
       () => cke('destroy', '--cluster', cluster, '--confirm', cluster, '--output', 'json'),
     );
-    figure('destroy 5 nodes, with the Temporal worker killed and one node off', seconds(performance.now() - begun));
+    printMeasurement(
+      'destroy 5 nodes, with the Temporal worker killed and one node off',
+      seconds(performance.now() - begun),
+    );
     expect(code, stderr).toBe(3);
     const { cleaned, left } = fromJson<DestructionProgress>(stdout);
     expect(cleaned.toSorted()).toEqual(declaredNames.filter((name) => name !== away).toSorted());
@@ -80,7 +83,7 @@ describe('destroying a cluster', () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect(await hasSchedule(vaultWorkflowId(cluster))).toBe(true);
     await prepareKubectl();
-    await expectWhole({ declaration: readFileSync(file, 'utf8'), setsLost: 100 });
+    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), setsLost: 100 });
     expect((await history()).map(({ report }) => report.outcome)).toContain('destroyed');
   });
 });

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fromJson } from './json.ts';
-import { standingCluster } from './standing.ts';
+import { ensureCluster } from './standing.ts';
 import { kubectl, lab, until } from './story.ts';
 
 export interface Pod {
@@ -10,7 +10,7 @@ export interface Pod {
 }
 
 const workload = join(import.meta.dirname, 'dns-workload.yaml');
-export const inCluster = (name: string) => `${name}.default.svc.cluster.local`;
+export const serviceDnsName = (name: string) => `${name}.default.svc.cluster.local`;
 
 export async function pods(selector: string, namespace = 'default'): Promise<Pod[]> {
   const running = '--field-selector=status.phase=Running';
@@ -18,8 +18,8 @@ export async function pods(selector: string, namespace = 'default'): Promise<Pod
   return fromJson<{ items: Pod[] }>(text).items;
 }
 
-export const everywhere = () => pods('app=everywhere');
-export const within = ({ metadata }: Pod, ...argv: string[]) =>
+export const dnsClientPods = () => pods('app=everywhere');
+export const execInDnsPod = ({ metadata }: Pod, ...argv: string[]) =>
   kubectl('exec', metadata.name, '--container', 'ask', '--', ...argv);
 
 /** Resolves a name in a pod. Returns the IPv4 addresses and the DNS server used, or undefined if the lookup fails. */
@@ -33,18 +33,18 @@ export async function lookUp(pod: Pod, name: string): Promise<{ server: string; 
 }
 
 /** Retries `lookUp` until it succeeds, because a new name takes a moment to resolve on every node. */
-export const learn = (pod: Pod, name: string) =>
+export const untilResolved = (pod: Pod, name: string) =>
   until(`${name} in ${pod.metadata.name}`, () => lookUp(pod, name), { seconds: 120, everyMilliseconds: 1000 });
 
 export const somePod = async (): Promise<Pod> => {
-  const [pod] = await everywhere();
+  const [pod] = await dnsClientPods();
   if (pod === undefined) throw new Error('no pod');
   return pod;
 };
 
 /** Brings up the cluster with a pod for DNS lookups on each node, and waits until DNS is ready. */
 export async function startPods(): Promise<void> {
-  await standingCluster();
+  await ensureCluster();
   await kubectl('apply', '-f', workload);
   await kubectl('rollout', 'status', 'daemonset/everywhere', '--timeout=240s');
   for (const workloadName of ['daemonset/node-dns', 'deployment/cluster-dns'])
@@ -53,5 +53,5 @@ export async function startPods(): Promise<void> {
 
 export async function deletePods(): Promise<void> {
   await kubectl('delete', '-f', workload, '--ignore-not-found');
-  await standingCluster();
+  await ensureCluster();
 }

@@ -2,7 +2,16 @@ import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerIds, dockerOf, replaced } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
-import { deletePods, everywhere, inCluster, learn, lookUp, somePod, startPods, within } from './dns-pods.ts';
+import {
+  deletePods,
+  dnsClientPods,
+  serviceDnsName,
+  untilResolved,
+  lookUp,
+  somePod,
+  startPods,
+  execInDnsPod,
+} from './dns-pods.ts';
 import { apply, kubectl, lab, status, until } from './story.ts';
 
 beforeAll(startPods);
@@ -10,21 +19,21 @@ afterAll(deletePods);
 
 describe('DNS and networking inside a cluster', () => {
   test('on every node, a pod resolves Service names through that node’s DNS cache', async () => {
-    const all = await everywhere();
+    const all = await dnsClientPods();
     expect(all.map(({ spec }) => spec.nodeName).sort()).toEqual([...declaredNames].sort());
     for (const pod of all) {
       const server = lab.node(pod.spec.nodeName).address;
-      expect(await learn(pod, inCluster('kubernetes'))).toEqual({ server, addresses: ['10.96.0.1'] });
+      expect(await untilResolved(pod, serviceDnsName('kubernetes'))).toEqual({ server, addresses: ['10.96.0.1'] });
     }
   });
 
   test('a headless Service resolves to the addresses of all its pods', async () => {
-    const addresses = (await everywhere()).map(({ status: { podIP } }) => podIP).sort();
+    const addresses = (await dnsClientPods()).map(({ status: { podIP } }) => podIP).sort();
     const pod = await somePod();
     await until(
       'all pods behind the headless Service',
       async () => {
-        const found = await lookUp(pod, inCluster('everywhere-headless'));
+        const found = await lookUp(pod, serviceDnsName('everywhere-headless'));
         return found?.addresses.join() === addresses.join() || undefined;
       },
       { seconds: 120, everyMilliseconds: 1000 },
@@ -32,10 +41,10 @@ describe('DNS and networking inside a cluster', () => {
   });
 
   test('pods on all nodes reach each other, and reach the Service by name and through every node’s NodePort', async () => {
-    const all = await everywhere();
+    const all = await dnsClientPods();
     const urls = [
       ...all.map(({ status: { podIP } }) => `http://${podIP}:8080/`),
-      `http://${inCluster('everywhere')}/`,
+      `http://${serviceDnsName('everywhere')}/`,
       ...declaredNames.map((name) => `http://${lab.node(name).address}:30080/`),
     ];
     const asking = 'for url in "$@"; do timeout 10 wget -qO- "$url" || echo "none: $url"; done';
@@ -43,7 +52,7 @@ describe('DNS and networking inside a cluster', () => {
     for (const pod of all) {
       let answers: string[] = [];
       const wrong = async () => {
-        answers = (await within(pod, 'sh', '-c', asking, 'ask', ...urls)).trim().split('\n');
+        answers = (await execInDnsPod(pod, 'sh', '-c', asking, 'ask', ...urls)).trim().split('\n');
         return answers.filter((answer) => !possible.includes(answer));
       };
       // A new Service starts working on each node at a different time.
@@ -69,10 +78,10 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
 
   /** Expects the Service to respond when a pod on each node calls it by name. */
   async function expectAnswers(service: string): Promise<void> {
-    for (const pod of await everywhere()) {
+    for (const pod of await dnsClientPods()) {
       const asking = `${service}, asked from ${pod.spec.nodeName}`;
-      const url = `http://${inCluster(service)}/`;
-      const ask = () => within(pod, 'timeout', '10', 'wget', '-qO-', url);
+      const url = `http://${serviceDnsName(service)}/`;
+      const ask = () => execInDnsPod(pod, 'timeout', '10', 'wget', '-qO-', url);
       expect(await until(asking, ask, { seconds: 120, everyMilliseconds: 1000 })).toContain(' answers GET /');
     }
   }

@@ -1,13 +1,19 @@
 import { X509Certificate } from 'node:crypto';
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { ask, newIdentity, type Identity } from './api-client.ts';
 import { fromJson } from './json.ts';
 import { cluster, kubectl, lab } from './story.ts';
-import { identityOf, knock, onBehalf, sampling, type TalkSampler } from './talks.ts';
+import {
+  identityOf,
+  probeTlsEndpoint,
+  frontProxyHeaders,
+  startConnectionSampler,
+  type ConnectionSampler,
+} from './talks.ts';
 
 /** A certificate or token, with a check of whether the component that verifies it currently accepts it. */
-export interface Showing {
+export interface CapturedCredential {
   readonly what: string;
   /** Returns `yes` if it is accepted, otherwise the response or error. */
   readonly isBelieved: () => Promise<string>;
@@ -17,49 +23,77 @@ const pki = '/etc/kubernetes/pki';
 const plugin = '/etc/kubernetes/vault-kms';
 
 /** Captures certificates or tokens that the authority currently signs, so that their acceptance can be checked again later. */
-export async function showings(of: Rotatable): Promise<Showing[]> {
+export async function captureCredentials(of: Rotatable): Promise<CapturedCredential[]> {
   const there = lab.node('cp-2');
   const now = (pair: string, ca: string) => identityOf({ node: 'cp-1', files: { ca, pair } });
   switch (of) {
     case 'server':
-      return [await servedBy('/etc/etcd/pki/server.crt', `${pki}/etcd-ca.crt`)];
+      return [await captureServerCertificate('/etc/etcd/pki/server.crt', `${pki}/etcd-ca.crt`)];
     case 'etcd-peer': {
       const url = `https://${there.address}:2380/version`;
-      return [await client(url, () => now('/etc/etcd/pki/peer', '/etc/etcd/pki/ca-peer.crt'), knockFromMember)];
+      return [
+        await captureClientCertificate(
+          url,
+          () => now('/etc/etcd/pki/peer', '/etc/etcd/pki/ca-peer.crt'),
+          probeFromEtcdMember,
+        ),
+      ];
     }
     case 'etcd-client': {
       const url = `https://${there.address}:2379/version`;
-      return [await client(url, () => now(`${pki}/apiserver-etcd-client`, `${pki}/etcd-ca.crt`), asked)];
+      return [
+        await captureClientCertificate(
+          url,
+          () => now(`${pki}/apiserver-etcd-client`, `${pki}/etcd-ca.crt`),
+          probeWithGet,
+        ),
+      ];
     }
     case 'kubernetes':
       return [
-        await client(`https://${there.address}:6443/api/v1/namespaces`, newIdentity, asked),
-        await client(`https://${there.address}:10250/pods`, newIdentity, asked),
+        await captureClientCertificate(`https://${there.address}:6443/api/v1/namespaces`, newIdentity, probeWithGet),
+        await captureClientCertificate(`https://${there.address}:10250/pods`, newIdentity, probeWithGet),
       ];
     case 'kubernetes-aggregation': {
-      const door = { node: 'cp-2', port: 6443, how: { path: '/api/v1/namespaces/default', headers: onBehalf } };
-      const inFront = (_: string, identity: Identity) => knock(door, identity);
-      return [await client('the API server of cp-2', () => now(`${pki}/aggregation`, `${pki}/ca.crt`), inFront)];
+      const door = {
+        node: 'cp-2',
+        port: 6443,
+        how: { path: '/api/v1/namespaces/default', headers: frontProxyHeaders },
+      };
+      const inFront = (_: string, identity: Identity) => probeTlsEndpoint(door, identity);
+      return [
+        await captureClientCertificate(
+          'the API server of cp-2',
+          () => now(`${pki}/aggregation`, `${pki}/ca.crt`),
+          inFront,
+        ),
+      ];
     }
     case 'kubernetes-webhook':
       return [await webhookCertificate()];
     case tokenSigner:
       return [await token()];
-    case pluginAuthority:
-      return [await client(kmsLogin(), () => now(`${plugin}/client`, `${plugin}/vault-ca.crt`), logIn)];
+    case kmsPluginAuthority:
+      return [
+        await captureClientCertificate(kmsLogin(), () => now(`${plugin}/client`, `${plugin}/vault-ca.crt`), logIn),
+      ];
   }
   return of satisfies never;
 }
 
-type Knock = (url: string, identity: Identity) => Promise<string>;
+type CredentialProbe = (url: string, identity: Identity) => Promise<string>;
 
-const asked: Knock = async (url, identity) => {
+const probeWithGet: CredentialProbe = async (url, identity) => {
   const answer = await ask(url, identity);
   return answer === 200 ? 'yes' : String(answer);
 };
 
 /** Captures a client certificate. Each check verifies the server with the current CAs, so only the client certificate can fail. */
-async function client(url: string, identity: () => Promise<Identity>, door: Knock): Promise<Showing> {
+async function captureClientCertificate(
+  url: string,
+  identity: () => Promise<Identity>,
+  door: CredentialProbe,
+): Promise<CapturedCredential> {
   const { cert, key } = await identity();
   return {
     what: `a client of ${url}`,
@@ -73,13 +107,13 @@ function kmsLogin(): string {
 }
 
 /** Logs in to Vault from the lab's bridge. Vault restricts this login to one network, which includes the bridge's address. */
-const logIn: Knock = async (url, identity) => {
+const logIn: CredentialProbe = async (url, identity) => {
   const answer = await ask(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
   return answer === 200 ? 'yes' : String(answer);
 };
 
 /** Connects from cp-1, because an etcd member only accepts a peer whose address is in the peer's certificate. */
-async function knockFromMember(url: string, { ca, cert, key }: Identity): Promise<string> {
+async function probeFromEtcdMember(url: string, { ca, cert, key }: Identity): Promise<string> {
   const { host, pathname } = new URL(url);
   const script = `d=$(mktemp -d); trap 'rm -rf "$d"' EXIT
     printf %s "$1" > "$d/ca"; printf %s "$2" > "$d/cert"; printf %s "$3" > "$d/key"
@@ -90,13 +124,13 @@ async function knockFromMember(url: string, { ca, cert, key }: Identity): Promis
 }
 
 /** Captures a server certificate. Each check verifies it against the CAs that clients on the same node trust. */
-async function servedBy(certificate: string, authorities: string): Promise<Showing> {
+async function captureServerCertificate(certificate: string, authorities: string): Promise<CapturedCredential> {
   const leaf = await lab.node('cp-1').exec(['cat', certificate]);
-  const isBelieved = async () => verdict(leaf, await lab.node('cp-1').exec(['cat', authorities]));
+  const isBelieved = async () => verifyAgainstBundle(leaf, await lab.node('cp-1').exec(['cat', authorities]));
   return { what: `a server with ${certificate}`, isBelieved };
 }
 
-const verdict = (leaf: string, bundle: string): string => {
+const verifyAgainstBundle = (leaf: string, bundle: string): string => {
   const pems = bundle.match(/-----BEGIN[^]+?END CERTIFICATE-----/gu) ?? [];
   const isSigned = pems.some((pem) => new X509Certificate(leaf).verify(new X509Certificate(pem).publicKey));
   return isSigned ? 'yes' : 'none of the CAs has signed it';
@@ -110,29 +144,29 @@ interface Configuration {
   webhooks: { clientConfig: { caBundle: string } }[];
 }
 
-const clear = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
+const decodeBase64 = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
 
-async function webhookCertificate(): Promise<Showing> {
+async function webhookCertificate(): Promise<CapturedCredential> {
   const { data } = fromJson<Hook>(await kubectl('get', 'secret', 'hook-tls', '--output', 'json'));
-  const leaf = clear(data['tls.crt']);
+  const leaf = decodeBase64(data['tls.crt']);
   return {
     what: 'the certificate of a webhook',
     isBelieved: async () => {
       const text = await kubectl('get', 'validatingwebhookconfiguration', 'hook', '--output', 'json');
-      return verdict(leaf, clear(fromJson<Configuration>(text).webhooks[0]?.clientConfig.caBundle));
+      return verifyAgainstBundle(leaf, decodeBase64(fromJson<Configuration>(text).webhooks[0]?.clientConfig.caBundle));
     },
   };
 }
 
 /** Creates a service account token. Each check has every API server review the token. */
-async function token(): Promise<Showing> {
+async function token(): Promise<CapturedCredential> {
   const signed = (await kubectl('create', 'token', 'default')).trim();
   return {
     what: 'a token of a service account',
     isBelieved: async () => {
       for (const node of ['cp-1', 'cp-2', 'cp-3']) {
         const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token: signed } };
-        const text = await reviewed(node, review);
+        const text = await submitTokenReview(node, review);
         if (!text.includes('"authenticated":true')) return `${node}: ${text.slice(0, 200)}`;
       }
       return 'yes';
@@ -140,7 +174,7 @@ async function token(): Promise<Showing> {
   };
 }
 
-async function reviewed(node: string, review: object): Promise<string> {
+async function submitTokenReview(node: string, review: object): Promise<string> {
   const { address } = lab.node(node);
   const flags = ['--server', `https://${address}:6443`, 'create', '--raw'];
   const path = '/apis/authentication.k8s.io/v1/tokenreviews';
@@ -152,17 +186,18 @@ async function reviewed(node: string, review: object): Promise<string> {
  * Repeatedly checks that the currently signed certificates or tokens are accepted. Use this for an authority whose certificates are not
  * held by CKE's own components.
  */
-export function sampleShowings(of: Rotatable): TalkSampler {
-  return sampling(async (note) => {
+export function sampleCredentials(of: Rotatable): ConnectionSampler {
+  return startConnectionSampler(async (note) => {
     try {
-      for (const { what, isBelieved } of await showings(of)) {
+      for (const { what, isBelieved } of await captureCredentials(of)) {
         const said = await isBelieved();
-        note(what, isAway(said) ? 'away' : said);
+        note(what, isConnectionFailure(said) ? 'away' : said);
       }
     } catch (error) {
-      note('kubectl', isAway(String(error)) ? 'away' : String(error));
+      note('kubectl', isConnectionFailure(String(error)) ? 'away' : String(error));
     }
   });
 }
 
-const isAway = (text: string): boolean => /refused|EOF|connection|timeout|TLS handshake|unavailable|shut/iu.test(text);
+const isConnectionFailure = (text: string): boolean =>
+  /refused|EOF|connection|timeout|TLS handshake|unavailable|shut/iu.test(text);

@@ -4,8 +4,8 @@ import { nodesOf, type Step } from '../../cluster/steps/step.ts';
 import { containerIds, replaced } from './containers.ts';
 import { declaredNames, nodeEntry, spare, workerNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { freshSpare, kubernetesNodes, standingCluster, untilReady } from './standing.ts';
-import { apply, figure, kubectl, lab, planOf, reconcile, seconds } from './story.ts';
+import { freshSpare, kubernetesNodes, ensureCluster, untilReady } from './standing.ts';
+import { apply, printMeasurement, kubectl, lab, planOf, reconcile, seconds } from './story.ts';
 
 interface Edit {
   readonly what: string;
@@ -46,8 +46,8 @@ const edits: Edit[] = [
 ];
 
 describe('an edit of the declaration changes only what is necessary, as plan predicted', () => {
-  beforeAll(standingCluster);
-  afterAll(standingCluster);
+  beforeAll(ensureCluster);
+  afterAll(ensureCluster);
 
   test.each(edits)('$what', async ({ what, change, planned, renewed, inForce }) => {
     await apply(writeDeclaration());
@@ -59,7 +59,7 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     expect(replaced(before, await containerIds()), 'plan does nothing').toEqual([]);
     const begun = performance.now();
     const report = await apply(file);
-    figure(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
+    printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(replaced(before, await containerIds())).toEqual([...renewed].sort());
     expect((await planOf()).steps).toEqual([]);
@@ -99,9 +99,9 @@ async function mostPods(name: string): Promise<number> {
 }
 
 describe('a worker is added to the declaration', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   afterAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await lab.run('kubectl', ['delete', 'node', spare, '--ignore-not-found']);
     await freshSpare();
   });

@@ -12,17 +12,17 @@ export async function dataDirectory(name: string): Promise<string> {
 /** Kills the etcd member and deletes its data in one command, so that a restart finds no data. Returns the data directory. */
 export async function loseData(name: string): Promise<string> {
   const directory = await dataDirectory(name);
-  await killAnd(name, `rm -rf ${directory}/member && ls -A ${directory}`);
+  await killEtcdAndRun(name, `rm -rf ${directory}/member && ls -A ${directory}`);
   return directory;
 }
 
 /** Like `loseData`, but moves the data to `aside`, from where it can be restored. */
 export async function putDataAside(name: string, aside: string): Promise<string> {
   const directory = await dataDirectory(name);
-  await killAnd(name, `mkdir -p ${aside} && mv ${directory}/member ${aside}/ && ls -A ${directory}`);
+  await killEtcdAndRun(name, `mkdir -p ${aside} && mv ${directory}/member ${aside}/ && ls -A ${directory}`);
   return directory;
 }
 
-async function killAnd(name: string, command: string): Promise<void> {
+async function killEtcdAndRun(name: string, command: string): Promise<void> {
   await lab.node(name).exec(['sh', '-c', `docker kill etcd >/dev/null && ${command}`]);
 }

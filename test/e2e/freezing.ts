@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runningProcess } from '../../lab/processes.ts';
 import { lab } from './story.ts';
-import { activitiesUnderWay, withTemporal } from './temporal-server.ts';
+import { runningActivities, withTemporal } from './temporal-server.ts';
 
 /** Resumes frozen processes. */
 export function wake(pids: readonly number[]): void {
@@ -20,7 +20,7 @@ export function isFrozen(pid: number): boolean {
  * One more worker does the remaining work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity
  * was not called, because the test would then prove nothing.
  */
-export async function withFrozen(
+export async function withFrozenWorkers(
   activities: readonly string[],
   act: (frozen: readonly number[]) => Promise<void>,
 ): Promise<number[]> {
@@ -58,9 +58,13 @@ async function untilFrozen(number: number): Promise<void> {
 }
 
 /** Freezes the only worker while it runs one of these activities of the current operation. Returns false if `over` returns true first. */
-export function freezeAmid(activities: readonly string[], pid: number, over: () => boolean): Promise<boolean> {
+export function freezeDuringActivity(
+  activities: readonly string[],
+  pid: number,
+  over: () => boolean,
+): Promise<boolean> {
   return withTemporal(async (client) => {
-    const isAmid = async () => (await activitiesUnderWay(client)).some((name) => activities.includes(name));
+    const isAmid = async () => (await runningActivities(client)).some((name) => activities.includes(name));
     while (!over()) {
       if (await isAmid()) {
         process.kill(pid, 'SIGSTOP');

@@ -6,7 +6,7 @@ import { cke, cluster, until } from './story.ts';
 export const patience = { seconds: 840, everyMilliseconds: 500 };
 
 /** How Secrets are encrypted, as reported by `secrets status`. */
-export async function recorded(): Promise<EncryptionRecord> {
+export async function readEncryptionRecord(): Promise<EncryptionRecord> {
   const { stdout } = await cke('secrets', 'status', '--cluster', cluster, '--output', 'json');
   const { encryption } = fromJson<{ encryption?: EncryptionRecord }>(stdout);
   if (encryption === undefined) throw new Error('there is no record of the encryption');
@@ -14,12 +14,12 @@ export async function recorded(): Promise<EncryptionRecord> {
 }
 
 /** Waits until the key change reaches this stage or a later one. On a busy machine, polling may miss a stage. */
-export async function reached(stage: KeyChangeStage): Promise<void> {
+export async function untilKeyChangeStage(stage: KeyChangeStage): Promise<void> {
   const stages: KeyChangeStage[] = ['adding', 'leading', 'rewriting', 'dropping'];
   await until(
     `stage ${stage}`,
     async () => {
-      const { change } = await recorded();
+      const { change } = await readEncryptionRecord();
       return change === undefined || stages.indexOf(change.stage) >= stages.indexOf(stage) || undefined;
     },
     patience,
@@ -33,6 +33,10 @@ export async function beginKeyChange(): Promise<void> {
 }
 
 /** Waits until the old key is dropped. */
-export async function keyChanged(): Promise<void> {
-  await until('the old key dropped', async () => (await recorded()).change === undefined || undefined, patience);
+export async function untilKeyChanged(): Promise<void> {
+  await until(
+    'the old key dropped',
+    async () => (await readEncryptionRecord()).change === undefined || undefined,
+    patience,
+  );
 }

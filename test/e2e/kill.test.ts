@@ -3,8 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerOn, dockerOf } from './containers.ts';
 import type { Container } from './containers.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { standingCluster } from './standing.ts';
-import { figure, history, lab, percentile, reconcile, seconds, until } from './story.ts';
+import { ensureCluster } from './standing.ts';
+import { printMeasurement, history, lab, percentile, reconcile, seconds, until } from './story.ts';
 
 /** Generous, because the machine may be busy. The reconcile interval is 15 minutes, so any recovery this fast is due to an event. */
 const longestSeconds = 60;
@@ -22,11 +22,14 @@ const victims: [Component, string][] = [
 const took: Record<string, number[]> = { 'docker kill': [], 'docker rm -f': [], 'kill -9 of the process': [] };
 
 describe('a component that is killed is back at once, without waiting for the interval', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   afterAll(() => {
     for (const [how, times] of Object.entries(took)) {
       const [p50, p95] = [percentile(times, 0.5), percentile(times, 0.95)];
-      figure(`recovery time after ${how}, ${times.length} components`, `p50 ${seconds(p50)}, p95 ${seconds(p95)}`);
+      printMeasurement(
+        `recovery time after ${how}, ${times.length} components`,
+        `p50 ${seconds(p50)}, p95 ${seconds(p95)}`,
+      );
     }
   });
 

@@ -8,7 +8,7 @@ import { makeManagerImages } from '../../lab/manager/images.ts';
 import { Progress } from '../../lab/progress.ts';
 import { serverNames } from '../../lab/servers/server.ts';
 import { repository } from '../../lab/state.ts';
-import { type } from '../fixtures/person.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { cluster, lab } from './story.ts';
@@ -33,7 +33,7 @@ export interface VaultKeys {
  * Brings up a lab with only control planes, and stops the lab's own Temporal, Vault and etcd. Also starts a DNS server, and returns a
  * function that stops it.
  */
-export async function bareControlPlanes(count: number, images?: ImageChoice): Promise<() => Promise<void>> {
+export async function startBareControlPlanes(count: number, images?: ImageChoice): Promise<() => Promise<void>> {
   await lab.up({ controlPlanes: count, workers: 0, ...(images && { images }) });
   for (const server of serverNames) await lab.stopServer(server);
   const { gateway } = lab.record();
@@ -41,7 +41,7 @@ export async function bareControlPlanes(count: number, images?: ImageChoice): Pr
 }
 
 /** The lab has no Internet access, so the Dockerfile is edited to use packages from prebuilt images instead of downloading them. */
-const settle = `
+const managerSetupScript = `
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends docker-buildx docker-compose openssl >/dev/null
 cd /home/cke
@@ -49,13 +49,13 @@ mv /var/lib/checkout cke
 sed -i -e 's,^RUN npm ci .*,RUN cp -a /npm-ci/node_modules .,' -e '/^RUN apt-get update/,/lists/d' cke/Dockerfile
 chown -R cke: .`;
 
-/** Adds a manager machine to the lab. Call `bareControlPlanes` first: it starts the DNS server that the machine's containers need. */
+/** Adds a manager machine to the lab. Call `startBareControlPlanes` first: it starts the DNS server that the machine's containers need. */
 export async function addManagerMachine(name: string): Promise<ManagerMachine> {
   const node = await lab.addNode(name, { system: 'trixie', setup: 'as-installed' });
   await makeManagerImages(node, new Progress());
   const files = await run('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: repository });
   for (const file of files.trim().split('\n')) cpSync(join(repository, file), join(node.disk, 'checkout', file));
-  await node.exec(['sh', '-ec', settle]);
+  await node.exec(['sh', '-ec', managerSetupScript]);
   return managerMachine(name);
 }
 
@@ -65,17 +65,17 @@ export function managerMachine(name: string, checkout = 'cke'): ManagerMachine {
   const alias = 'alias cke-client="docker compose run --rm -T client"';
   return {
     node,
-    type: (commands) => type(node, `cd ~/${checkout}\n${alias}\n${commands}`),
+    type: (commands) => runAsCkeUser(node, `cd ~/${checkout}\n${alias}\n${commands}`),
     write: async (file, text) =>
       void (await node.exec(['sudo', '--user', 'cke', 'sh', '-c', `umask 077; cat >~cke/${checkout}/${file}`], text)),
   };
 }
 
-export const settings = `printf '%s\\n' POSTGRES_PASSWORD=one BACKUP_PASSWORD=two "CKE_UID=$(id -u)" >.env`;
+export const writeEnvFileCommand = `printf '%s\\n' POSTGRES_PASSWORD=one BACKUP_PASSWORD=two "CKE_UID=$(id -u)" >.env`;
 
 /** Installs a manager without clusters, as docs/install-manager.md says. */
 export async function installManager(manager: ManagerMachine): Promise<VaultKeys> {
-  await manager.type(`${settings}; docker compose build --quiet; docker compose up --detach`);
+  await manager.type(`${writeEnvFileCommand}; docker compose build --quiet; docker compose up --detach`);
   await manager.type(
     'docker compose exec -T vault vault operator init -key-shares=1 -key-threshold=1 -format=json >~/vault.json',
   );

@@ -1,27 +1,27 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { cast } from './cast.ts';
-import { kubernetesNodes, standingCluster, untilClean } from './standing.ts';
-import { figure, lab, replaceNode, seconds, untilConverged } from './story.ts';
+import { pickReplacementNodes } from './cast.ts';
+import { kubernetesNodes, ensureCluster, untilClean } from './standing.ts';
+import { printMeasurement, lab, replaceNode, seconds, untilConverged } from './story.ts';
 import { underLoad } from './under-load.ts';
-import { expectMembers, expectStanding } from './whole.ts';
+import { expectMembers, expectLabAsDeclared } from './whole.ts';
 
 describe('another machine replaces a control plane while clients write', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('a healthy control plane: the new member is added before the old one is removed, and the old machine is cleaned', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     await underLoad('replacement of a healthy control plane', async () => {
       await replace(goes, free);
       await expectMembers([...stays, free]);
-      await expectStanding();
+      await expectLabAsDeclared();
       expect((await kubernetesNodes()).map(({ metadata }) => metadata.name)).not.toContain(goes);
     });
   });
 
   test('a failed control plane: its member is removed first, and its machine is cleaned when it comes back', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     await underLoad('replacement of a dead control plane', async (load) => {
       load.excuse(goes);
       await lab.node(goes).powerOff();
@@ -34,9 +34,9 @@ describe('another machine replaces a control plane while clients write', () => {
       await lab.node(goes).powerOn();
       const begun = performance.now();
       await untilClean(goes);
-      figure('from power-on until the machine is cleaned automatically', seconds(performance.now() - begun));
+      printMeasurement('from power-on until the machine is cleaned automatically', seconds(performance.now() - begun));
       await untilConverged(300);
-      await expectStanding();
+      await expectLabAsDeclared();
     });
   });
 });
@@ -47,5 +47,5 @@ async function replace(old: string, replacement: string): Promise<void> {
   const report = await replaceNode(old, replacement);
   // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
   if (report.outcome !== 'converged') await untilConverged(400);
-  figure(`${old} → ${replacement}: ${report.outcome}`, seconds(performance.now() - begun));
+  printMeasurement(`${old} → ${replacement}: ${report.outcome}`, seconds(performance.now() - begun));
 }

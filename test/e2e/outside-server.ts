@@ -16,7 +16,7 @@ interface Reply {
 }
 
 /** Computes the reply to a request. `body` is the request's parsed JSON, or undefined if the request has no body. */
-export type Answering = (request: IncomingMessage, body: unknown) => Reply;
+export type ReplyHandler = (request: IncomingMessage, body: unknown) => Reply;
 
 export interface OutsideServer {
   readonly port: number;
@@ -24,7 +24,7 @@ export interface OutsideServer {
 }
 
 /** Starts an HTTP server outside the cluster. It uses TLS if `tls` is given. */
-export async function serveOutside(answering: Answering, tls?: ServerOptions): Promise<OutsideServer> {
+export async function serveOutside(answering: ReplyHandler, tls?: ServerOptions): Promise<OutsideServer> {
   const listener = (request: IncomingMessage, response: ServerResponse) => void reply(answering, request, response);
   const server: Server | PlainServer = tls === undefined ? createPlain(listener) : createServer(tls, listener);
   server.listen(0, outsideAddress());
@@ -41,7 +41,7 @@ export async function serveOutside(answering: Answering, tls?: ServerOptions): P
   };
 }
 
-async function reply(answering: Answering, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function reply(answering: ReplyHandler, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const sent = await text(request);
   const { status, body } = answering(request, sent === '' ? undefined : fromJson<unknown>(sent));
   response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { standingCluster, untilReady } from './standing.ts';
+import { ensureCluster, untilReady } from './standing.ts';
 import { fromJson } from './json.ts';
-import { figure, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
+import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 
 /** The control plane to power off. A client runs on another node, and retries through that node's rivers. */
 const off = 'cp-2';
@@ -16,7 +16,7 @@ const clientOn = 'worker-1';
 const longestOutageSeconds = 20;
 
 describe('a control plane loses its power', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('a client that retries through another node’s rivers is barely interrupted, and status names the lost node', async () => {
     // If the test is retried, the node may be off already.
@@ -30,7 +30,10 @@ describe('a control plane loses its power', () => {
     await untilEtcdService({ ready: others, notReady: [off] });
     await sleep(10_000);
     const { longest, answers } = client.stop();
-    figure('longest failure of a client that retries through rivers', `${seconds(longest)}, ${answers} answers`);
+    printMeasurement(
+      'longest failure of a client that retries through rivers',
+      `${seconds(longest)}, ${answers} answers`,
+    );
     expect(longest).toBeLessThan(longestOutageSeconds * 1000);
   });
 
@@ -40,7 +43,7 @@ describe('a control plane loses its power', () => {
     await untilReady(off, 'True');
     await untilWell();
     await untilEtcdService({ ready: [off, ...others], notReady: [] });
-    figure('from power-on until the node recovers automatically', seconds(performance.now() - begun));
+    printMeasurement('from power-on until the node recovers automatically', seconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });

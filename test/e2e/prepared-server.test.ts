@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { standingCluster, untilReady } from './standing.ts';
+import { ensureCluster, untilReady } from './standing.ts';
 import { apply, cke, lab } from './story.ts';
 
 const fresh = 'fresh-1';
@@ -22,12 +22,12 @@ const nothingLacking = [{ node: fresh, hostKey: expect.stringMatching(/^SHA256:/
 
 describe('a server set up only by following Docker’s installation guide', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await lab.addNode(fresh, { setup: 'as-installed' });
   });
   afterAll(async () => {
     // Remove the machine from the cluster first. Once it is removed from the lab, it can no longer be cleaned.
-    await standingCluster();
+    await ensureCluster();
     await lab.removeNode(fresh);
   });
 

@@ -6,8 +6,8 @@ import { operationsSince } from '../bench/operation-history.ts';
 import { allContainers, containerIds, replaced } from './containers.ts';
 import type { Container } from './containers.ts';
 import { writeDeclaration } from './declaration.ts';
-import { standingCluster } from './standing.ts';
-import { apply, cke, cluster, figure, lastReport, seconds, until } from './story.ts';
+import { ensureCluster } from './standing.ts';
+import { apply, cke, cluster, printMeasurement, lastReport, seconds, until } from './story.ts';
 import { withTemporal } from './temporal-server.ts';
 
 const flag = '--no-such-flag';
@@ -20,7 +20,7 @@ const refusals: [string, Component][] = [
 
 describe.each(refusals)('%s is given an argument that it refuses', (option, component) => {
   const before = { ids: {} as Record<string, string> };
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('the argument is tried on one node, where the component crashes; no other container is replaced', async () => {
     // If the test is retried, one node may have the argument already.
@@ -28,7 +28,7 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     before.ids = await containerIds();
     const begun = performance.now();
     const report = await apply(writeDeclaration((document) => giveFlag(document, option)));
-    figure(`refused argument of ${component}: duration of apply`, seconds(performance.now() - begun));
+    printMeasurement(`refused argument of ${component}: duration of apply`, seconds(performance.now() - begun));
     expect(report.outcome).toMatch(/^(failed|blocked)$/);
     const [tried, ...more] = await withFlag(component);
     expect(more, 'tried on more than one node').toEqual([]);
@@ -57,7 +57,7 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     const begun = Date.now();
     await sleep(20_000);
     const more = (await withTemporal((client) => operationsSince(client, cluster, begun))).length;
-    figure(`operations within 20 s of crashes of ${component}`, more);
+    printMeasurement(`operations within 20 s of crashes of ${component}`, more);
     expect(more, 'operations within 20 s').toBeLessThan(10);
     const tried = await withFlag(component);
     expect(tried).toHaveLength(1);

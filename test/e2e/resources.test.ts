@@ -7,8 +7,20 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { writeAtomically } from '../../lab/state.ts';
 import { fromJson } from './json.ts';
 import { manyObjects, namespaces, secretOf, webhookConfiguration, webhookSecret } from './manifests.ts';
-import { standingCluster } from './standing.ts';
-import { cke, cluster, figure, history, kubectl, lab, lastReport, reconcile, run, seconds, until } from './story.ts';
+import { ensureCluster } from './standing.ts';
+import {
+  cke,
+  cluster,
+  printMeasurement,
+  history,
+  kubectl,
+  lab,
+  lastReport,
+  reconcile,
+  run,
+  seconds,
+  until,
+} from './story.ts';
 
 interface Live {
   metadata: { name: string; resourceVersion: string };
@@ -64,7 +76,7 @@ async function approveAll(): Promise<void> {
 
 describe('user-defined Kubernetes objects', () => {
   const objects = manyObjects();
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   afterAll(async () => {
     await cke('resource', 'set', write([configMap('last', {})]), '--prune', '--cluster', cluster);
     await cke('resource', 'delete', 'configmap', 'last', '--cluster', cluster);
@@ -83,7 +95,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(new Set(objects.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(20);
     const began = Date.now();
     const report = await set(objects);
-    figure('500 objects, from the file into the cluster', seconds(Date.now() - began));
+    printMeasurement('500 objects, from the file into the cluster', seconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(await list('configmap')).toHaveLength(255);
     expect(await list('widgets.shop.example.com')).toHaveLength(20);
@@ -108,7 +120,7 @@ describe('user-defined Kubernetes objects', () => {
     const before = await list('configmap');
     const began = Date.now();
     const report = await reconcile();
-    figure('reconciliation of 500 unchanged objects', seconds(Date.now() - began));
+    printMeasurement('reconciliation of 500 unchanged objects', seconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', done: [] });
     expect((await cke('resource', 'diff', write(objects), '--cluster', cluster)).code).toBe(0);
     const after = await list('configmap');
@@ -148,7 +160,7 @@ describe('user-defined Kubernetes objects', () => {
     await run('cke-client', 'resource', 'set', write([kept]), '--cluster', cluster);
     const began = Date.now();
     await until('the new object', async () => (await get('configmap', 'kept')).data?.['key'], { seconds: 60 });
-    figure('from the end of `resource set` to the object', seconds(Date.now() - began));
+    printMeasurement('from the end of `resource set` to the object', seconds(Date.now() - began));
     await run('cke-client', 'resource', 'delete', 'configmap', 'default/kept', '--cluster', cluster);
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
     expect((await get('configmap', 'kept')).data).toEqual({ key: 'stays' });

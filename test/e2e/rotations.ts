@@ -16,7 +16,7 @@ export async function rotate(of: Rotatable): Promise<RotationProgress> {
 
 /** The names of an authority's issuers in Vault. */
 export async function issuersOf(of: Rotatable): Promise<(string | undefined)[]> {
-  if (of === tokenSigner) return (await trustedNow(of)) ?? [];
+  if (of === tokenSigner) return (await recordedIssuers(of)) ?? [];
   const path = `cke/${cluster}/ca-${of}`;
   const ids = fromJson<string[]>(await run('vault', 'list', '-format=json', `${path}/issuers`));
   return Promise.all(
@@ -24,7 +24,7 @@ export async function issuersOf(of: Rotatable): Promise<(string | undefined)[]> 
   );
 }
 
-async function trustedNow(of: Rotatable): Promise<string[] | undefined> {
+async function recordedIssuers(of: Rotatable): Promise<string[] | undefined> {
   const stored = fromJson<{ trust?: Partial<Record<Rotatable, { issuer?: string }>> }>(await latestRevision());
   const issuer = stored.trust?.[of]?.issuer;
   return issuer === undefined ? undefined : [issuer];
@@ -36,7 +36,7 @@ async function latestRevision(): Promise<string> {
 }
 
 /** Expects that pods were restarted to read the new CA, and that the CA bundles published in ConfigMaps no longer contain the old CA. */
-export async function podsKnowTheNewCaOnly(old: Identity): Promise<void> {
+export async function expectOnlyNewCaPublished(old: Identity): Promise<void> {
   await prepareKubectl();
   const { ca } = await newIdentity();
   const published = await kubectl('get', 'configmap', 'kube-root-ca.crt', '-o', 'jsonpath={.data.ca\\.crt}');

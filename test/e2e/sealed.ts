@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cke, cluster, figure, lab, seconds, until } from './story.ts';
+import { cke, cluster, printMeasurement, lab, seconds, until } from './story.ts';
 
 /** Seals Vault, and waits until `status` reports the seal and `sealedSeconds` have passed. Then runs `meanwhile` and unseals Vault. */
 export async function whileSealed(sealedSeconds: number, meanwhile: () => Promise<void>): Promise<void> {
   await lab.sealVault();
   const sealed = performance.now();
   try {
-    await until('status reports that Vault is sealed', saysSealed, { seconds: 120, everyMilliseconds: 1000 });
-    figure('from sealing Vault until status reports it', seconds(performance.now() - sealed));
+    await until('status reports that Vault is sealed', reportsVaultSealed, { seconds: 120, everyMilliseconds: 1000 });
+    printMeasurement('from sealing Vault until status reports it', seconds(performance.now() - sealed));
     await sleep(Math.max(0, sealedSeconds * 1000 - (performance.now() - sealed)));
     await meanwhile();
   } finally {
@@ -15,6 +15,6 @@ export async function whileSealed(sealedSeconds: number, meanwhile: () => Promis
   }
 }
 
-async function saysSealed(): Promise<true | undefined> {
+async function reportsVaultSealed(): Promise<true | undefined> {
   return /sealed/i.test((await cke('status', '--cluster', cluster)).stdout) || undefined;
 }

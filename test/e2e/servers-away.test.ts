@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { accepts } from '../../lab/node/machine.ts';
+import { isPortOpen } from '../../lab/node/machine.ts';
 import { writeDeclaration } from './declaration.ts';
 import { freshLab, prepareKubectl } from './standing.ts';
-import { apply, figure, lab, reconcile, seconds, status, until, untilConverged } from './story.ts';
+import { apply, printMeasurement, lab, reconcile, seconds, status, until, untilConverged } from './story.ts';
 import { whileSealed } from './sealed.ts';
-import { underWay } from './temporal-server.ts';
-import { expectWhole } from './whole.ts';
+import { untilActivityRuns } from './temporal-server.ts';
+import { expectClusterIntact } from './whole.ts';
 
 const sealedSeconds = 25;
 
@@ -22,24 +22,24 @@ describe('the manager’s Vault and Temporal become unavailable during a bootstr
     const file = writeDeclaration();
     const begun = performance.now();
     const applied = apply(file).catch(() => undefined);
-    await underWay('createFileContainer', 'installFiles');
+    await untilActivityRuns('createFileContainer', 'installFiles');
     await whileSealed(sealedSeconds, async () =>
       expect((await status()).status?.lastReport?.outcome).not.toBe('converged'),
     );
     const unsealed = performance.now();
     // These activities run only after the etcd members have received their certificates from Vault.
-    await underWay('concludeBootstrap', 'restartMember', 'enableEtcdAuthentication');
-    figure('from unsealing Vault until etcd runs', seconds(performance.now() - unsealed));
+    await untilActivityRuns('concludeBootstrap', 'restartMember', 'enableEtcdAuthentication');
+    printMeasurement('from unsealing Vault until etcd runs', seconds(performance.now() - unsealed));
     await lab.stopServer('temporal', 'kill');
     const { temporal } = lab.record().ports;
-    await until('a closed port', async () => !(await accepts('127.0.0.1', temporal)) || undefined, { seconds: 10 });
+    await until('a closed port', async () => !(await isPortOpen('127.0.0.1', temporal)) || undefined, { seconds: 10 });
     await sleep(3000);
     await lab.startServer('temporal');
     await untilConverged(300);
-    figure('bootstrap with Vault sealed and Temporal killed', seconds(performance.now() - begun));
+    printMeasurement('bootstrap with Vault sealed and Temporal killed', seconds(performance.now() - begun));
     await applied;
     expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
-    await expectWhole({ declaration: readFileSync(file, 'utf8'), setsLost: Infinity });
+    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), setsLost: Infinity });
     await prepareKubectl();
   }, 1_200_000);
 });

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { makeCsr } from '../fixtures/csr.ts';
 import { fromJson } from './json.ts';
-import { standingCluster } from './standing.ts';
-import { figure, kubectl, lab, seconds, until } from './story.ts';
+import { ensureCluster } from './standing.ts';
+import { printMeasurement, kubectl, lab, seconds, until } from './story.ts';
 
 interface Request {
   status: { certificate?: string; conditions?: { type: string; message: string }[] };
@@ -42,7 +42,7 @@ const clean = async () => {
 };
 
 describe('kubectl certificate approve', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   beforeEach(clean);
   afterAll(clean);
 
@@ -51,7 +51,7 @@ describe('kubectl certificate approve', () => {
     await ask({ name: alice, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
     const begun = performance.now();
     const given = await until('the certificate', async () => (await look(alice)).certificate, { seconds: 60 });
-    figure('from the approval to the certificate', seconds(performance.now() - begun));
+    printMeasurement('from the approval to the certificate', seconds(performance.now() - begun));
     writeFileSync(certificate, Buffer.from(given, 'base64'));
 
     const kubeconfig = readFileSync(lab.paths.kubeconfig, 'utf8');

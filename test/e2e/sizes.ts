@@ -1,16 +1,16 @@
 import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
-import { apply, figure, seconds, untilConverged } from './story.ts';
+import { apply, printMeasurement, seconds, untilConverged } from './story.ts';
 
 /** An extra lab machine for tests with five control planes. */
 export const otherSpare = 'spare-2';
 
-interface Wish {
+interface ControlPlaneOptions {
   /** `rolling` sets `update_strategy.rolling_replace`, which allows a change that keeps no majority of the current control planes. */
   readonly replaced?: 'rolling';
 }
 
 /** Writes a declaration with these machines as control planes, and the workers; returns the file's path. */
-export function withControlPlanes(names: readonly string[], { replaced }: Wish = {}): string {
+export function withControlPlanes(names: readonly string[], { replaced }: ControlPlaneOptions = {}): string {
   const workers = declaredNames.filter((name) => name.startsWith('worker-'));
   const nodes = [
     ...names.map((name) => ({ ...nodeEntry(name), control_plane: true })),
@@ -30,5 +30,5 @@ export async function applyAndFinish(what: string, file: string): Promise<void> 
   const begun = performance.now();
   const report = await apply(file);
   if (report.outcome !== 'converged') await untilConverged(300);
-  figure(`${what}: ${report.outcome}`, seconds(performance.now() - begun));
+  printMeasurement(`${what}: ${report.outcome}`, seconds(performance.now() - begun));
 }

@@ -19,7 +19,7 @@ export async function freshLab(options: Pick<UpOptions, 'images' | 'systems'> = 
 }
 
 /** Brings the cluster to the state in examples/demo.yaml, all powered on and converged, whatever the previous test left behind. */
-export async function standingCluster(): Promise<void> {
+export async function ensureCluster(): Promise<void> {
   if (existsSync(lab.paths.directory)) await lab.up();
   else await freshLab();
   await lab.startWorkers();

@@ -18,7 +18,7 @@ interface Kubeconfig {
   users: { user: { 'client-certificate-data': string; 'client-key-data': string } }[];
 }
 
-interface Asked {
+interface DirectApiRequest {
   node: string;
   method: 'GET' | 'POST' | 'PATCH';
   path: string;
@@ -26,7 +26,7 @@ interface Asked {
 }
 
 /** Sends a request directly to one control plane's API server, bypassing rivers. The status is 0 if there is no response. */
-function ask({ node, method, path: at, body }: Asked): Promise<{ status: number; text: string }> {
+function ask({ node, method, path: at, body }: DirectApiRequest): Promise<{ status: number; text: string }> {
   const { clusters, users } = parse(readFileSync(lab.paths.kubeconfig, 'utf8')) as Kubeconfig;
   const pem = (text = '') => Buffer.from(text, 'base64');
   const tls = {
@@ -73,7 +73,7 @@ export async function createSecrets(count: number): Promise<void> {
   await Promise.all(Array.from({ length: 8 }, lane));
 }
 
-export interface Account {
+export interface SecretTrafficLog {
   samples: Record<string, number>;
   /** The error messages of API servers that could not read a Secret. */
   unreadable: string[];
@@ -82,8 +82,8 @@ export interface Account {
 }
 
 /** Keeps reading random Secrets from etcd through each API server, and writing random Secrets, until `signal` aborts. */
-export async function readAndWrite(count: number, signal: AbortSignal): Promise<Account> {
-  const account: Account = { samples: {}, unreadable: [], written: new Map() };
+export async function readAndWrite(count: number, signal: AbortSignal): Promise<SecretTrafficLog> {
+  const account: SecretTrafficLog = { samples: {}, unreadable: [], written: new Map() };
   const some = () => Math.floor(Math.random() * count);
   const read = async (node: string) => {
     while (!signal.aborted) {
@@ -110,7 +110,7 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
 }
 
 /** Reads the Secrets through one API server, and returns those that lack the value last written to them. */
-export async function wrongValues(node: string, written: Account['written']): Promise<string[]> {
+export async function wrongValues(node: string, written: SecretTrafficLog['written']): Promise<string[]> {
   const wrong: string[] = [];
   for (const [index, value] of written) {
     const { status, text } = await ask({ node, method: 'GET', path: `${path}/${nameOf(index)}` });
@@ -126,10 +126,10 @@ function prefixOf(value: Uint8Array): string {
 }
 
 /** Counts the Secrets in etcd by the prefix of their stored value, which names the encryption provider and key. */
-export const storedPrefixes = (): Promise<Record<string, number>> => storedMarks(prefixOf);
+export const storedPrefixes = (): Promise<Record<string, number>> => countStoredSecretsBy(prefixOf);
 
 /** Counts the Secrets in etcd, grouped by what `mark` returns for their stored value. */
-export async function storedMarks(mark: (value: Uint8Array) => string): Promise<Record<string, number>> {
+export async function countStoredSecretsBy(mark: (value: Uint8Array) => string): Promise<Record<string, number>> {
   const ports = openPorts(loadSettings(lab.paths.settings));
   try {
     const stored = await ports.store.declarations.get(cluster, 'latest');

@@ -59,7 +59,7 @@ export const history = (limit = 100): Promise<HistoryEntry[]> => ask('history', 
  * The steps done by all operations since `begun` (ms since 1970). The report of the operation that a test requested is not enough:
  * an event may have triggered an earlier operation that did some of the steps.
  */
-export async function doneSince(begun: number): Promise<string[]> {
+export async function stepsDoneSince(begun: number): Promise<string[]> {
   return (await history()).filter(({ at }) => Date.parse(at) >= begun).flatMap(({ report }) => report.done);
 }
 
@@ -121,13 +121,13 @@ async function converged(): Promise<true | undefined> {
 }
 
 /** Requests a reconcile. Returns true if it converges without doing a step, otherwise undefined. */
-export async function nothingLeft(): Promise<true | undefined> {
+export async function reconcileIsNoOp(): Promise<true | undefined> {
   const { outcome, done } = await reconcile();
   return (outcome === 'converged' && done.length === 0) || undefined;
 }
 
 /** Prints a measurement for people to read. It is not asserted, so that a noisy machine can't fail the test. */
-export function figure(what: string, value: string | number): void {
+export function printMeasurement(what: string, value: string | number): void {
   process.stdout.write(`    figure  ${what}: ${value}\n`);
 }
 

@@ -3,25 +3,25 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { ports } from '../../cluster/components/endpoint.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
-import { againAndAgain } from './again.ts';
+import { repeatUntilStopped } from './again.ts';
 import type { Identity } from './api-client.ts';
 import { declaredNames } from './declaration.ts';
 import { lab } from './story.ts';
 
 /** A component acting as a TLS client: its node, the files with its certificate and trusted CAs, and the endpoints it connects to. */
-interface Talker {
+interface TlsClient {
   readonly who: string;
   readonly node: string;
   /** Either a kubeconfig, or a CA file and the path of a certificate and key without the .crt or .key extension. */
   readonly files: { kubeconfig: string } | { ca: string; pair: string };
-  readonly doors: readonly Door[];
+  readonly doors: readonly TlsEndpoint[];
 }
 
 /**
- * An endpoint and how to test it. With `shake`, a TLS handshake is enough, because it verifies the client certificate.
+ * An endpoint and how to test it. With `tryTlsHandshake`, a TLS handshake is enough, because it verifies the client certificate.
  * With a path, an HTTP request is sent, and the server must authenticate the sender.
  */
-interface Door {
+interface TlsEndpoint {
   readonly node: string;
   readonly port: number;
   readonly how: 'shake' | { path: string; headers?: Record<string, string> };
@@ -31,13 +31,13 @@ const masters = declaredNames.filter((name) => name.startsWith('cp-'));
 const pki = '/etc/kubernetes/pki';
 const [kubeletPort, apiPath] = [10_250, '/api/v1/namespaces/default'];
 
-const doorsOf = (names: readonly string[], port: number, how: Door['how']): Door[] =>
+const tlsEndpointsOf = (names: readonly string[], port: number, how: TlsEndpoint['how']): TlsEndpoint[] =>
   names.map((node) => ({ node, port, how }));
 
 /** The components whose connections rely on certificates from this authority. */
-export function talkersOf(of: Rotatable): Talker[] {
-  const api = doorsOf(masters, ports.apiServer, { path: apiPath });
-  const client = (who: string, nodes: readonly string[]): Talker[] =>
+export function tlsClientsOf(of: Rotatable): TlsClient[] {
+  const api = tlsEndpointsOf(masters, ports.apiServer, { path: apiPath });
+  const client = (who: string, nodes: readonly string[]): TlsClient[] =>
     nodes.map((node) => ({ who, node, files: { kubeconfig: `/etc/kubernetes/${who}/kubeconfig` }, doors: api }));
   switch (of) {
     case 'etcd-peer':
@@ -45,7 +45,7 @@ export function talkersOf(of: Rotatable): Talker[] {
         who: 'etcd',
         node,
         files: { ca: '/etc/etcd/pki/ca-peer.crt', pair: '/etc/etcd/pki/peer' },
-        doors: doorsOf(others(node), ports.etcdPeer, 'shake'),
+        doors: tlsEndpointsOf(others(node), ports.etcdPeer, 'shake'),
       }));
     case 'server':
     case 'etcd-client':
@@ -53,7 +53,7 @@ export function talkersOf(of: Rotatable): Talker[] {
         who: 'kube-apiserver',
         node,
         files: { ca: `${pki}/etcd-ca.crt`, pair: `${pki}/apiserver-etcd-client` },
-        doors: doorsOf(masters, ports.etcdClient, 'shake'),
+        doors: tlsEndpointsOf(masters, ports.etcdClient, 'shake'),
       }));
     case 'kubernetes':
       return [
@@ -65,7 +65,7 @@ export function talkersOf(of: Rotatable): Talker[] {
           who: 'kube-apiserver',
           node,
           files: { ca: `${pki}/ca.crt`, pair: `${pki}/apiserver-kubelet-client` },
-          doors: doorsOf(declaredNames, kubeletPort, { path: '/healthz' }),
+          doors: tlsEndpointsOf(declaredNames, kubeletPort, { path: '/healthz' }),
         })),
       ];
     case 'kubernetes-aggregation':
@@ -73,7 +73,7 @@ export function talkersOf(of: Rotatable): Talker[] {
         who: 'front proxy',
         node,
         files: { ca: `${pki}/ca.crt`, pair: `${pki}/aggregation` },
-        doors: doorsOf(masters, ports.apiServer, { path: apiPath, headers: onBehalf }),
+        doors: tlsEndpointsOf(masters, ports.apiServer, { path: apiPath, headers: frontProxyHeaders }),
       }));
     default:
       return [];
@@ -81,20 +81,20 @@ export function talkersOf(of: Rotatable): Talker[] {
 }
 
 /** The headers in which the front proxy names the user it acts for. */
-export const onBehalf = { 'X-Remote-User': 'story', 'X-Remote-Group': 'system:masters' };
+export const frontProxyHeaders = { 'X-Remote-User': 'story', 'X-Remote-Group': 'system:masters' };
 
 const others = (node: string): string[] => masters.filter((name) => name !== node);
 
 /** Reads a talker's current CA, certificate and key from its node in one command. */
-export async function identityOf({ node, files }: Pick<Talker, 'node' | 'files'>): Promise<Identity> {
+export async function identityOf({ node, files }: Pick<TlsClient, 'node' | 'files'>): Promise<Identity> {
   const paths = 'kubeconfig' in files ? [files.kubeconfig] : [files.ca, `${files.pair}.crt`, `${files.pair}.key`];
   const script = 'for file; do cat "$file"; echo "@@"; done';
   const texts = (await lab.node(node).exec(['sh', '-c', script, 'read', ...paths])).split('@@\n');
-  const [ca = '', cert = '', key = ''] = 'kubeconfig' in files ? insideOf(texts[0] ?? '') : texts;
+  const [ca = '', cert = '', key = ''] = 'kubeconfig' in files ? pemsInKubeconfig(texts[0] ?? '') : texts;
   return { ca, cert, key };
 }
 
-function insideOf(kubeconfig: string): string[] {
+function pemsInKubeconfig(kubeconfig: string): string[] {
   return ['certificate-authority-data', 'client-certificate-data', 'client-key-data'].map((field) =>
     Buffer.from(new RegExp(`${field}: (\\S+)`, 'u').exec(kubeconfig)?.[1] ?? '', 'base64').toString(),
   );
@@ -104,14 +104,14 @@ function insideOf(kubeconfig: string): string[] {
  * Connects to an endpoint. Returns `yes` on success, `away` if the server is unreachable, and otherwise the error with which one side
  * rejected the other.
  */
-export async function knock({ node, port, how }: Door, identity: Identity): Promise<string> {
+export async function probeTlsEndpoint({ node, port, how }: TlsEndpoint, identity: Identity): Promise<string> {
   // Use TLS 1.2: unlike in TLS 1.3, the handshake completes only after the server has verified the client certificate.
   const target = { host: lab.node(node).address, port, ...identity, maxVersion: 'TLSv1.2', timeout: 3_000 } as const;
-  const answer = await (how === 'shake' ? shake(target) : send({ ...target, ...how }));
+  const answer = await (how === 'shake' ? tryTlsHandshake(target) : send({ ...target, ...how }));
   return /ECONNREFUSED|ECONNRESET|EPIPE|ETIMEDOUT|socket hang up|no answer/u.test(answer) ? 'away' : answer;
 }
 
-function shake(target: ConnectionOptions): Promise<string> {
+function tryTlsHandshake(target: ConnectionOptions): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(target, () => {
       resolve('yes');
@@ -130,7 +130,9 @@ function send(target: RequestOptions): Promise<string> {
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => (text += chunk));
       response.on('error', (error) => resolve(error.message));
-      response.on('end', () => resolve(isKnown(response.statusCode ?? 0, text) ? 'yes' : `it answers ${text}`));
+      response.on('end', () =>
+        resolve(wasAuthenticated(response.statusCode ?? 0, text) ? 'yes' : `it answers ${text}`),
+      );
     });
     asked.on('timeout', () => asked.destroy(new Error('no answer')));
     asked.on('error', (error) => resolve(error.message));
@@ -139,14 +141,15 @@ function send(target: RequestOptions): Promise<string> {
 }
 
 /** Whether the sender was authenticated. It does not matter here whether the request was also authorized. */
-const isKnown = (status: number, text: string): boolean => status !== 401 && !text.includes('system:anonymous');
+const wasAuthenticated = (status: number, text: string): boolean =>
+  status !== 401 && !text.includes('system:anonymous');
 
-export interface TalkSampler {
-  readonly seen: Talks;
-  stop(): Promise<Talks>;
+export interface ConnectionSampler {
+  readonly seen: ConnectionStats;
+  stop(): Promise<ConnectionStats>;
 }
 
-interface Talks {
+interface ConnectionStats {
   samples: number;
   talks: number;
   away: number;
@@ -154,18 +157,18 @@ interface Talks {
   readonly disbelief: Set<string>;
 }
 
-/** Records the result of one connection attempt. See `knock` for the values of `said`. */
-export type Note = (what: string, said: string) => void;
+/** Records the result of one connection attempt. See `probeTlsEndpoint` for the values of `said`. */
+export type RecordAttempt = (what: string, said: string) => void;
 
 /** Calls `look` repeatedly, at most once per second, until the sampler is stopped. */
-export function sampling(look: (note: Note) => Promise<unknown>): TalkSampler {
-  const seen: Talks = { samples: 0, talks: 0, away: 0, disbelief: new Set() };
-  const note: Note = (what, said) => {
+export function startConnectionSampler(look: (note: RecordAttempt) => Promise<unknown>): ConnectionSampler {
+  const seen: ConnectionStats = { samples: 0, talks: 0, away: 0, disbelief: new Set() };
+  const note: RecordAttempt = (what, said) => {
     if (said === 'yes') seen.talks += 1;
     else if (said === 'away') seen.away += 1;
     else seen.disbelief.add(`${what}: ${said.slice(0, 200)}`);
   };
-  const stop = againAndAgain(async () => {
+  const stop = repeatUntilStopped(async () => {
     await Promise.all([look(note), sleep(1_000)]);
     seen.samples += 1;
   });
@@ -173,18 +176,18 @@ export function sampling(look: (note: Note) => Promise<unknown>): TalkSampler {
 }
 
 /** Repeatedly connects to each component's peers with that component's credentials, for connections that rely on this authority. */
-export function sampleTalks(of: Rotatable): TalkSampler {
-  const talkers = talkersOf(of);
-  return sampling((note) => Promise.all(talkers.map((talker) => talk(talker, note))));
+export function sampleTlsConnections(of: Rotatable): ConnectionSampler {
+  const talkers = tlsClientsOf(of);
+  return startConnectionSampler((note) => Promise.all(talkers.map((talker) => probeEndpointsOf(talker, note))));
 }
 
-async function talk(talker: Talker, note: Note): Promise<void> {
+async function probeEndpointsOf(talker: TlsClient, note: RecordAttempt): Promise<void> {
   const identity = await identityOf(talker);
   await Promise.all(
     talker.doors.map(async (door) => {
-      const first = await knock(door, identity);
+      const first = await probeTlsEndpoint(door, identity);
       // Retry a rejection once: the files may have been replaced between reading the CA, the certificate and the key.
-      const said = first === 'yes' || first === 'away' ? first : await knock(door, await identityOf(talker));
+      const said = first === 'yes' || first === 'away' ? first : await probeTlsEndpoint(door, await identityOf(talker));
       note(`${talker.who} of ${talker.node} to ${door.node}:${door.port}`, said);
     }),
   );

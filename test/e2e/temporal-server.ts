@@ -21,7 +21,7 @@ export async function withTemporal<T>(use: (client: Client) => Promise<T>): Prom
 const started = 2;
 
 /** The types of the activities in progress for a workflow, by default the current operation. Empty if the workflow is not running. */
-export async function activitiesUnderWay(client: Client, workflowId = operationWorkflowId(cluster)): Promise<string[]> {
+export async function runningActivities(client: Client, workflowId = operationWorkflowId(cluster)): Promise<string[]> {
   try {
     const { raw } = await client.workflow.getHandle(workflowId).describe();
     const pending = raw.pendingActivities ?? [];
@@ -32,9 +32,9 @@ export async function activitiesUnderWay(client: Client, workflowId = operationW
 }
 
 /** Returns when the operation is in the middle of one of these activities. */
-export async function underWay(...activities: string[]): Promise<void> {
+export async function untilActivityRuns(...activities: string[]): Promise<void> {
   await withTemporal(async (client) => {
-    const probe = async () => (await activitiesUnderWay(client)).some((name) => activities.includes(name)) || undefined;
+    const probe = async () => (await runningActivities(client)).some((name) => activities.includes(name)) || undefined;
     await until(`an activity ${activities.join(' or ')}`, probe, { seconds: 180, everyMilliseconds: 10 });
   });
 }

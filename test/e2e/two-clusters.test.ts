@@ -5,14 +5,14 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import { allContainers } from './containers.ts';
 import { nodeEntry, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { freshSpare, standingCluster } from './standing.ts';
+import { freshSpare, ensureCluster } from './standing.ts';
 import { cke, cluster, lab, reconcile, run } from './story.ts';
 
 const other = 'neighbour';
 
 describe('two clusters managed by one worker', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await run('cke-client', 'init', other, '--ssh-key', lab.paths.sshKey);
   });
   afterAll(async () => {

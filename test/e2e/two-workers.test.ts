@@ -2,12 +2,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerIds, containerOn, replaced } from './containers.ts';
 import { recordCreations } from './creations.ts';
 import { declaredNames, workerNames, writeDeclaration } from './declaration.ts';
-import { standingCluster } from './standing.ts';
-import { apply, figure, lab, reconcile, seconds, until } from './story.ts';
-import { underWay } from './temporal-server.ts';
+import { ensureCluster } from './standing.ts';
+import { apply, printMeasurement, lab, reconcile, seconds, until } from './story.ts';
+import { untilActivityRuns } from './temporal-server.ts';
 
 describe('two workers run at once, and one is killed during an operation', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   afterAll(async () => {
     await lab.endWorkers();
   });
@@ -30,10 +30,10 @@ describe('two workers run at once, and one is killed during an operation', () =>
         document.setIn(['options', 'kubelet', 'config', 'maxPods'], 78);
       }),
     );
-    await underWay('replaceContainer');
+    await untilActivityRuns('replaceContainer');
     process.kill(first, 'SIGKILL');
     const report = await applied;
-    figure('two workers, one killed: apply', seconds(performance.now() - begun));
+    printMeasurement('two workers, one killed: apply', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(replaced(before, await containerIds())).toEqual(wanted);
     expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((place) => [place, 1])));

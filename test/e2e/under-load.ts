@@ -6,10 +6,10 @@ import { sampleMembers } from '../workload/sample-members.ts';
 import { startWorkload } from '../workload/workload.ts';
 import { containerOn } from './containers.ts';
 import { clientCredentials } from './servers.ts';
-import { figure, lab, seconds } from './story.ts';
+import { printMeasurement, lab, seconds } from './story.ts';
 
 /** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on CKE. */
-export interface Load {
+export interface DowntimeExcuses {
   /** From now on, ignore this node's downtime, because the test causes it. */
   excuse(node: string): void;
   /** The node is back, so its downtime counts again. */
@@ -21,7 +21,7 @@ export interface Load {
  * acknowledged write was lost, no value appeared that was never written, no read went back in time, and CKE never had more than one etcd
  * member down at once.
  */
-export async function underLoad<T>(what: string, story: (load: Load) => Promise<T>): Promise<T> {
+export async function underLoad<T>(what: string, story: (load: DowntimeExcuses) => Promise<T>): Promise<T> {
   const credentials = await clientCredentials();
   const nodes = lab.nodes();
   const excused = new Set<string>();
@@ -48,7 +48,7 @@ export async function underLoad<T>(what: string, story: (load: Load) => Promise<
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);
   const counts = `${acknowledged} acknowledged, ${refused} refused, ${unknown} unanswered, ${reads} reads, ${samples.length} etcd samples`;
-  figure(what, `${counts}; longest time without a write ${seconds(longestGap)}`);
+  printMeasurement(what, `${counts}; longest time without a write ${seconds(longestGap)}`);
   expect(checkHistory(history), 'violations of linearizability').toEqual([]);
   expect(checkMembers(samples), 'unsafe states of the etcd members').toEqual([]);
   if (failure !== undefined) throw failure;

@@ -3,11 +3,11 @@ import { componentsOf } from '../../cluster/components/component-spec.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
-import { bare, pairsOn, serialsForNodes } from './certificates.ts';
+import { canonicalSerial, pairsOn, serialsForNodes } from './certificates.ts';
 import { allContainers, certificatesOf } from './containers.ts';
 import type { Container } from './containers.ts';
 import { acceptedDeclaration } from './servers.ts';
-import { figure, lab, status } from './story.ts';
+import { printMeasurement, lab, status } from './story.ts';
 
 interface Interrupted {
   readonly declaration: string;
@@ -19,7 +19,7 @@ interface Interrupted {
 }
 
 /** Expects that no container, etcd member, or certificate and key pair is duplicated or incomplete. */
-export async function expectWhole({ declaration: text, setsLost }: Interrupted): Promise<void> {
+export async function expectClusterIntact({ declaration: text, setsLost }: Interrupted): Promise<void> {
   const parsing = parseDeclaration(text);
   if (parsing.outcome !== 'accepted') throw new Error('the declaration is not accepted');
   const { declaration } = parsing;
@@ -30,7 +30,7 @@ export async function expectWhole({ declaration: text, setsLost }: Interrupted):
 }
 
 /** Expects that every powered-on lab node has exactly the declared containers, and that etcd has a member for each control plane. */
-export async function expectStanding(): Promise<void> {
+export async function expectLabAsDeclared(): Promise<void> {
   const declaration = await acceptedDeclaration();
   await expectMembers(controlPlaneNames(declaration));
   expect(namesOf(await allContainers()), 'containers in the whole lab').toEqual(wantedContainers(declaration));
@@ -64,7 +64,9 @@ async function expectPairs(containers: readonly Container[], setsLost: number): 
     pairs.filter(({ fits }) => !fits),
     'certificates that do not match their key',
   ).toEqual([]);
-  const labelled = containers.flatMap((container) => certificatesOf(container).map(({ serial }) => bare(serial)));
+  const labelled = containers.flatMap((container) =>
+    certificatesOf(container).map(({ serial }) => canonicalSerial(serial)),
+  );
   expect(unique(pairs.map(({ serial }) => serial)), 'the certificates on disk match the container labels').toEqual(
     unique(labelled),
   );
@@ -75,7 +77,10 @@ async function expectPairs(containers: readonly Container[], setsLost: number): 
   const issued = unique(await serialsForNodes());
   const unused = issued.filter((serial) => !labelled.includes(serial));
   const largestSet = Math.max(...containers.map((container) => certificatesOf(container).length));
-  figure('certificates in use, issued, unused', [unique(labelled).length, issued.length, unused.length].join(', '));
+  printMeasurement(
+    'certificates in use, issued, unused',
+    [unique(labelled).length, issued.length, unused.length].join(', '),
+  );
   expect(
     unique(labelled).filter((serial) => !issued.includes(serial)),
     'not from Vault',

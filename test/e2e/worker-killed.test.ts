@@ -6,9 +6,9 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import { recordCreations } from './creations.ts';
 import { writeDeclaration } from './declaration.ts';
 import { freshLab, prepareKubectl } from './standing.ts';
-import { apply, figure, lab, reconcile, seconds, untilConverged } from './story.ts';
-import { activitiesUnderWay, withTemporal } from './temporal-server.ts';
-import { expectWhole } from './whole.ts';
+import { apply, printMeasurement, lab, reconcile, seconds, untilConverged } from './story.ts';
+import { runningActivities, withTemporal } from './temporal-server.ts';
+import { expectClusterIntact } from './whole.ts';
 
 const moments = 5;
 
@@ -31,15 +31,15 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     const begun = performance.now();
     const applied = apply(file);
     const kills = await withTemporal((client) => killAtEachMoment(client, applied));
-    figure('bootstrap with five kills of the worker', seconds(performance.now() - begun));
-    figure('killed in the middle of', kills.map(({ activity, sets }) => `${activity} (${sets})`).join(', '));
+    printMeasurement('bootstrap with five kills of the worker', seconds(performance.now() - begun));
+    printMeasurement('killed in the middle of', kills.map(({ activity, sets }) => `${activity} (${sets})`).join(', '));
     expect(kills).toHaveLength(moments);
     // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
     expect(onlyOnce(await creations.end()), 'containers that were made more than once').toEqual([]);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     const setsLost = kills.reduce((sum, { sets }) => sum + sets, 0);
-    await expectWhole({ declaration: readFileSync(file, 'utf8'), setsLost });
+    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), setsLost });
     await prepareKubectl();
   }, 1_200_000);
 });
@@ -53,7 +53,7 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
   const over = new AbortController();
   void applied.catch(() => undefined).then(() => over.abort());
   while (!over.signal.aborted && kills.length < moments) {
-    const fresh = (await activitiesUnderWay(client)).find((name) => kills.every(({ activity }) => activity !== name));
+    const fresh = (await runningActivities(client)).find((name) => kills.every(({ activity }) => activity !== name));
     if (fresh === undefined) {
       await sleep(5);
       continue;
@@ -61,7 +61,7 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
     const [pid = 0] = await lab.startWorkers();
     process.kill(pid, 'SIGKILL');
     // Temporal has not noticed the kill yet, so the activities it lists as started are the ones that were interrupted.
-    const dyingIn = await activitiesUnderWay(client);
+    const dyingIn = await runningActivities(client);
     kills.push({ activity: fresh, sets: dyingIn.filter((name) => name === 'installFiles').length });
     await lab.endWorkers('kill');
     await lab.startWorkers();

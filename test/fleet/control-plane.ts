@@ -41,7 +41,7 @@ export function runProxy(configuration: string, stopped: AbortSignal): Promise<n
     upstream.on('error', () => socket.destroy()).on('close', () => socket.destroy());
     socket.pipe(upstream).pipe(socket);
   });
-  return serving(server.listen(Number(port), '127.0.0.1'), stopped);
+  return serveUntilStopped(server.listen(Number(port), '127.0.0.1'), stopped);
 }
 
 /** Fakes a program that only receives health checks. Answers them over TLS, with the program's own certificate. */
@@ -54,10 +54,13 @@ export function runHealthPort(
     return files.published(argument.slice(argument.indexOf('=') + 1));
   };
   const tls = { cert: fileOf('tls-cert-file'), key: fileOf('tls-private-key-file') };
-  return serving(createHttpsServer(tls, (_request, response) => response.end('ok')).listen(port, '0.0.0.0'), stopped);
+  return serveUntilStopped(
+    createHttpsServer(tls, (_request, response) => response.end('ok')).listen(port, '0.0.0.0'),
+    stopped,
+  );
 }
 
-async function serving(server: Server, stopped: AbortSignal): Promise<number> {
+async function serveUntilStopped(server: Server, stopped: AbortSignal): Promise<number> {
   await untilAborted(stopped);
   server.close();
   return 0;

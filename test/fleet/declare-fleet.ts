@@ -1,5 +1,5 @@
 import type { Facts } from '../../cluster/decide/facts.ts';
-import { enrolled } from '../../cluster/declaration/enrolled.ts';
+import { toEnrolledNode } from '../../cluster/declaration/enrolled.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 
@@ -27,6 +27,6 @@ export function declareFleet(nodes: number, more = '', controlPlanes = 3): Decla
 /** Returns `facts` with a record added for each node, as a real cluster build would leave them. */
 export function withRecords(facts: Facts): Facts {
   const { declaration, observation } = facts;
-  const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, enrolled(node)]));
+  const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));
   return { ...facts, observation: { ...observation, records: { ...observation.records, nodes } } };
 }

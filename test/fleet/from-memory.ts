@@ -7,7 +7,7 @@ import type { Observation } from '../../cluster/observation.ts';
 import { containersOf } from './hollow-nodes.ts';
 
 /** The dependencies needed to observe a cluster. etcd, Vault and Kubernetes are fakes that answer from `observation`. */
-export function portsBeside(nodes: Nodes, observation: Observation): ObservePorts {
+export function fakeObservePorts(nodes: Nodes, observation: Observation): ObservePorts {
   const nothing = async () => new Map();
   return {
     nodes,

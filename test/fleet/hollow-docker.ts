@@ -29,7 +29,7 @@ export interface HollowDocker {
   streams: () => number;
 }
 
-interface Standing extends HollowContainer {
+interface TrackedContainer extends HollowContainer {
   stop: AbortController;
   ended: Promise<void>;
 }
@@ -40,11 +40,11 @@ interface Reply {
   headers?: Record<string, string>;
 }
 
-const gone: Reply = { status: 404, body: { message: 'No such container' } };
+const noSuchContainerReply: Reply = { status: 404, body: { message: 'No such container' } };
 
 /** An in-memory fake of one node's Docker. It has every image, and supports the container calls that this program makes. */
 export function createHollowDocker(files: HollowFiles, run: RunContainer): HollowDocker {
-  const containers = new Map<string, Standing>();
+  const containers = new Map<string, TrackedContainer>();
   const streams = new Set<ServerResponse>();
   const awaited = new Map<string, () => void>();
 
@@ -54,7 +54,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     for (const stream of streams) stream.write(`${line}\n`);
   };
 
-  const start = (container: Standing): void => {
+  const start = (container: TrackedContainer): void => {
     container.stop = new AbortController();
     Object.assign(container, { state: 'running', since: Date.now() });
     tell('start', container);
@@ -65,7 +65,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     });
   };
 
-  const end = async (container: Standing): Promise<void> => {
+  const end = async (container: TrackedContainer): Promise<void> => {
     container.stop.abort();
     await container.ended;
   };
@@ -74,56 +74,62 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     if (containers.has(name)) return { status: 409, body: { message: `The name "/${name}" is in use` } };
     const id = randomBytes(32).toString('hex');
     const fresh = { id, name, request, state: 'created', since: Date.now(), exitCode: 0, log: [] } as const;
-    const container: Standing = { ...fresh, log: [], stop: new AbortController(), ended: Promise.resolve() };
+    const container: TrackedContainer = { ...fresh, log: [], stop: new AbortController(), ended: Promise.resolve() };
     containers.set(name, container);
     tell('create', container);
     return { status: 201, body: { Id: id, Warnings: [] } };
   };
 
   /** Handlers for requests about one container, keyed by HTTP method and last path segment. */
-  const calls: Record<string, (container: Standing, request: IncomingMessage, path: string) => Reply | Promise<Reply>> =
-    {
-      'GET json': (container) => ({ status: 200, body: inspected(container) }),
-      'POST start': (container) => {
-        if (container.state === 'running') return { status: 304 };
-        start(container);
-        return { status: 204 };
-      },
-      'POST stop': async (container) => {
-        if (container.state !== 'running') return { status: 304 };
-        await end(container);
-        return { status: 204 };
-      },
-      'POST wait': async (container) => {
-        await container.ended;
-        return { status: 200, body: { StatusCode: container.exitCode } };
-      },
-      'GET logs': ({ log }) => {
-        const text = Buffer.from(log.map((line) => `${line}\n`).join(''));
-        const head = Buffer.alloc(8);
-        head.writeUInt8(1);
-        head.writeUInt32BE(text.length, 4);
-        return { status: 200, body: Buffer.concat([head, text]) };
-      },
-      'DELETE ': async (container) => {
-        if (container.state === 'running') await end(container);
-        containers.delete(container.name);
-        tell('destroy', container);
-        return { status: 204 };
-      },
-      'PUT archive': async (_container, request) => {
-        await files.write(request);
-        return { status: 200 };
-      },
-      'HEAD archive': (_container, _request, path) => {
-        const stat = files.stat(path);
-        return stat === undefined ? gone : { status: 200, headers: { 'X-Docker-Container-Path-Stat': stat } };
-      },
-      'GET archive': async (_container, _request, path) => {
-        const body = await files.read(path);
-        return body === undefined ? gone : { status: 200, body, headers: { 'Content-Type': 'application/x-tar' } };
-      },
-    };
+  const calls: Record<
+    string,
+    (container: TrackedContainer, request: IncomingMessage, path: string) => Reply | Promise<Reply>
+  > = {
+    'GET json': (container) => ({ status: 200, body: inspected(container) }),
+    'POST start': (container) => {
+      if (container.state === 'running') return { status: 304 };
+      start(container);
+      return { status: 204 };
+    },
+    'POST stop': async (container) => {
+      if (container.state !== 'running') return { status: 304 };
+      await end(container);
+      return { status: 204 };
+    },
+    'POST wait': async (container) => {
+      await container.ended;
+      return { status: 200, body: { StatusCode: container.exitCode } };
+    },
+    'GET logs': ({ log }) => {
+      const text = Buffer.from(log.map((line) => `${line}\n`).join(''));
+      const head = Buffer.alloc(8);
+      head.writeUInt8(1);
+      head.writeUInt32BE(text.length, 4);
+      return { status: 200, body: Buffer.concat([head, text]) };
+    },
+    'DELETE ': async (container) => {
+      if (container.state === 'running') await end(container);
+      containers.delete(container.name);
+      tell('destroy', container);
+      return { status: 204 };
+    },
+    'PUT archive': async (_container, request) => {
+      await files.write(request);
+      return { status: 200 };
+    },
+    'HEAD archive': (_container, _request, path) => {
+      const stat = files.stat(path);
+      return stat === undefined
+        ? noSuchContainerReply
+        : { status: 200, headers: { 'X-Docker-Container-Path-Stat': stat } };
+    },
+    'GET archive': async (_container, _request, path) => {
+      const body = await files.read(path);
+      return body === undefined
+        ? noSuchContainerReply
+        : { status: 200, body, headers: { 'Content-Type': 'application/x-tar' } };
+    },
+  };
 
   const replyTo = async (request: IncomingMessage): Promise<Reply> => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://docker');
@@ -140,7 +146,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     const container = containers.get(key) ?? [...containers.values()].find(({ id }) => id === key);
     const call = calls[`${request.method} ${verb}`];
     if (call === undefined) return { status: 500, body: { message: `${request.method} ${pathname} is not simulated` } };
-    return container === undefined ? gone : call(container, request, searchParams.get('path') ?? '');
+    return container === undefined ? noSuchContainerReply : call(container, request, searchParams.get('path') ?? '');
   };
 
   return {
@@ -175,7 +181,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
 }
 
 function listed({ id, name, request, state, since, exitCode }: HollowContainer) {
-  const time = inWords((Date.now() - since) / 1000);
+  const time = dockerDurationText((Date.now() - since) / 1000);
   const status = { created: 'Created', running: `Up ${time}`, exited: `Exited (${exitCode}) ${time} ago` }[state];
   return { Id: id, Names: [`/${name}`], Image: request.Image, Labels: request.Labels, State: state, Status: status };
 }
@@ -187,7 +193,7 @@ function inspected({ id, name, request: { Image, Labels }, state, since, exitCod
 }
 
 /** Formats a duration the way Docker's container list does. */
-function inWords(seconds: number): string {
+function dockerDurationText(seconds: number): string {
   if (seconds < 1) return 'Less than a second';
   if (seconds < 60) return `${Math.floor(seconds)} seconds`;
   if (seconds < 120) return 'About a minute';

@@ -1,7 +1,7 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createNodes } from '../../activities/node/nodes.ts';
 import { observeCluster } from '../../activities/observe/observe-cluster.ts';
-import { createQuietNodes } from '../../activities/observe/quiet-nodes.ts';
+import { createQuietNodeCache } from '../../activities/observe/quiet-nodes.ts';
 import { operationActivities } from '../../activities/operation.ts';
 import { newSshKey } from '../../activities/vault/ssh-keys.ts';
 import { watchActivities } from '../../activities/watch.ts';
@@ -10,7 +10,7 @@ import { converged } from '../../cluster/decide/testing/fleet.ts';
 import type { Facts } from '../../cluster/decide/facts.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { declareFleet } from './declare-fleet.ts';
-import { portsBeside } from './from-memory.ts';
+import { fakeObservePorts } from './from-memory.ts';
 import type { HollowFleet } from './hollow-nodes.ts';
 
 export interface FleetOptions {
@@ -37,7 +37,7 @@ export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): F
   return { ...facts, fleet: { addresses, observation, ...manner, ...down } };
 }
 
-export interface Watched {
+export interface FleetObserver {
   look: () => Promise<Observation>;
   /** Observes the fleet the way a worker does after an event, or in a later round of an operation. */
   lookAtChanged: () => Promise<Observation>;
@@ -51,10 +51,10 @@ export interface Watched {
 }
 
 /** Observes and watches a fleet as a worker does. The nodes are reached over SSH; everything else is faked in memory. */
-export function reachFleet(
+export function createFleetObserver(
   { declaration: declared, observation, fleet }: Facts & { fleet: HollowFleet },
   port: number,
-): Watched {
+): FleetObserver {
   const declaration: Declaration = {
     ...declared,
     nodes: declared.nodes.map((node) => ({
@@ -75,11 +75,11 @@ export function reachFleet(
       },
     },
   });
-  const ports = portsBeside(nodes, observation);
+  const ports = fakeObservePorts(nodes, observation);
   const environment = new MockActivityEnvironment();
   const forever = ({ signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
-  const quiet = createQuietNodes();
+  const quiet = createQuietNodeCache();
   const declarations = { get: async () => ({ declaration, revision: 1 }) };
   const activities = watchActivities({
     quiet,

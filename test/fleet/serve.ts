@@ -3,7 +3,7 @@ import process from 'node:process';
 import { startHollowNodes, type Counts } from './hollow-nodes.ts';
 import { planFleet, type FleetOptions } from './look-at-fleet.ts';
 
-export interface Told {
+export interface FleetStats {
   port: number;
   counts: Counts;
   /** CPU time since the process started, in microseconds. */
@@ -13,12 +13,12 @@ export interface Told {
 const options = JSON.parse(process.argv[2] ?? '') as FleetOptions;
 const nodes = await startHollowNodes(planFleet(options).fleet);
 
-function tell(): void {
+function sendFleetStats(): void {
   const { user, system } = process.cpuUsage();
-  const told: Told = { port: nodes.port, counts: nodes.count(), cpu: user + system };
+  const told: FleetStats = { port: nodes.port, counts: nodes.count(), cpu: user + system };
   process.send?.(told);
 }
 
-process.on('message', tell);
+process.on('message', sendFleetStats);
 process.on('disconnect', () => process.exit());
-tell();
+sendFleetStats();

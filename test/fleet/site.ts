@@ -7,7 +7,7 @@ import { env, execPath } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { newSshKey } from '../../activities/vault/ssh-keys.ts';
 import { addressesOf } from '../../lab/addresses.ts';
-import { attempt } from '../../lab/command.ts';
+import { tryRun } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { runningProcess } from '../../lab/processes.ts';
 import { ensurePki } from '../../lab/servers/pki.ts';
@@ -67,7 +67,7 @@ export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): P
     vaultToken,
     async cke(words, codes = [0]) {
       const argv = [join(repository, 'client', 'main.ts'), ...words];
-      const { code, stdout, stderr } = await attempt(execPath, argv, { env: { ...env, ...variables } });
+      const { code, stdout, stderr } = await tryRun(execPath, argv, { env: { ...env, ...variables } });
       if (codes.includes(code)) return stdout;
       throw new Error(`cke-client ${words.join(' ')} ended with ${code}: ${stderr.slice(-2000)}${stdout.slice(-2000)}`);
     },

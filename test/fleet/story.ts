@@ -30,7 +30,7 @@ async function recovery(node: string): Promise<number> {
  * Checks that a full observation is split into two shares (groups of nodes), and that the next steps are planned by the worker
  * that watches the cluster. Retries, because on a busy machine another worker sometimes plans them instead.
  */
-async function demandSharedLook(): Promise<void> {
+async function requireObservationShared(): Promise<void> {
   const settings = loadSettings(site.settings);
   const client = await connectTemporal(settings, openVault(settings));
   const wanted = ['lookAtShare cke', 'lookAtShare cke', 'observeAndDecide cke/watch/fleet'];
@@ -52,7 +52,7 @@ try {
   await site.startWorkers(2);
   await site.cke(['apply', file, '--yes']);
   await site.cke(['status']);
-  await demandSharedLook();
+  await requireObservationShared();
   assert.ok((await recovery('worker-1')) < 30_000);
 
   const silent = Array.from({ length: 30 }, (_, index) => `worker-${60 + index}`);

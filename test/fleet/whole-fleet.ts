@@ -60,7 +60,7 @@ interface HollowNode {
 let api: AskApi | undefined;
 
 /** Returns the function that simulates the containers of a node. */
-function runOn(node: Pick<HollowNode, 'name' | 'address' | 'files'>): RunContainer {
+function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>): RunContainer {
   const { name, address, files } = node;
   const isControlPlane = name === 'cp-1';
   return async (container, stopped) => {
@@ -112,7 +112,7 @@ const report = (error: unknown): void => console.error(error);
 
 const hollow = nodes.map(({ name, address }): HollowNode => {
   const files = createHollowFiles(name === 'cp-1' ? options.disk : undefined);
-  return { name, address, files, docker: createHollowDocker(files, runOn({ name, address, files })) };
+  return { name, address, files, docker: createHollowDocker(files, containerRunnerFor({ name, address, files })) };
 });
 const byName = new Map(hollow.map((node) => [node.name, node]));
 const byAddress = new Map(hollow.map((node) => [node.address, node]));
@@ -145,17 +145,17 @@ const ssh = createServer({ noDelay: true }, (socket) => {
 });
 
 /** Serves a component's health port for all nodes. */
-function healthOf(component: string, port: number): void {
+function serveHealthPort(component: string, port: number): void {
   const server = createHttpServer(({ socket }, response) => {
     const isRunning = byAddress.get(socket.localAddress ?? '')?.docker.isRunning(component) === true;
     response.writeHead(isRunning ? 200 : 503).end();
   });
   server.listen(port, '0.0.0.0');
 }
-healthOf('kubelet', ports.kubeletHealth);
-healthOf('kube-proxy', ports.proxyHealth);
+serveHealthPort('kubelet', ports.kubeletHealth);
+serveHealthPort('kube-proxy', ports.proxyHealth);
 
-async function obey(order: FleetOrder): Promise<Partial<FleetAnswer>> {
+async function executeFleetOrder(order: FleetOrder): Promise<Partial<FleetAnswer>> {
   if (order.order === 'kill') {
     const milliseconds = await byName.get(order.node)?.docker.kill(order.component);
     return milliseconds === undefined ? {} : { milliseconds };
@@ -170,7 +170,7 @@ async function obey(order: FleetOrder): Promise<Partial<FleetAnswer>> {
 }
 
 process.on('message', (order: FleetOrder) => {
-  obey(order)
+  executeFleetOrder(order)
     .then((done) => {
       const { user, system } = process.cpuUsage();
       const streams = hollow.reduce((sum, { docker }) => sum + docker.streams(), 0);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ClientCredentials } from '../../activities/credentials.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
-import { missingRights } from '../../client/administrators.ts';
+import { missingRightsWarning } from '../../client/administrators.ts';
 import { administratorsBinding } from '../../cluster/resources/built-in/administrators.ts';
 import { issueAdmin, startApiServer, type TestApiServer } from '../fixtures/api-server.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
@@ -31,13 +31,13 @@ test('a kubeconfig of cke:administrators has the rights that its binding gives, 
   const [object] = administratorsBinding({ defaults: 2 });
   if (object === undefined) throw new Error('version 2 of the defaults has no binding');
 
-  expect(await missingRights(url(), bound)).toContain('ClusterRoleBinding cke:administrators is missing');
+  expect(await missingRightsWarning(url(), bound)).toContain('ClusterRoleBinding cke:administrators is missing');
   await kubernetes.apply({ ...servers, object });
-  await expect.poll(() => missingRights(url(), bound), { timeout: 10_000 }).toBeUndefined();
+  await expect.poll(() => missingRightsWarning(url(), bound), { timeout: 10_000 }).toBeUndefined();
   await kubernetes.apply({ ...servers, object: { ...object, subjects: [] } });
-  await expect.poll(() => missingRights(url(), bound), { timeout: 10_000 }).toContain('or names other groups');
+  await expect.poll(() => missingRightsWarning(url(), bound), { timeout: 10_000 }).toContain('or names other groups');
 });
 
 test('no missing rights are reported if no API server answers', async () => {
-  expect(await missingRights('https://127.9.9.9:6443', bound)).toBeUndefined();
+  expect(await missingRightsWarning('https://127.9.9.9:6443', bound)).toBeUndefined();
 });

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { attempt } from '../../lab/command.ts';
+import { tryRun } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
-import { makeCertificatesOfThree } from '../fixtures/certificates-of-three.ts';
+import { makeThreeManagerCertificates } from '../fixtures/certificates-of-three.ts';
 import { createAuthority } from '../fixtures/etcd-certificates.ts';
 import { TestMember } from '../fixtures/etcd-member.ts';
 
@@ -35,7 +35,7 @@ function isServed(program: string): Promise<boolean> {
 }
 
 beforeAll(async () => {
-  await makeCertificatesOfThree(directory);
+  await makeThreeManagerCertificates(directory);
   const tools = await resolveTools(['etcd'], silentProgress());
   const authority = await createAuthority(directory);
   etcd = new TestMember({ name: 'manager-1', address: '127.0.53.1', directory, etcd: tools('etcd'), authority });
@@ -65,7 +65,7 @@ test('with three managers, Temporal accepts only the certificates of the worker 
     const codes = await Promise.all(
       programs
         .map((program) => file(program, 'tls.crt'))
-        .map((chain) => attempt('openssl', [...verify, '-untrusted', chain, chain])),
+        .map((chain) => tryRun('openssl', [...verify, '-untrusted', chain, chain])),
     );
     expect(programs.filter((_, index) => codes[index]?.code === 0)).toEqual(['temporal', 'manager']);
   }

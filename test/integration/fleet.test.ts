@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startHollowNodes } from '../fleet/hollow-nodes.ts';
-import { planFleet, reachFleet } from '../fleet/look-at-fleet.ts';
+import { planFleet, createFleetObserver } from '../fleet/look-at-fleet.ts';
 
 test('with 100 nodes, a new worker observes every reachable node while its watch starts, and logs in to each only once', async () => {
   const plan = planFleet({ nodes: 100, latency: 50, seed: 7, silent: 5, closed: 5 });
   const hollow = await startHollowNodes(plan.fleet);
-  const worker = reachFleet(plan, hollow.port);
+  const worker = createFleetObserver(plan, hollow.port);
   try {
     worker.watch();
     const { nodes } = await worker.look();
@@ -24,7 +24,7 @@ test('with 100 nodes, a new worker observes every reachable node while its watch
 test('between full observations, only control planes and nodes that have sent an event are queried', async () => {
   const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
-  const worker = reachFleet(plan, hollow.port);
+  const worker = createFleetObserver(plan, hollow.port);
   onTestFinished(() => {
     worker.close();
     hollow.close();
@@ -48,7 +48,7 @@ test('between full observations, only control planes and nodes that have sent an
 test('nodes that another worker has just found unchanged are not queried again by the worker that decides', async () => {
   const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
-  const [deciding, other] = [reachFleet(plan, hollow.port), reachFleet(plan, hollow.port)];
+  const [deciding, other] = [createFleetObserver(plan, hollow.port), createFleetObserver(plan, hollow.port)];
   onTestFinished(() => {
     for (const one of [deciding, other, hollow]) one.close();
   });

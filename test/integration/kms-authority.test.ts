@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { missingInLogin, settleLogin } from '../../activities/rotation-login.ts';
+import { kmsLoginDriftReasons, syncKmsLoginTrust } from '../../activities/rotation-login.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import {
   trustAfterStage,
   signingIssuer,
-  turnedBack,
+  rolledBackRotation,
   type AuthorityTrust,
   type Rotation,
 } from '../../cluster/certificates/trust.ts';
@@ -17,7 +17,7 @@ import { loginByCertificate } from './vault-login.ts';
 import { requestFor } from './vault-requests.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
-const of = pluginAuthority;
+const of = kmsPluginAuthority;
 const at = '2026-01-01T00:00:00Z';
 const known = new Map<string, AppRoleCredentials>();
 let server: TestVault;
@@ -56,10 +56,10 @@ function campaign(cluster: string) {
     vault.issue({ cluster, request: { ...requestFor('vault-kms'), ...(issuer !== undefined && { issuer }) } });
   return {
     rotation,
-    missing: () => missingInLogin({ vault }, place()),
-    settle: () => settleLogin({ vault }, place()),
+    missing: () => kmsLoginDriftReasons({ vault }, place()),
+    settle: () => syncKmsLoginTrust({ vault }, place()),
     advance: () => void (state.trust = trustAfterStage(of, rotation(), at)),
-    turnBack: () => void (state.trust = turnedBack(rotation(), at) ?? rotation()),
+    turnBack: () => void (state.trust = rolledBackRotation(rotation(), at) ?? rotation()),
     begin: async (to: string): Promise<void> => {
       const from = await vault.currentIssuer({ cluster, of });
       await vault.prepareIssuer({ cluster, of, name: to });

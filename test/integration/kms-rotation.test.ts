@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ClientCredentials } from '../../activities/credentials.ts';
-import { whyNotNoticed } from '../../activities/encryption/noticed-version.ts';
+import { whyKmsVersionNotInUse } from '../../activities/encryption/noticed-version.ts';
 import { openEtcdGateway } from '../../activities/etcd/gateway.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
 import { corePath, readCore } from '../../activities/kubernetes/core.ts';
@@ -94,7 +94,7 @@ function unnoticed(version: number): Promise<string | undefined> {
   const masters = servers.map(({ address }, index) => ({ ...first, name: `cp-${index + 1}`, address }));
   const declaration = { ...base, nodes: masters };
   const own = { etcd: async () => credentials, kubernetes: async () => credentials };
-  return whyNotNoticed({ declaration, version, without: [], kubernetes, credentials: own });
+  return whyKmsVersionNotInUse({ declaration, version, without: [], kubernetes, credentials: own });
 }
 
 describe('Secrets with data keys wrapped by Vault', () => {

@@ -5,7 +5,7 @@ import { env, execPath } from 'node:process';
 import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadSettings } from '../../activities/settings.ts';
-import { attempt } from '../../lab/command.ts';
+import { tryRun } from '../../lab/command.ts';
 import { managerCertificateGauge } from '../../worker/certificate-gauges.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
@@ -33,7 +33,7 @@ afterAll(async () => {
 
 test('doctor warns before a certificate of the manager expires', async () => {
   const main = new URL('../../client/main.ts', import.meta.url).pathname;
-  const { stdout } = await attempt(execPath, [main, 'doctor', '--config', config], { env });
+  const { stdout } = await tryRun(execPath, [main, 'doctor', '--config', config], { env });
   expect(stdout).toMatch(
     /certificates +the certificate of .* ends on \d{4}-\d\d-\d\d\n +fix +renew it on the manager/u,
   );

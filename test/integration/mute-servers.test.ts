@@ -9,10 +9,10 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createStore } from '../../activities/store/store.ts';
 import { explainFailure } from '../../client/failure.ts';
 import { program } from '../../client/program.ts';
-import { allCommands, pathOf, runs } from '../../client/testing/parsed-line.ts';
+import { allCommands, pathOf, hasOwnAction } from '../../client/testing/parsed-line.ts';
 import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
-import { startGreetingTemporal } from '../fixtures/greeting-temporal.ts';
+import { startHangingTemporal } from '../fixtures/greeting-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
 
 /** docs/client.md promises that a command exits within this time when a server does not respond. */
@@ -101,12 +101,12 @@ const calls: Record<string, string[]> = {
 
 let etcd: TestEtcd;
 let silent: Awaited<ReturnType<typeof startSilentServer>>;
-let greeting: Awaited<ReturnType<typeof startGreetingTemporal>>;
+let greeting: Awaited<ReturnType<typeof startHangingTemporal>>;
 
 beforeAll(async () => {
   etcd = await startTestEtcd(1);
   silent = await startSilentServer();
-  greeting = await startGreetingTemporal();
+  greeting = await startHangingTemporal();
   const endpoints = etcd.members.map(({ clientUrl }) => clientUrl);
   const store = createStore({ endpoints, credentials: etcd.credentials });
   await store.declarations.put('production', readFileSync(file, 'utf8'), {
@@ -142,7 +142,7 @@ function settingsFor({ store, temporal }: { store: string; temporal: string }): 
 }
 
 test('the table of calls covers every command', () => {
-  expect(new Set(Object.keys(calls))).toEqual(new Set(allCommands(program()).filter(runs).map(pathOf)));
+  expect(new Set(Object.keys(calls))).toEqual(new Set(allCommands(program()).filter(hasOwnAction).map(pathOf)));
 });
 
 describe.each([

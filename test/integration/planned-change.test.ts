@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { identityOf } from '../../activities/plan-identity.ts';
-import { acceptPlanned, ifAccepted } from '../../activities/planned-change.ts';
+import { acceptSavedPlan, previewAcceptance } from '../../activities/planned-change.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
 import { all, stopped } from '../../cluster/decide/testing/situations.ts';
@@ -32,7 +32,7 @@ const asItIs: Observation = all(stopped('kubelet', 'worker-1'))(converged()).obs
 /** The plan for a declaration text, and the revision that the text would get if it were accepted. */
 async function looked(cluster: string, declaration: string, observation: Observation) {
   const latest = await store.declarations.get(cluster, 'latest');
-  const wished = ifAccepted({ cluster, latest, text: declaration });
+  const wished = previewAcceptance({ cluster, latest, text: declaration });
   const approvals = approvalFacts([], wished.revision, new Date());
   const plan = decide({ declaration: wished.declaration, observation, setAside: [], approvals });
   return { plan, ...wished };
@@ -49,7 +49,7 @@ async function planned(cluster: string, declaration: string): Promise<PlannedCha
 /** Tries to accept a saved plan, and returns the latest accepted revision afterwards. */
 async function offer(saved: PlannedChange, observation: Observation): Promise<number | undefined> {
   const look = await looked(saved.cluster, saved.declaration, observation);
-  await acceptPlanned({ store, saved, ...look, observation });
+  await acceptSavedPlan({ store, saved, ...look, observation });
   return (await store.declarations.get(saved.cluster, 'latest'))?.revision;
 }
 

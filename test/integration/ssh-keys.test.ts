@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { newSshKey, publicLineOf } from '../../activities/vault/ssh-keys.ts';
+import { newSshKey, authorizedKeyLineOf } from '../../activities/vault/ssh-keys.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
@@ -28,7 +28,7 @@ const patiently = { timeout: 60_000 };
 
 const newKey = (): string => newSshKey('test');
 const old = (): string => readFileSync(it.lab.paths.sshKey, 'utf8');
-const lineOf = (key: string): string => publicLineOf(key, 'cke-test');
+const lineOf = (key: string): string => authorizedKeyLineOf(key, 'cke-test');
 
 function doorOf(file: string) {
   const declaration: Declaration = { ...it.declaration, ssh: { ...it.declaration.ssh, authorized_keys_file: file } };

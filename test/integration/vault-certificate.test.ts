@@ -7,7 +7,7 @@ import { ensureManagerLogin } from '../../activities/vault/manager-login.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
 import { makeClientCertificate } from '../../client/client-certificate.ts';
 import { codeOf } from '../fixtures/code-of.ts';
-import { makeCertificatesOfThree } from '../fixtures/certificates-of-three.ts';
+import { makeThreeManagerCertificates } from '../fixtures/certificates-of-three.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
 let server: TestVault;
@@ -66,7 +66,7 @@ test('a manually created certificate can log in with any name', async () => {
 
 test('in a setup with three managers, the worker’s certificate can log in and those of the other programs cannot', async () => {
   const home = join(server.directory, 'three');
-  await makeCertificatesOfThree(home);
+  await makeThreeManagerCertificates(home);
   const caFile = join(home, 'both.crt');
   writeFileSync(caFile, [server.caFile, join(home, 'ca/ca.crt')].map((file) => readFileSync(file, 'utf8')).join(''));
   const of = (program: string) => {

@@ -6,7 +6,7 @@ import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, type InitialiseOptions } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
 import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
-import { attempt, type RunResult } from '../../lab/command.ts';
+import { tryRun, type RunResult } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { startTestStore } from '../fixtures/test-store.ts';
@@ -81,7 +81,7 @@ export async function startManager(program: string): Promise<TestManager> {
       });
     },
     cke: (words, variables) =>
-      attempt(execPath, [new URL('../../client/main.ts', import.meta.url).pathname, ...words], {
+      tryRun(execPath, [new URL('../../client/main.ts', import.meta.url).pathname, ...words], {
         cwd: home,
         env: { ...env, CKE_CONFIG: join(home, 'cke.yaml'), VAULT_TOKEN: token, XDG_CONFIG_HOME: home, ...variables },
       }),

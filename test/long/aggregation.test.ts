@@ -12,7 +12,7 @@ import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/story.ts';
 
 const group = 'weather.example.com';
@@ -140,7 +140,7 @@ function directly(port: number, identity: { cert?: string; key?: string }): Prom
 describe('an aggregated API server', () => {
   let server: OutsideServer | undefined;
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     const [secret = objects(0)[0]] = objects(0);
     if (secret !== undefined) await set([secret]);
     const proxy = await published();
@@ -154,7 +154,7 @@ describe('an aggregated API server', () => {
     const gone = async () => (await lab.run('kubectl', ['get', 'apiservice', apiService])).code === 1 || undefined;
     await until('the APIService is gone', gone, patient);
     await server?.stop();
-    await standingCluster();
+    await ensureCluster();
   });
 
   test('is reachable through every API server, and kubectl treats its kind like any other', async () => {

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, figure, lab, seconds } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, printMeasurement, lab, seconds } from '../e2e/story.ts';
 import { controlPlanes } from './upgrading.ts';
 
 const loops = 60;
@@ -27,7 +27,7 @@ const logging = (verbosity: number) =>
     document.setIn(['options', 'kube-api', 'extra_args'], document.createNode([`--v=${verbosity}`])),
   );
 
-beforeAll(standingCluster);
+beforeAll(ensureCluster);
 afterAll(() => apply(writeDeclaration()));
 
 test(
@@ -43,7 +43,10 @@ test(
       for (let change = 1; Date.now() < end; change += 1) {
         const begun = performance.now();
         const { outcome, failed, blockers } = await apply(logging(1 + (change % 2)));
-        figure(`change ${change}, load ${loadavg()[0]?.toFixed(0)}: apply`, seconds(performance.now() - begun));
+        printMeasurement(
+          `change ${change}, load ${loadavg()[0]?.toFixed(0)}: apply`,
+          seconds(performance.now() - begun),
+        );
         expect({ outcome, failed, blockers }).toEqual({ outcome: 'converged', failed: [], blockers: [] });
       }
     } finally {

@@ -7,7 +7,7 @@ import {
   hits,
   knownSecrets,
   openReceiver,
-  refusals,
+  collectRefusalOutput,
   setSecret,
   type Secret,
 } from './planted.ts';
@@ -22,8 +22,8 @@ import {
   workerLogs,
   workerMetrics,
 } from './searched.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, lab, run, until } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/story.ts';
 
 /** The most verbose logging, for both the worker and its libraries. */
 const talkative = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };
@@ -34,7 +34,7 @@ describe('no secret leaks to places that people and programs can read', () => {
   let receiver: Server | undefined;
 
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     const { told, url, server } = await openReceiver();
     receiver = server;
     seen.told = told;
@@ -52,7 +52,7 @@ describe('no secret leaks to places that people and programs can read', () => {
     await setSecret();
     const rotated = await cke('certificates', 'rotate', '--node', 'cp-1', '--cluster', cluster);
     expect(rotated.code, rotated.stderr).toBe(0);
-    seen.refusals = await refusals();
+    seen.refusals = await collectRefusalOutput();
     await until('two calls to the webhook', () => told.length > 1 || undefined, { seconds: 120 });
     const known = await knownSecrets();
     secrets.push(...known.secrets);
@@ -68,7 +68,7 @@ describe('no secret leaks to places that people and programs can read', () => {
   });
 
   test('control: the search finds each secret in the place where it belongs', () => {
-    figure('secrets that are looked for', secrets.length);
+    printMeasurement('secrets that are looked for', secrets.length);
     for (const { what, needles } of secrets) expect(hits(seen.own, needles), what).toBeGreaterThan(0);
   });
 
@@ -86,7 +86,7 @@ describe('no secret leaks to places that people and programs can read', () => {
     ['the output of refused commands', () => seen.refusals, /canary-refused/],
   ])('%s', async (what, read, marker) => {
     const text = await read();
-    figure(`searched ${what}`, `${Math.round(text.length / 1024)} KiB`);
+    printMeasurement(`searched ${what}`, `${Math.round(text.length / 1024)} KiB`);
     expect(marker.test(text), `${marker} in what was searched`).toBe(true);
     for (const { what: secret, needles } of secrets) expect(hits(text, needles), `${secret} in ${what}`).toBe(0);
     expect(

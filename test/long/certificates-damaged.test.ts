@@ -3,9 +3,9 @@ import { retryingApiClient } from '../e2e/api-client.ts';
 import { pairsOn } from '../e2e/certificates.ts';
 import { containerIds } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { byStranger, byVault, type ForgedPair } from './forged.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, doneSince, figure, lab, seconds, until } from '../e2e/story.ts';
+import { issueFromUntrustedCa, issueFromClusterCa, type ForgedPair } from './forged.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, stepsDoneSince, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { countVaultRequests } from '../e2e/vault-requests.ts';
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
@@ -31,7 +31,13 @@ const cases: readonly Case[] = [
     node: 'cp-2',
     path: `${kubernetes}/pki/apiserver`,
     damage: ({ address }) =>
-      byVault({ authority: 'kubernetes', role: 'apiserver-cp-2', commonName: 'kubernetes', address, ttl: '1s' }),
+      issueFromClusterCa({
+        authority: 'kubernetes',
+        role: 'apiserver-cp-2',
+        commonName: 'kubernetes',
+        address,
+        ttl: '1s',
+      }),
     because: /kube-apiserver on cp-2.*pki\/apiserver\.crt has expired at 20/u,
   },
   {
@@ -39,14 +45,14 @@ const cases: readonly Case[] = [
     node: 'worker-1',
     path: `${kubernetes}/pki/kubelet`,
     damage: ({ address }) =>
-      byStranger({ commonName: 'system:node:worker-1', addresses: [address], from: '20500101000000Z' }),
+      issueFromUntrustedCa({ commonName: 'system:node:worker-1', addresses: [address], from: '20500101000000Z' }),
     because: /kubelet on worker-1.*pki\/kubelet\.crt is not valid before 2050-/u,
   },
   {
     what: 'an etcd peer certificate from another CA',
     node: 'cp-3',
     path: `${etcd}/peer`,
-    damage: ({ address }) => byStranger({ commonName: 'cp-3', addresses: ['127.0.0.1', address] }),
+    damage: ({ address }) => issueFromUntrustedCa({ commonName: 'cp-3', addresses: ['127.0.0.1', address] }),
     because: /etcd on cp-3.*pki\/peer\.crt was not issued by the etcd-peer CA/u,
   },
   {
@@ -54,7 +60,7 @@ const cases: readonly Case[] = [
     node: 'cp-1',
     path: `${etcd}/server`,
     damage: () =>
-      byVault({
+      issueFromClusterCa({
         authority: 'server',
         role: 'etcd-server-cp-2',
         commonName: 'cp-2',
@@ -67,7 +73,7 @@ const cases: readonly Case[] = [
     node: 'worker-2',
     path: `${kubernetes}/pki/kubelet`,
     damage: async ({ address }) => {
-      const { key } = await byStranger({ commonName: 'other', addresses: [address] });
+      const { key } = await issueFromUntrustedCa({ commonName: 'other', addresses: [address] });
       return { key };
     },
     because: /kubelet on worker-2.*pki\/kubelet\.key is not the key of its certificate/u,
@@ -93,7 +99,7 @@ async function spoil({ node: name, path, damage }: Case): Promise<void> {
 
 describe('certificates on nodes', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await apply(
       writeDeclaration((document) => document.set('reconcile', { interval_seconds: 10, file_check_seconds: 10 })),
     );
@@ -109,13 +115,13 @@ describe('certificates on nodes', () => {
     for (const { what, because } of cases)
       await until(
         `${what} in history`,
-        async () => (await doneSince(begun)).some((step) => because.test(step)) || undefined,
+        async () => (await stepsDoneSince(begun)).some((step) => because.test(step)) || undefined,
         {
           seconds: 180,
           everyMilliseconds: 1000,
         },
       );
-    figure('six damaged certificates found and repaired', seconds(Date.now() - begun));
+    printMeasurement('six damaged certificates found and repaired', seconds(Date.now() - begun));
     await until('files as they were installed', async () => (await isSound()) || undefined, {
       seconds: 180,
       everyMilliseconds: 1000,
@@ -134,9 +140,15 @@ describe('certificates on nodes', () => {
       const said = await cke('certificates', 'rotate', '--cluster', cluster);
       expect(said.code, said.stderr).toBe(0);
     });
-    figure('renewal of all certificates on 3 control planes and 2 workers', seconds(performance.now() - begun));
-    figure('Vault requests for each certificate', `${(requests / issued).toFixed(2)} (${requests} for ${issued})`);
-    figure('requests answered meanwhile', await client.stop());
+    printMeasurement(
+      'renewal of all certificates on 3 control planes and 2 workers',
+      seconds(performance.now() - begun),
+    );
+    printMeasurement(
+      'Vault requests for each certificate',
+      `${(requests / issued).toFixed(2)} (${requests} for ${issued})`,
+    );
+    printMeasurement('requests answered meanwhile', await client.stop());
     expect(client.failed, 'requests that failed despite retries').toEqual([]);
     const after = await serials();
     expect(after.length).toBe(before.length);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster, untilReady } from '../e2e/standing.ts';
+import { ensureCluster, untilReady } from '../e2e/standing.ts';
 import { apply, cke, kubectl, lab, run, status } from '../e2e/story.ts';
 
 const node = 'old-1';
@@ -20,7 +20,7 @@ const field = (path: string) => run('kubectl', 'get', 'node', node, `--output=js
 
 describe('a node in service runs containerd 1', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await lab.addNode(node, { system: 'trixie', setup: 'as-installed' });
     await prepare();
     expect(await apply(withOld())).toMatchObject({ outcome: 'converged' });

@@ -4,7 +4,7 @@ import { containerOn } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { freshLab, prepareKubectl, untilReady } from '../e2e/standing.ts';
-import { apply, figure, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
+import { apply, printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
 import { crioPrograms, crioSocket, startCrio } from './crio.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
@@ -42,7 +42,7 @@ describe('a cluster runs its pods on CRI-O', () => {
     );
     for (const workload of ['daemonset/node-dns', 'deployment/cluster-dns'])
       await kubectl('rollout', 'status', '--namespace', 'kube-system', workload, '--timeout=240s');
-    figure('bootstrap with CRI-O, DNS serving', seconds(performance.now() - begun));
+    printMeasurement('bootstrap with CRI-O, DNS serving', seconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 

@@ -6,9 +6,9 @@ import { components } from '../../cluster/components/component.ts';
 import { repository } from '../../lab/state.ts';
 import { allContainers, containerIds, dockerOf, replaced, type Container } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { beginKeyChange, keyChanged, recorded } from '../e2e/key-changes.ts';
+import { beginKeyChange, untilKeyChanged, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { freshLab, prepareKubectl } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, kubectl, lab, planOf, run, seconds, until } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, kubectl, lab, planOf, run, seconds, until } from '../e2e/story.ts';
 
 const first = (document: Document): void => document.set('defaults', 1);
 const second = (document: Document): void => document.set('defaults', 2);
@@ -68,7 +68,7 @@ describe('a cluster with defaults 1', () => {
     );
     const begun = performance.now();
     expect(await apply(writeDeclaration(second))).toMatchObject({ outcome: 'converged', failed: [] });
-    figure('switch to defaults 2 for 3 control planes and 2 workers', seconds(performance.now() - begun));
+    printMeasurement('switch to defaults 2 for 3 control planes and 2 workers', seconds(performance.now() - begun));
     await expectWalls();
   });
 
@@ -105,8 +105,8 @@ describe('a cluster with defaults 1', () => {
   test('the Vault KMS plugin wraps keys, and its container is isolated like the others', async () => {
     await apply(writeDeclaration(byVault));
     await beginKeyChange();
-    await keyChanged();
-    expect((await recorded()).settled).toEqual(['kms v1']);
+    await untilKeyChanged();
+    expect((await readEncryptionRecord()).settled).toEqual(['kms v1']);
     await expectWalls();
   });
 });

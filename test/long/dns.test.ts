@@ -1,9 +1,29 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { deletePods, everywhere, inCluster, learn, lookUp, pods, somePod, startPods } from '../e2e/dns-pods.ts';
+import {
+  deletePods,
+  dnsClientPods,
+  serviceDnsName,
+  untilResolved,
+  lookUp,
+  pods,
+  somePod,
+  startPods,
+} from '../e2e/dns-pods.ts';
 import { fromJson } from '../e2e/json.ts';
 import { outsideAddress } from '../e2e/outside-server.ts';
-import { apply, cluster, doneSince, figure, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
+import {
+  apply,
+  cluster,
+  stepsDoneSince,
+  printMeasurement,
+  kubectl,
+  lab,
+  reconcile,
+  run,
+  seconds,
+  until,
+} from '../e2e/story.ts';
 import { startUpstream } from '../e2e/upstream-dns.ts';
 
 const externalAddress = '192.0.2.7';
@@ -38,15 +58,15 @@ describe('names outside of the cluster', () => {
     const file = writeDeclaration((document) => document.set('dns_servers', [outsideAddress()]));
     const changed = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(await doneSince(changed)).toEqual([
+    expect(await stepsDoneSince(changed)).toEqual([
       'apply 2 Kubernetes objects: ConfigMap/kube-system/cluster-dns, ConfigMap/kube-system/node-dns',
     ]);
     const begun = performance.now();
-    for (const pod of await everywhere()) {
+    for (const pod of await dnsClientPods()) {
       const found = await until(`${external} on ${pod.spec.nodeName}`, () => lookUp(pod, external), untilMounted);
       expect(found.addresses).toEqual([externalAddress]);
     }
-    figure('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
+    printMeasurement('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
     expect(await restarts()).toEqual(before);
   });
 });
@@ -74,7 +94,7 @@ describe('CoreDNS is gone, and comes back', () => {
 
   test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
     const pod = await somePod();
-    await learn(pod, inCluster('kubernetes'));
+    await untilResolved(pod, serviceDnsName('kubernetes'));
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a story without CoreDNS');
     await kubectl('scale', ...edited, '--replicas=0');
     await kubectl('label', ...edited, 'example.com/theirs=yes', '--overwrite');
@@ -90,7 +110,7 @@ describe('CoreDNS is gone, and comes back', () => {
     );
     // Wait until short-lived cache entries have expired; CoreDNS's TTL is 5 seconds.
     await new Promise((resolve) => setTimeout(resolve, 8_000));
-    expect((await learn(pod, inCluster('kubernetes'))).addresses).toEqual(['10.96.0.1']);
+    expect((await untilResolved(pod, serviceDnsName('kubernetes'))).addresses).toEqual(['10.96.0.1']);
     const neverAsked = 'cluster-dns.kube-system.svc.cluster.local';
     expect(await lookUp(pod, neverAsked), 'CoreDNS is gone').toBeUndefined();
 
@@ -101,7 +121,7 @@ describe('CoreDNS is gone, and comes back', () => {
       await kubectl('get', ...edited, '--output', 'json'),
     );
     expect(live).toMatchObject({ metadata: { labels: { 'example.com/theirs': 'yes' } }, spec: { replicas: 2 } });
-    expect((await learn(pod, neverAsked)).addresses).toEqual(['10.96.0.10']);
+    expect((await untilResolved(pod, neverAsked)).addresses).toEqual(['10.96.0.10']);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerOn } from '../e2e/containers.ts';
 import { workerNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster, untilReady } from '../e2e/standing.ts';
-import { figure, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
+import { ensureCluster, untilReady } from '../e2e/standing.ts';
+import { printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
 
 const node = workerNames[0] ?? '';
 const pod = 'survivor';
@@ -14,7 +14,7 @@ interface PodObject {
 
 describe('Docker is restarted on a node', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await removePod();
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
@@ -36,7 +36,10 @@ describe('Docker is restarted on a node', () => {
     await lab.node(node).startService('dockerd');
     for (const name of ['rivers', 'kubelet', 'kube-proxy'])
       await until(`${name} after the restart`, () => runs(name), { seconds: 60 });
-    figure('from Docker’s restart until the components run, without a worker', seconds(performance.now() - begun));
+    printMeasurement(
+      'from Docker’s restart until the components run, without a worker',
+      seconds(performance.now() - begun),
+    );
     await untilReady(node, 'True');
     expect(await container()).toEqual(before);
     expect(await processOf(before.id)).toBe(pid);

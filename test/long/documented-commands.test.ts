@@ -5,11 +5,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { repository } from '../../lab/state.ts';
-import { present } from '../../lab/versions.ts';
+import { presentVersions } from '../../lab/versions.ts';
 import { loseData } from '../e2e/emptied.ts';
 import { lab } from '../e2e/story.ts';
-import { blocksOf, deviating, type Deviation, saidInSentences } from './guide.ts';
-import { at, declaredNodes, directory, edit, editNode, linesOf, typed, untilShown } from './reader.ts';
+import { blocksOf, applySubstitutions, type GuideSubstitution, inlineCommands } from './guide.ts';
+import {
+  inReaderDirectory,
+  declaredNodes,
+  directory,
+  edit,
+  editNode,
+  linesOf,
+  runDocumentedCommands,
+  untilShown,
+} from './reader.ts';
 import { typeAtTerminal } from './terminal.ts';
 
 /**
@@ -18,7 +27,7 @@ import { typeAtTerminal } from './terminal.ts';
  */
 const story = { retry: 0, timeout: 900_000 };
 
-const inDemo: Deviation = { guide: 'prod', here: 'demo' };
+const inDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
 const yes = { 'Type yes': 'yes' };
 const system = 'forky';
 
@@ -45,8 +54,8 @@ beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0, images: 'kms too' });
   await typedInCheckout(demo);
-  copyFileSync(join(lab.paths.directory, 'cluster.yaml'), at('cluster.yaml'));
-  copyFileSync(lab.paths.kubeconfig, at('admin.kubeconfig'));
+  copyFileSync(join(lab.paths.directory, 'cluster.yaml'), inReaderDirectory('cluster.yaml'));
+  copyFileSync(lab.paths.kubeconfig, inReaderDirectory('admin.kubeconfig'));
   powered = keepPowered();
 });
 afterAll(async () => {
@@ -59,37 +68,37 @@ afterAll(async () => {
 test('a plan is saved, and carried out later (approvals.md)', story, async () => {
   const [plan = '', apply = ''] = linesOf('approvals.md', 'Save a plan');
   editNode('worker-1', { labels: { rack: 'r1' } });
-  await typed(plan, { code: 2 });
-  expect(await typed(apply)).toContain('converged');
+  await runDocumentedCommands(plan, { code: 2 });
+  expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
 test('a node is changed (nodes.md)', story, async () => {
   const [plan = '', apply = ''] = linesOf('nodes.md', 'Nodes');
   editNode('worker-1', { labels: { rack: 'r2' } });
-  expect(await typed(plan, { code: 2 })).toContain('1 step to do');
-  expect(await typed(apply)).toContain('converged');
+  expect(await runDocumentedCommands(plan, { code: 2 })).toContain('1 step to do');
+  expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
 test('reboots wait for an approval (reboots.md, approvals.md)', story, async () => {
   const [some = '', all = '', list = '', cancel = '', pause = '', resume = ''] = linesOf('reboots.md', 'Reboots');
   const [status = '', approve = '', reject = ''] = linesOf('approvals.md', 'Steps that wait');
   edit((document) => document.set('approvals', { required_for: ['reboot'] }));
-  await typed('cke-client apply cluster.yaml');
-  expect(await typed(some)).toContain('to be rebooted: worker-1, worker-2');
+  await runDocumentedCommands('cke-client apply cluster.yaml');
+  expect(await runDocumentedCommands(some)).toContain('to be rebooted: worker-1, worker-2');
   await untilShown('cke-client status', /approve \w+[^]*approve \w+/u);
-  const asked = [...(await typed(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu)];
+  const asked = [...(await runDocumentedCommands(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu)];
   const question = (index: number) => ({
     instead: [{ guide: '3f9c2a71d04be85c6a10', here: asked[index]?.[1] ?? '' }],
   });
-  expect(await typed(reject, question(0))).toContain('It will not be carried out');
-  expect(await typed(approve, question(1))).toContain('It begins now');
-  expect(await typed(list)).toMatch(/worker-1 .*\n.*worker-2/u);
-  expect(await typed(cancel)).toContain('cancelled: worker-1');
-  await typed(pause);
-  await typed(resume);
+  expect(await runDocumentedCommands(reject, question(0))).toContain('It will not be carried out');
+  expect(await runDocumentedCommands(approve, question(1))).toContain('It begins now');
+  expect(await runDocumentedCommands(list)).toMatch(/worker-1 .*\n.*worker-2/u);
+  expect(await runDocumentedCommands(cancel)).toContain('cancelled: worker-1');
+  await runDocumentedCommands(pause);
+  await runDocumentedCommands(resume);
   edit((document) => document.delete('approvals'));
   await untilShown('cke-client apply cluster.yaml', /converged/u);
-  expect(await typed(all)).toContain('rebooted: worker-1, worker-2');
+  expect(await runDocumentedCommands(all)).toContain('rebooted: worker-1, worker-2');
 });
 
 test('machines are repaired (repairs.md)', story, async () => {
@@ -102,14 +111,14 @@ test('machines are repaired (repairs.md)', story, async () => {
   };
   const procedure = { machine_types: ['type1'], repair_operations: [operation] };
   edit((document) => document.set('repair', { repair_procedures: [procedure] }));
-  await typed('cke-client apply cluster.yaml');
-  await typed(pause);
-  await typed(add);
+  await runDocumentedCommands('cke-client apply cluster.yaml');
+  await runDocumentedCommands(pause);
+  await runDocumentedCommands(add);
   await untilShown(list, /worker-1 +unreachable +queued/u);
-  expect(await typed(cancel)).toContain('cancelled: worker-1');
-  await typed(resume);
-  expect(await typed(outside)).toContain('repaired: 10.0.0.99');
-  expect(await typed(forget)).toContain('deleted: worker-1, 10.0.0.99');
+  expect(await runDocumentedCommands(cancel)).toContain('cancelled: worker-1');
+  await runDocumentedCommands(resume);
+  expect(await runDocumentedCommands(outside)).toContain('repaired: 10.0.0.99');
+  expect(await runDocumentedCommands(forget)).toContain('deleted: worker-1, 10.0.0.99');
 });
 
 const web = `
@@ -130,62 +139,71 @@ spec:
 test('Kubernetes objects are managed in the cluster (resources.md)', story, async () => {
   const lines = linesOf('resources.md', 'Kubernetes objects');
   const [diff = '', set = '', chart = '', list = '', get = '', remove = ''] = lines;
-  mkdirSync(at('manifests'));
-  writeFileSync(at('manifests/web.yaml'), web);
-  writeFileSync(at('rendered.yaml'), 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: chart, namespace: web }\n');
-  expect(await typed(diff, { code: 2 })).toContain('+ Deployment web/api');
-  expect(await typed(set)).toContain('converged');
-  await typed(chart, { instead: [{ guide: /^helm template [^|]*/gu, here: 'cat rendered.yaml ' }] });
-  expect(await typed(list)).toMatch(/Deployment web\/api +applied/u);
-  expect(await typed(get)).toContain('cke.lab/echo:1');
-  expect(await typed(remove)).toContain('- Deployment web/api');
+  mkdirSync(inReaderDirectory('manifests'));
+  writeFileSync(inReaderDirectory('manifests/web.yaml'), web);
+  writeFileSync(
+    inReaderDirectory('rendered.yaml'),
+    'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: chart, namespace: web }\n',
+  );
+  expect(await runDocumentedCommands(diff, { code: 2 })).toContain('+ Deployment web/api');
+  expect(await runDocumentedCommands(set)).toContain('converged');
+  await runDocumentedCommands(chart, { instead: [{ guide: /^helm template [^|]*/gu, here: 'cat rendered.yaml ' }] });
+  expect(await runDocumentedCommands(list)).toMatch(/Deployment web\/api +applied/u);
+  expect(await runDocumentedCommands(get)).toContain('cke.lab/echo:1');
+  expect(await runDocumentedCommands(remove)).toContain('- Deployment web/api');
 });
 
 test('the manager’s secrets are stored in Vault (backups.md, images.md, notifications.md)', story, async () => {
   const [bucket = ''] = blocksOf('backups.md', 'Where the snapshots are', 1);
   const [login = ''] = blocksOf('images.md', 'Private registries', 1);
   const [webhooks = ''] = blocksOf('notifications.md', 'Notifications', 1);
-  await typed(bucket, { instead: [{ guide: 'cke/NAME', here: 'cke/demo' }] });
-  await typed(login, { instead: [inDemo] });
-  await typed(webhooks, { instead: [inDemo] });
-  expect(await typed('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
+  await runDocumentedCommands(bucket, { instead: [{ guide: 'cke/NAME', here: 'cke/demo' }] });
+  await runDocumentedCommands(login, { instead: [inDemo] });
+  await runDocumentedCommands(webhooks, { instead: [inDemo] });
+  expect(await runDocumentedCommands('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
 });
 
 test('the commands for troubleshooting name resolution work (dns.md)', story, async () => {
   const [logs = '', pods = '', lookup = ''] = blocksOf('dns.md', 'Something does not resolve', 3);
   const [ofCaches = '', listening = ''] = logs.split('\n');
-  expect(await typed(ofCaches)).toContain('[pod/node-dns-');
+  expect(await runDocumentedCommands(ofCaches)).toContain('[pod/node-dns-');
   expect(await lab.node('worker-1').exec(['sh', '-c', listening])).toContain(':53');
-  expect(await typed(pods)).toContain('cluster-dns-');
-  const [pod = ''] = (await typed('kubectl -n kube-system get pods -l k8s-app=unbound -o name')).split('\n');
+  expect(await runDocumentedCommands(pods)).toContain('cluster-dns-');
+  const [pod = ''] = (await runDocumentedCommands('kubectl -n kube-system get pods -l k8s-app=unbound -o name')).split(
+    '\n',
+  );
   const name = { guide: 'NAME', here: 'kubernetes.default.svc.cluster.local' };
-  expect(await typed(lookup, { instead: [{ guide: 'POD', here: pod }, name] })).toContain('kubernetes.default');
+  expect(await runDocumentedCommands(lookup, { instead: [{ guide: 'POD', here: pod }, name] })).toContain(
+    'kubernetes.default',
+  );
 });
 
 test('the manager pauses (operations.md, nodes.md)', story, async () => {
   const [pause = '', resume = ''] = linesOf('operations.md', 'Something is wrong');
   const [onNode = ''] = blocksOf('nodes.md', 'Work on a node', 1);
-  expect(await typed(pause)).toContain('paused');
-  expect(await typed(resume)).toContain('resumed');
-  await typed(onNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
+  expect(await runDocumentedCommands(pause)).toContain('paused');
+  expect(await runDocumentedCommands(resume)).toContain('resumed');
+  await runDocumentedCommands(onNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
 });
 
 test('people get access by a CertificateSigningRequest (certificates.md)', story, async () => {
   const [request = ''] = blocksOf('certificates.md', 'CertificateSigningRequests', 1);
-  expect(await typed(request)).toMatch(/Username +alice/u);
+  expect(await runDocumentedCommands(request)).toMatch(/Username +alice/u);
 });
 
 test('kubeconfigs and Vault logins are revoked (keys.md)', story, async () => {
   const [kubeconfigs = ''] = blocksOf('keys.md', 'Take kubeconfigs back', 1);
   const [exchange = ''] = blocksOf('keys.md', 'Rotate the worker', 1);
   const [logins = ''] = blocksOf('keys.md', 'End copied logins', 1);
-  await typed(kubeconfigs);
-  expect(await typed('kubectl get nodes', { code: 1 })).toContain('Forbidden');
-  await typed('cke-client resume');
+  await runDocumentedCommands(kubeconfigs);
+  expect(await runDocumentedCommands('kubectl get nodes', { code: 1 })).toContain('Forbidden');
+  await runDocumentedCommands('cke-client resume');
   await untilShown('kubectl auth can-i get nodes', /yes/u);
-  expect(await typed(exchange)).toContain('the secret-id was replaced');
+  expect(await runDocumentedCommands(exchange)).toContain('the secret-id was replaced');
   const answers = { "Operator's token": lab.environment()['VAULT_TOKEN'] ?? '', ...yes };
-  expect(await typed(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain('this machine has a new secret-id');
+  expect(await runDocumentedCommands(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain(
+    'this machine has a new secret-id',
+  );
 });
 
 test('the cluster follows an inventory of its machines (inventory.md)', story, async () => {
@@ -194,54 +212,54 @@ test('the cluster follows an inventory of its machines (inventory.md)', story, a
     const role = isControlPlane ? 'cs' : 'compute';
     return { serial: hostname, address, hostname, role };
   });
-  writeFileSync(at('machines.json'), JSON.stringify(machines));
-  copyFileSync(at('cluster.yaml'), at('template.yaml'));
+  writeFileSync(inReaderDirectory('machines.json'), JSON.stringify(machines));
+  copyFileSync(inReaderDirectory('cluster.yaml'), inReaderDirectory('template.yaml'));
   edit((document) => {
     document.set('nodes', [
       { user: 'cke', control_plane: true, labels: { 'cke.cybozu.com/role': 'cs' } },
       { user: 'cke', labels: { 'cke.cybozu.com/role': 'compute' } },
     ]);
-    document.set('inventory', { command: ['cat', at('machines.json')] });
+    document.set('inventory', { command: ['cat', inReaderDirectory('machines.json')] });
     document.set('constraints', { control_plane_count: 3 });
   }, 'template.yaml');
-  expect(await typed(plan, { code: 2 })).toContain('Next: cke-client inventory set template.yaml');
-  expect(await typed(set)).toContain('the template is stored');
-  await typed(run);
-  await typed('cke-client inventory pause --reason "cluster.yaml counts again"');
-  await typed('cke-client apply cluster.yaml');
+  expect(await runDocumentedCommands(plan, { code: 2 })).toContain('Next: cke-client inventory set template.yaml');
+  expect(await runDocumentedCommands(set)).toContain('the template is stored');
+  await runDocumentedCommands(run);
+  await runDocumentedCommands('cke-client inventory pause --reason "cluster.yaml counts again"');
+  await runDocumentedCommands('cke-client apply cluster.yaml');
 });
 
-test.each(saidInSentences)('$command ($page)', story, async ({ command, code = 0 }) => {
+test.each(inlineCommands)('$command ($page)', story, async ({ command, code = 0 }) => {
   const values = { NAME: 'demo', FILE: 'cluster.yaml' };
   const here = Object.entries(values).reduce(
     (line, [placeholder, value]) => line.replaceAll(placeholder, value),
     command,
   );
-  await typed(here, { code });
+  await runDocumentedCommands(here, { code });
 });
 
 test('a control plane is replaced (nodes.md)', story, async () => {
   const [replace = ''] = blocksOf('nodes.md', 'Replace a node', 1);
   const { address } = await lab.addNode('cp-7', { system });
-  const said = await typed(replace, { instead: [{ guide: '10.0.0.17', here: address }], answers: yes });
+  const said = await runDocumentedCommands(replace, { instead: [{ guide: '10.0.0.17', here: address }], answers: yes });
   expect(said, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
   expect(said).toContain('converged');
   editNode('cp-2', { address, hostname: 'cp-7' });
-  expect(await typed('cke-client plan cluster.yaml')).toContain('Nothing to do');
+  expect(await runDocumentedCommands('cke-client plan cluster.yaml')).toContain('Nothing to do');
 });
 
 test('a field that requires a stopped kubelet is changed (nodes.md)', story, async () => {
   const [pause = '', stop = '', apply = '', resume = ''] = linesOf('nodes.md', 'Fields that need a stopped kubelet');
   const instead = [{ guide: 'gpu-1', here: 'worker-2' }];
-  await typed(pause, { instead });
+  await runDocumentedCommands(pause, { instead });
   await lab.node('worker-2').exec(['sh', '-c', stop]);
   const kind = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
   const kubelet = { config: { ...kind, topologyManagerPolicy: 'best-effort' } };
   edit((document) => document.set('pools', [{ name: 'static-cpus', kubelet }]));
   editNode('worker-2', { pool: 'static-cpus' });
-  await typed(apply);
-  await typed(resume, { instead });
-  expect(await typed('cke-client reconcile --wait')).toContain('converged');
+  await runDocumentedCommands(apply);
+  await runDocumentedCommands(resume, { instead });
+  expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
 test('the new host key of a reinstalled machine is accepted (errors.md)', story, async () => {
@@ -254,37 +272,39 @@ test('the new host key of a reinstalled machine is accepted (errors.md)', story,
     { guide: 'ADDRESS', here: node.address },
     { guide: / +#.*/gu, here: ' | ssh-keygen -lf -' },
   ];
-  const key = /SHA256:\S+/u.exec(await typed(scan, { instead }))?.[0] ?? '';
+  const key = /SHA256:\S+/u.exec(await runDocumentedCommands(scan, { instead }))?.[0] ?? '';
   const here = [
     { guide: 'NODE', here: 'worker-2' },
     { guide: 'SHA256:…', here: key },
   ];
-  await typed(accept, { instead: here });
-  expect(await typed('cke-client reconcile --wait')).toContain('converged');
+  await runDocumentedCommands(accept, { instead: here });
+  expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
 test('certificates and keys are renewed (certificates.md, keys.md, secrets-encryption.md)', story, async () => {
   const [certificates = '', access = ''] = blocksOf('certificates.md', 'Certificates', 2);
   const [authority = ''] = blocksOf('keys.md', 'Rotate a CA', 1);
   const [secrets = ''] = blocksOf('secrets-encryption.md', 'Rotate the key, or', 1);
-  expect(await typed(certificates)).toMatch(/sound +worker-1/u);
-  expect(await typed(access, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain('BEGIN CERTIFICATE');
+  expect(await runDocumentedCommands(certificates)).toMatch(/sound +worker-1/u);
+  expect(await runDocumentedCommands(access, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain(
+    'BEGIN CERTIFICATE',
+  );
   // Use another CA, because a rotation of the `kubernetes` CA waits until a person has restarted the pods.
   const instead = [{ guide: 'kubernetes', here: 'kubernetes-webhook' }];
-  expect(await typed(authority, { instead })).toContain('kubernetes-webhook is rotated');
-  expect(await typed(secrets)).toContain('Secrets are encrypted with secretbox key-2');
+  expect(await runDocumentedCommands(authority, { instead })).toContain('kubernetes-webhook is rotated');
+  expect(await runDocumentedCommands(secrets)).toContain('Secrets are encrypted with secretbox key-2');
 });
 
 test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', story, async () => {
   const [prepare = '', change = ''] = blocksOf('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
-  await typed(prepare, { instead: [inDemo, { guide: '10.0.0.0/28', here: subnet }] });
+  await runDocumentedCommands(prepare, { instead: [inDemo, { guide: '10.0.0.0/28', here: subnet }] });
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
   edit((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
   // Exit code 3 (blocked): the cluster waits for `rotate-key`.
-  expect(await typed(apply, { code: 3 })).toContain('rotate-key');
-  expect(await typed(rotate)).toContain('kms');
+  expect(await runDocumentedCommands(apply, { code: 3 })).toContain('rotate-key');
+  expect(await runDocumentedCommands(rotate)).toContain('kms');
 });
 
 /** Makes commands run for the cluster prod, in that cluster's own directory. */
@@ -292,7 +312,7 @@ const forProd = (commands: string) => `cd prod\nexport CKE_CLUSTER=prod\n${comma
 
 /** Creates prod's cluster.yaml as documented, then adds the options that the lab's machines need. */
 async function declareProd(create: string): Promise<void> {
-  rmSync(at('prod/cluster.yaml'), { force: true });
+  rmSync(inReaderDirectory('prod/cluster.yaml'), { force: true });
   const answers = {
     'Name of the cluster': 'prod',
     'addresses of the control planes': lab.node('server-1').address,
@@ -300,8 +320,10 @@ async function declareProd(create: string): Promise<void> {
     'SSH user for': 'kate',
     ...yes,
   };
-  await typed(forProd(create), { answers });
-  const { options } = parseDocument(readFileSync(at('cluster.yaml'), 'utf8')).toJS() as { options: unknown };
+  await runDocumentedCommands(forProd(create), { answers });
+  const { options } = parseDocument(readFileSync(inReaderDirectory('cluster.yaml'), 'utf8')).toJS() as {
+    options: unknown;
+  };
   edit((document) => {
     document.set('options', options);
     // Turn off backups, which would write to a directory on the machine that runs this test.
@@ -320,56 +342,60 @@ test(
     const [upgrade = ''] = blocksOf('servers.md', 'Container runtimes', 1);
     const [rotate = ''] = blocksOf('keys.md', 'Rotate the SSH key', 1);
     await lab.addNode('server-1', { system, setup: 'as-installed' });
-    mkdirSync(at('prod'));
-    const [line = ''] = /^ssh-ed25519 \S+/mu.exec(await typed(forProd(init))) ?? [];
-    expect(await typed(forProd(key)), 'the same key').toContain(line);
-    await asRoot(deviating(user, [{ guide: 'PUBLIC-KEY', here: line }]), 'kate');
+    mkdirSync(inReaderDirectory('prod'));
+    const [line = ''] = /^ssh-ed25519 \S+/mu.exec(await runDocumentedCommands(forProd(init))) ?? [];
+    expect(await runDocumentedCommands(forProd(key)), 'the same key').toContain(line);
+    await asRoot(applySubstitutions(user, [{ guide: 'PUBLIC-KEY', here: line }]), 'kate');
     await declareProd(create);
     const ready = '1 of 1 node ready';
-    expect(await typed(forProd(prepare), { answers: yes })).toContain(ready);
-    expect(await typed(forProd(all))).toContain(ready);
-    await typed(forProd(plan), { code: 2 });
-    expect(await typed(forProd(apply.join('\n')))).toContain('converged');
-    expect(await typed(forProd(one), { instead: [{ guide: 'worker-4', here: 'cp-1' }] })).toContain(ready);
-    expect(await typed(forProd(upgrade), { instead: [{ guide: 'worker-1', here: 'cp-1' }] })).toContain(ready);
-    await typed(forProd(rotate));
-    expect(await typed(forProd('cke-client reconcile --wait'))).toContain('converged');
+    expect(await runDocumentedCommands(forProd(prepare), { answers: yes })).toContain(ready);
+    expect(await runDocumentedCommands(forProd(all))).toContain(ready);
+    await runDocumentedCommands(forProd(plan), { code: 2 });
+    expect(await runDocumentedCommands(forProd(apply.join('\n')))).toContain('converged');
+    expect(await runDocumentedCommands(forProd(one), { instead: [{ guide: 'worker-4', here: 'cp-1' }] })).toContain(
+      ready,
+    );
+    expect(await runDocumentedCommands(forProd(upgrade), { instead: [{ guide: 'worker-1', here: 'cp-1' }] })).toContain(
+      ready,
+    );
+    await runDocumentedCommands(forProd(rotate));
+    expect(await runDocumentedCommands(forProd('cke-client reconcile --wait'))).toContain('converged');
   },
 );
 
 test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', story, async () => {
   const [versions = '', , plan = '', pull = '', apply = ''] = linesOf('upgrades.md', 'Upgrade Kubernetes');
   const [back = ''] = blocksOf('upgrades.md', 'Go back to an older etcd', 1);
-  expect(await typed(forProd(versions))).toContain(present.kubernetes);
+  expect(await runDocumentedCommands(forProd(versions))).toContain(presentVersions.kubernetes);
   // The lab has no later patch release, so tag the current images with that version too.
-  const later = present.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
-  const rename = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${present.kubernetes}$//p' |
-  while read -r name; do docker tag "$name:v${present.kubernetes}" "$name:v${later}"; done`;
+  const later = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
+  const rename = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
+  while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${later}"; done`;
   await lab.node('server-1').exec(['sh', '-c', rename]);
   edit((document) => document.set('kubernetes_version', later), 'prod/cluster.yaml');
-  expect(await typed(forProd(plan), { code: 2 })).toContain('kube-apiserver');
-  await typed(forProd(pull));
-  expect(await typed(forProd(apply))).toContain('converged');
+  expect(await runDocumentedCommands(forProd(plan), { code: 2 })).toContain('kube-apiserver');
+  await runDocumentedCommands(forProd(pull));
+  expect(await runDocumentedCommands(forProd(apply))).toContain('converged');
 
   // Unset the lab's ETCDCTL_ variables, which point to the management etcd.
   const tell = forProd(`unset "\${!ETCDCTL_@}"\n${back}`);
-  expect(await typed(tell)).toContain('Downgrade enable success');
+  expect(await runDocumentedCommands(tell)).toContain('Downgrade enable success');
   const stay = { guide: 'downgrade enable 3.6', here: 'downgrade cancel' };
-  expect(await typed(tell, { instead: [stay] })).toContain('Downgrade cancel success');
+  expect(await runDocumentedCommands(tell, { instead: [stay] })).toContain('Downgrade cancel success');
 });
 
 test('a cluster is destroyed, built again, and destroyed by a script (daily.md)', story, async () => {
   const [destroy = '', byScript = ''] = linesOf('daily.md', 'Destroy a cluster');
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
-  await typed(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
+  await runDocumentedCommands(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
   // Skip the documented reboot, which clears the old pod network's bridge. This machine has no such bridge, and would lose its SSH user.
-  expect(await typed(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
+  expect(await runDocumentedCommands(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
   await declareProd(create);
-  await typed(forProd(validate));
-  await typed(forProd(plan), { code: 2 });
-  expect(await typed(forProd(apply.join('\n')))).toMatch(/converged[^]*cp-1 +(?:Not)?Ready/u);
-  await typed(byScript, { instead });
+  await runDocumentedCommands(forProd(validate));
+  await runDocumentedCommands(forProd(plan), { code: 2 });
+  expect(await runDocumentedCommands(forProd(apply.join('\n')))).toMatch(/converged[^]*cp-1 +(?:Not)?Ready/u);
+  await runDocumentedCommands(byScript, { instead });
 });
 
 test(
@@ -394,12 +420,12 @@ const snapshot = { place: '' };
 test('etcd recovers from the remaining member (backups.md)', story, async () => {
   const [backups = ''] = blocksOf('backups.md', 'Backups', 1);
   const [recover = ''] = blocksOf('backups.md', 'Recover from the member', 1);
-  const said = await typed(backups);
+  const said = await runDocumentedCommands(backups);
   expect(said).toContain('the restore drill passed');
   snapshot.place = /\S+:\/\S+\.db/u.exec(said)?.[0] ?? '';
   for (const name of ['cp-3', 'cp-7']) await loseData(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  await typed(orAgain(recover), { answers: yes });
+  await runDocumentedCommands(orAgain(recover), { answers: yes });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
@@ -417,8 +443,8 @@ test('the cluster continues without its lost control planes (backups.md)', story
     ),
   );
   const instead = [{ guide: 'cp-2 cp-3', here: lost.join(' ') }];
-  expect(await typed(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
-  expect(await typed(orAgain(recover), { instead, answers: yes })).not.toContain('cke-client approve');
+  expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
+  expect(await runDocumentedCommands(orAgain(recover), { instead, answers: yes })).not.toContain('cke-client approve');
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
@@ -427,7 +453,7 @@ test('a snapshot is restored (backups.md)', story, async () => {
   await loseData('cp-1');
   await untilShown('cke-client status', /EtcdUnavailable/u);
   const instead = [{ guide: 'PLACE', here: snapshot.place }];
-  await typed(orAgain(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
+  await runDocumentedCommands(orAgain(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
@@ -439,20 +465,20 @@ test('a snapshot is restored onto a new machine (backups.md)', story, async () =
   editNode('cp-1', { address, hostname: 'cp-4' });
   // Prepare only cp-4: the command needs sudo, which the lab's other nodes lack.
   const only = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
-  expect(await typed(prepare, { instead: [only], answers: yes })).toContain('1 of 1 node ready');
+  expect(await runDocumentedCommands(prepare, { instead: [only], answers: yes })).toContain('1 of 1 node ready');
   const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];
-  await typed(plan, { instead: [...instead, { guide: / +#.*/gu, here: ' || test $? -gt 1' }] });
-  expect(await typed(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
-  await typed(orAgain(restore), {
+  await runDocumentedCommands(plan, { instead: [...instead, { guide: / +#.*/gu, here: ' || test $? -gt 1' }] });
+  expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
+  await runDocumentedCommands(orAgain(restore), {
     instead: [...instead, { guide: 'PLACE', here: snapshot.place }],
     answers: { "Type the cluster's name": 'demo' },
   });
   await untilShown('cke-client reconcile --wait', /converged/u);
-  await typed('cke-client kubeconfig > admin.kubeconfig');
+  await runDocumentedCommands('cke-client kubeconfig > admin.kubeconfig');
 });
 
 /** Runs commands as root on server-1, with the user name cke replaced by `name`, because lab machines already have a user cke. */
 function asRoot(commands: string, name: string, input?: string): Promise<string> {
-  const here = deviating(commands, [{ guide: /\bcke\b/gu, here: name }]);
+  const here = applySubstitutions(commands, [{ guide: /\bcke\b/gu, here: name }]);
   return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${here}`], input);
 }

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { accepts } from '../../lab/node/machine.ts';
+import { isPortOpen } from '../../lab/node/machine.ts';
 import { dockerOf } from '../e2e/containers.ts';
 import { putDataAside } from '../e2e/emptied.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { figure, lab, reconcile, seconds, status, until } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { printMeasurement, lab, reconcile, seconds, status, until } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
 
 const victim = 'cp-3';
@@ -11,7 +11,7 @@ const aside = '/var/lib/put-aside';
 
 describe('an etcd member’s data directory is emptied without CKE’s knowledge', () => {
   const place = { directory: '' };
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   afterAll(async () => {
     const { code } = await lab.node(victim).attempt(['test', '-e', aside]);
     if (code === 0) await putBack(place.directory);
@@ -28,7 +28,7 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
         seconds: 90,
         everyMilliseconds: 1000,
       });
-      figure('from emptying the directory until the status reports it', seconds(Date.now() - killed));
+      printMeasurement('from emptying the directory until the status reports it', seconds(Date.now() - killed));
       expect((await reconcile()).blockers.map(({ gate, node: where }) => `${gate} ${where}`)).toContain(
         `W-05 ${victim}`,
       );
@@ -76,7 +76,7 @@ async function saysW05(): Promise<true | undefined> {
 }
 
 /** Whether anything listens on the member's client port. */
-const servesClients = (): Promise<boolean> => accepts(lab.node(victim).address, 2379);
+const servesClients = (): Promise<boolean> => isPortOpen(lab.node(victim).address, 2379);
 
 async function putBack(directory: string): Promise<void> {
   await lab

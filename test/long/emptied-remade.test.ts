@@ -1,14 +1,24 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { dataDirectory, loseData } from '../e2e/emptied.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { cke, cluster, figure, memberNames, reconcile, seconds, status, until, untilConverged } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import {
+  cke,
+  cluster,
+  printMeasurement,
+  memberNames,
+  reconcile,
+  seconds,
+  status,
+  until,
+  untilConverged,
+} from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const victim = 'cp-3';
 
 describe('the data directory of an etcd member is emptied and never put back', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('the node rejoins as a new member once an operator has approved the data loss, while clients write', () =>
     underLoad('an emptied data directory that is given up', async (load) => {
@@ -27,10 +37,10 @@ describe('the data directory of an etcd member is emptied and never put back', (
           ((await memberNames()).join() === members.join() && (await dataDirectory(victim)) !== lost) || undefined,
         { seconds: 300, everyMilliseconds: 2000 },
       );
-      figure('from the approval until the node is a voter again', seconds(performance.now() - begun));
+      printMeasurement('from the approval until the node is a voter again', seconds(performance.now() - begun));
       await untilConverged(180);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
-      await expectStanding();
+      await expectLabAsDeclared();
     }));
 });
 

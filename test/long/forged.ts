@@ -35,7 +35,11 @@ commonName = supplied
 `;
 
 /** Issues a certificate and key from a throwaway CA that the cluster does not trust. */
-export async function byStranger({ commonName, addresses, from = '20200101000000Z' }: Subject): Promise<ForgedPair> {
+export async function issueFromUntrustedCa({
+  commonName,
+  addresses,
+  from = '20200101000000Z',
+}: Subject): Promise<ForgedPair> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-forged-'));
   const openssl = (...argv: string[]) => promisify(execFile)('openssl', argv, { cwd: directory });
   const text = (name: string) => readFileSync(join(directory, name), 'utf8');
@@ -67,7 +71,7 @@ export async function byStranger({ commonName, addresses, from = '20200101000000
   }
 }
 
-interface FromVault {
+interface VaultIssueOptions {
   readonly authority: string;
   readonly role: string;
   readonly commonName: string;
@@ -76,7 +80,13 @@ interface FromVault {
 }
 
 /** Issues a certificate and key from one of the cluster's own CAs in Vault. */
-export async function byVault({ authority, role, commonName, address, ttl }: FromVault): Promise<ForgedPair> {
+export async function issueFromClusterCa({
+  authority,
+  role,
+  commonName,
+  address,
+  ttl,
+}: VaultIssueOptions): Promise<ForgedPair> {
   const names = [`common_name=${commonName}`, `ip_sans=${address}`, 'exclude_cn_from_sans=true'];
   const path = `cke/${cluster}/ca-${authority}/issue/${role}`;
   const said = await run(

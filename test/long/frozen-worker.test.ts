@@ -1,22 +1,32 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../cluster/plan.ts';
-import { cast } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/cast.ts';
 import { allContainers, containerIds } from '../e2e/containers.ts';
 import { recordCreations } from '../e2e/creations.ts';
-import { replaceThroughDeaths } from '../e2e/deaths.ts';
+import { replaceDespiteDeaths } from '../e2e/deaths.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { freezeAmid, wake, withFrozen } from '../e2e/freezing.ts';
-import { standingCluster, untilClean } from '../e2e/standing.ts';
-import { apply, figure, history, lab, memberNames, reconcile, seconds, until, untilConverged } from '../e2e/story.ts';
+import { freezeDuringActivity, wake, withFrozenWorkers } from '../e2e/freezing.ts';
+import { ensureCluster, untilClean } from '../e2e/standing.ts';
+import {
+  apply,
+  printMeasurement,
+  history,
+  lab,
+  memberNames,
+  reconcile,
+  seconds,
+  until,
+  untilConverged,
+} from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 /** Long enough for a woken worker to finish the action it was frozen in, and any work it then fetches from Temporal. */
 const awakeMilliseconds = 15_000;
 
 describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wakes up late', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
   beforeEach(() => lab.endWorkers('kill'));
   afterAll(() => lab.endWorkers('kill'));
 
@@ -32,10 +42,10 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
   });
 
   test('a worker frozen before adding a member does no harm if it wakes in the same operation, after the member was added', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     await underLoad('replacement with a worker that adds the member late', async () => {
-      await withFrozen(['addLearner'], async (frozen) => {
-        const replacing = replaceThroughDeaths(goes, free);
+      await withFrozenWorkers(['addLearner'], async (frozen) => {
+        const replacing = replaceDespiteDeaths(goes, free);
         await until('a member added by another worker', () => isMember(free), { seconds: 400, everyMilliseconds: 500 });
         wake(frozen);
         await replacing;
@@ -44,24 +54,24 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
       });
     });
     expect(await memberNames()).toEqual([...stays, free].sort());
-    await expectStanding();
+    await expectLabAsDeclared();
   });
 
   test('workers frozen before changes to etcd’s members and data do no harm when they wake after the replacement is done', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     await underLoad('replacement with four frozen workers', async () => {
       const begun = performance.now();
-      const frozen = await withFrozen(changes, async () => {
-        await replaceThroughDeaths(goes, free);
+      const frozen = await withFrozenWorkers(changes, async () => {
+        await replaceDespiteDeaths(goes, free);
         await untilClean(goes);
         await untilConverged(400);
       });
-      figure('replacement with four frozen workers', seconds(performance.now() - begun));
+      printMeasurement('replacement with four frozen workers', seconds(performance.now() - begun));
       expect(await reconcile(), 'a newer operation').toMatchObject({ outcome: 'converged', done: [] });
       await expectHarmless(frozen);
     });
     expect(await memberNames()).toEqual([...stays, free].sort());
-    await expectStanding();
+    await expectLabAsDeclared();
   });
 });
 
@@ -74,7 +84,7 @@ async function applyAndFreeze(worker: number): Promise<{ applied: Promise<Operat
     let over = false;
     const applied = apply(withFlags(verbosity)).finally(() => (over = true));
     applied.catch(() => undefined);
-    if (await freezeAmid(['installFiles', 'replaceContainer'], worker, () => over)) return { applied };
+    if (await freezeDuringActivity(['installFiles', 'replaceContainer'], worker, () => over)) return { applied };
     await applied;
   }
   throw new Error('the worker was never caught in the middle of a change');

@@ -7,8 +7,8 @@ import { makeManagerImages } from '../../lab/manager/images.ts';
 import { Progress } from '../../lab/progress.ts';
 import { repository } from '../../lab/state.ts';
 import { startUpstream } from '../e2e/upstream-dns.ts';
-import { type } from '../fixtures/person.ts';
-import { blocksOf, deviating, type Deviation } from './guide.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
+import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
 const page = 'getting-started.md';
 const progress = new Progress();
@@ -18,16 +18,16 @@ const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 let stopDns: (() => Promise<void>) | undefined;
 
 /** Runs the commands of a chapter, starting in the directory in which the previous chapter ended. */
-function follow(chapter: string, directory: string, deviations: readonly Deviation[] = []): Promise<string> {
-  const commands = deviating(blocksOf(page, chapter).join(''), deviations);
+function follow(chapter: string, directory: string, deviations: readonly GuideSubstitution[] = []): Promise<string> {
+  const commands = applySubstitutions(blocksOf(page, chapter).join(''), deviations);
   // Each chapter runs in a new shell here, so define the guide's alias again.
   const alias = 'alias cke-client="docker compose --file ~/cke/docker-compose.yml run --rm client"';
   return typed(`${alias}\ncd ${directory}\n${commands}`);
 }
 
-const typed = (commands: string): Promise<string> => type(lab.node('manager'), commands);
+const typed = (commands: string): Promise<string> => runAsCkeUser(lab.node('manager'), commands);
 
-const itsAddresses = (): Deviation[] =>
+const itsAddresses = (): GuideSubstitution[] =>
   servers.map((name, index) => ({ guide: `10.0.0.1${index + 1}`, here: lab.node(name).address }));
 
 /** A shell expression that reads one field from the saved output of `vault operator init`. */

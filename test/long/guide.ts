@@ -4,13 +4,13 @@ import { expect } from 'vitest';
 import { repository } from '../../lab/state.ts';
 
 /** A substitution in a documented command, needed because the lab has no Internet, uses other addresses, or runs unattended. */
-export interface Deviation {
+export interface GuideSubstitution {
   readonly guide: string | RegExp;
   readonly here: string;
 }
 
 /** For each test file: the pages and headings whose commands it runs. A heading is matched by its beginning. */
-export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+export const chaptersByTestFile: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   'cis-benchmark.test.ts': { 'cis-benchmark.md': ['CIS benchmark'] },
   'documented-commands.test.ts': {
     'README.md': ['CKE on Temporal'],
@@ -68,7 +68,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
 };
 
-interface Sentence {
+interface InlineCommand {
   readonly page: string;
   readonly command: string;
   /** The exit code that the documentation promises. */
@@ -76,7 +76,7 @@ interface Sentence {
 }
 
 /** Commands that appear in prose, with flags that no code block shows. documented-commands.test.ts runs them. */
-export const saidInSentences: readonly Sentence[] = [
+export const inlineCommands: readonly InlineCommand[] = [
   { page: 'daily.md', command: 'cke-client reconcile --wait' },
   { page: 'daily.md', command: 'cke-client kubeconfig --user alice --group viewers' },
   { page: 'daily.md', command: 'cke-client init NAME --import-cke FILE', code: 1 },
@@ -128,7 +128,7 @@ export function blocksOf(page: string, chapter: string, count?: number): string[
 }
 
 /** Applies the substitutions to the commands. Fails if a substitution matches nothing. */
-export function deviating(commands: string, deviations: readonly Deviation[]): string {
+export function applySubstitutions(commands: string, deviations: readonly GuideSubstitution[]): string {
   return deviations.reduce((script, { guide, here }) => {
     const changed = script.replaceAll(guide, () => here);
     expect(changed, `the guide says ${String(guide)}`).not.toBe(script);

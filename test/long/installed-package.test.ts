@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../cluster/plan.ts';
-import { attempt, run } from '../../lab/command.ts';
+import { tryRun, run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
 import program from '../../package.json' with { type: 'json' };
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { cluster, lab } from '../e2e/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-installed-'));
@@ -30,7 +30,7 @@ describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => 
     await install('node', 'node@22');
     await run('npm', ['run', 'packages'], { cwd: repository, env: process.env });
     for (const [from, specification] of Object.entries(packages)) await install(from, specification);
-    await standingCluster();
+    await ensureCluster();
     await lab.endWorkers();
     worker = spawn('cke-worker', {
       env: { ...environment('git'), ...settings(), CKE_WORKFLOW_BUNDLE: undefined, VAULT_TOKEN: undefined },
@@ -40,7 +40,7 @@ describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => 
   afterAll(async () => {
     if (worker?.kill('SIGTERM') === true) await once(worker, 'exit');
     rmSync(directory, { recursive: true });
-    await standingCluster();
+    await ensureCluster();
   });
 
   test.each(Object.keys(packages))(
@@ -50,7 +50,7 @@ describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => 
         document.setIn(['nodes', 3, 'labels'], document.createNode({ 'example.com/from': from })),
       );
       const words = ['apply', file, '--yes', '--cluster', cluster, '--output', 'json'];
-      const said = await attempt('cke-client', words, { env: { ...environment(from), ...settings() } });
+      const said = await tryRun('cke-client', words, { env: { ...environment(from), ...settings() } });
       expect(said.code, said.stderr).toBe(0);
       const report = fromJson<OperationReport>(said.stdout);
       expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });

@@ -7,20 +7,32 @@ import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import { kmsVersionsOf } from '../../cluster/encryption/kms-value.ts';
 import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { showings } from '../e2e/doors.ts';
+import { captureCredentials } from '../e2e/doors.ts';
 import { fromJson } from '../e2e/json.ts';
-import { beginKeyChange, keyChanged, reached, recorded } from '../e2e/key-changes.ts';
+import { beginKeyChange, untilKeyChanged, untilKeyChangeStage, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { freshLab, prepareKubectl } from '../e2e/standing.ts';
 import {
   createSecrets,
   readAndWrite,
-  storedMarks,
+  countStoredSecretsBy,
   storedPrefixes,
   wrongValues,
-  type Account,
+  type SecretTrafficLog,
 } from '../e2e/stored-secrets.ts';
-import { apply, cke, cluster, figure, kubectl, lab, reconcile, run, seconds, status, until } from '../e2e/story.ts';
+import {
+  apply,
+  cke,
+  cluster,
+  printMeasurement,
+  kubectl,
+  lab,
+  reconcile,
+  run,
+  seconds,
+  status,
+  until,
+} from '../e2e/story.ts';
 import { blocksOf } from './guide.ts';
 
 const count = 500;
@@ -39,7 +51,7 @@ const bySecretbox = (document: Document): void =>
 
 /** Counts the stored Secrets by two transit key versions: the one named in the stored value, and the one that wrapped its data key. */
 const storedVersions = (): Promise<Record<string, number>> =>
-  storedMarks((value) => {
+  countStoredSecretsBy((value) => {
     const found = kmsVersionsOf(value, kmsPluginName);
     return found === undefined ? 'none' : `v${found.named}, wrapped by v${found.wrappedBy}`;
   });
@@ -58,7 +70,7 @@ const runningOn = async (name: string): Promise<string[]> =>
 // No retries: each test continues from the state that the previous test left, so a retry would start from a different state.
 describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
   const end = new AbortController();
-  const going: { account?: Promise<Account> } = {};
+  const going: { account?: Promise<SecretTrafficLog> } = {};
 
   beforeAll(async () => {
     await freshLab({ images: 'kms too' });
@@ -104,9 +116,9 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     going.account = readAndWrite(count, end.signal);
     const begun = performance.now();
     await beginKeyChange();
-    await keyChanged();
-    figure('500 Secrets from secretbox to kms', seconds(performance.now() - begun));
-    expect((await recorded()).settled).toEqual(['kms v1']);
+    await untilKeyChanged();
+    printMeasurement('500 Secrets from secretbox to kms', seconds(performance.now() - begun));
+    expect((await readEncryptionRecord()).settled).toEqual(['kms v1']);
     expect(Object.keys(await storedVersions())).toEqual(['v1, wrapped by v1']);
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
   });
@@ -115,15 +127,15 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     const before = await containerIds();
     const begun = performance.now();
     await beginKeyChange();
-    await reached('leading');
+    await untilKeyChangeStage('leading');
     await lab.sealVault();
     const { code, stdout } = await cke('secrets', 'status', '--cluster', cluster);
     expect([code, stdout]).toEqual([0, expect.stringMatching(/kms v1 → kms v2/)]);
     await sleep(40_000);
     expect(await runningOn('vault-kms')).toEqual(masters);
     await lab.unsealVault();
-    await keyChanged();
-    figure(
+    await untilKeyChanged();
+    printMeasurement(
       'another version of the transit key for 500 Secrets, Vault sealed for 40 s',
       seconds(performance.now() - begun),
     );
@@ -133,16 +145,16 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
   });
 
   test('after the plugins’ CA is rotated, each control plane logs in with a new certificate and the old ones are refused', async () => {
-    const before = await showings('vault-kms');
+    const before = await captureCredentials('vault-kms');
     for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
     const ids = await containerIds();
     const begun = performance.now();
     const { from, to } = await rotate('vault-kms');
-    figure('rotation of vault-kms', seconds(performance.now() - begun));
+    printMeasurement('rotation of vault-kms', seconds(performance.now() - begun));
     expect(from).not.toBe(to);
     expect(await issuersOf('vault-kms')).toEqual([to]);
     expect(replaced(ids, await containerIds())).toEqual(masters.map((name) => `${name}/vault-kms`));
-    for (const { what, isBelieved } of await showings('vault-kms'))
+    for (const { what, isBelieved } of await captureCredentials('vault-kms'))
       expect(await isBelieved(), `${what}, signed by the new CA`).toBe('yes');
     for (const { what, isBelieved } of before)
       expect(await isBelieved(), `${what}, signed by the old CA`).not.toBe('yes');
@@ -195,7 +207,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await apply(writeDeclaration(bySecretbox))).toMatchObject({ outcome: 'blocked' });
     expect(await runningOn('vault-kms')).toEqual(masters);
     await beginKeyChange();
-    await keyChanged();
+    await untilKeyChanged();
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-2:":\d+}$/);
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
     expect(await runningOn('vault-kms')).toEqual([]);

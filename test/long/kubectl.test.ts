@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { present } from '../../lab/versions.ts';
+import { presentVersions } from '../../lab/versions.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { throughForward } from './port-forward.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { getViaPortForward } from './port-forward.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { cluster, kubectl, lab, run, until } from '../e2e/story.ts';
 
 interface Pods {
@@ -22,7 +22,7 @@ let onNode: ReadonlyMap<string, string>;
 const podOn = (node: string): string => onNode.get(node) ?? `no pod on ${node}`;
 
 beforeAll(async () => {
-  await standingCluster();
+  await ensureCluster();
   await kubectl('apply', '-f', workload);
   await kubectl(...here, 'rollout', 'status', 'daemonset/talks', '--timeout=240s');
   const { items } = fromJson<Pods>(await kubectl(...here, 'get', 'pods', '--output', 'json'));
@@ -35,7 +35,7 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
     const { serverVersion } = fromJson<{ serverVersion: { gitVersion: string } }>(
       await kubectl('version', '--output', 'json'),
     );
-    expect(serverVersion.gitVersion).toBe(`v${present.kubernetes}`);
+    expect(serverVersion.gitVersion).toBe(`v${presentVersions.kubernetes}`);
     expect(await kubectl('get', '--raw', '/readyz')).toBe('ok');
     expect(await kubectl('get', '--raw', '/livez?verbose')).toContain('livez check passed');
     expect(await kubectl('auth', 'whoami')).toMatch(/Groups\s+\[cke:administrators system:authenticated\]/u);
@@ -70,8 +70,8 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
 
   test('port-forward reaches a pod on every node, and a Service', async () => {
     for (const node of declaredNames)
-      expect(await throughForward(...here, `pod/${podOn(node)}`, ':8080')).toBe(`${podOn(node)} answers GET /`);
-    expect(await throughForward(...here, 'service/talks', ':80')).toContain('answers GET /');
+      expect(await getViaPortForward(...here, `pod/${podOn(node)}`, ':8080')).toBe(`${podOn(node)} answers GET /`);
+    expect(await getViaPortForward(...here, 'service/talks', ':80')).toContain('answers GET /');
   });
 
   test('cp copies a file into a pod and back', async () => {

@@ -8,15 +8,15 @@ import { repository } from '../../lab/state.ts';
 import { containerIds, replaced } from '../e2e/containers.ts';
 import {
   addManagerMachine,
-  bareControlPlanes,
+  startBareControlPlanes,
   declare,
   type ManagerMachine,
   writeSshKey,
 } from '../e2e/manager-machine.ts';
-import { cluster, figure, lab, seconds, until } from '../e2e/story.ts';
-import { type } from '../fixtures/person.ts';
-import { blocksIn, blocksOf, deviating, type Deviation } from './guide.ts';
-import { directory, typed, type Typing } from './reader.ts';
+import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
+import { blocksIn, blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { directory, runDocumentedCommands, type DocumentedRunOptions } from './reader.ts';
 
 const vault = { unsealKeys: [''], rootToken: '' };
 
@@ -28,7 +28,7 @@ function nextKey(): string {
 }
 
 /** Adds a prompt to the documented `read` command, and pastes the root token at that prompt. */
-const pastingToken = (...more: Deviation[]): Typing => ({
+const pastingToken = (...more: GuideSubstitution[]): DocumentedRunOptions => ({
   instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...more],
   answers: { Paste: vault.rootToken },
 });
@@ -38,13 +38,13 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   let manager: ManagerMachine;
 
   /** Types documented commands into an SSH session on the manager. */
-  async function typedThere(commands: string, { instead = [], ...typing }: Typing = {}, from = '~/cke') {
+  async function typedThere(commands: string, { instead = [], ...typing }: DocumentedRunOptions = {}, from = '~/cke') {
     const { node } = manager;
     const [alias = ''] = (blocksOf('client.md', 'On the manager', 1)[0] ?? '').split('\n');
-    const script = `set -e\ncd ${from}\n${alias}\n${deviating(commands, instead)}`;
+    const script = `set -e\ncd ${from}\n${alias}\n${applySubstitutions(commands, instead)}`;
     await node.exec(['sudo', '--user', 'cke', 'sh', '-c', 'cat >~cke/.typed'], script);
     const key = `-i ${lab.paths.sshKey} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null`;
-    return typed(`ssh -q -t ${key} cke@${node.address} bash -O expand_aliases .typed`, typing);
+    return runDocumentedCommands(`ssh -q -t ${key} cke@${node.address} bash -O expand_aliases .typed`, typing);
   }
 
   /** Three people unseal Vault, each with a key of their own. */
@@ -57,16 +57,16 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
 
   async function untilWell(): Promise<void> {
     const [doctor = ''] = blocksOf('client.md', 'On the manager', 1);
-    const look = deviating(doctor, [{ guide: 'cke-client doctor', here: 'cke-client doctor || true' }]);
+    const look = applySubstitutions(doctor, [{ guide: 'cke-client doctor', here: 'cke-client doctor || true' }]);
     const isWell = async () => (await typedThere(look)).includes('All is well') || undefined;
     await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
   }
 
   beforeAll(async () => {
-    stopDns = await bareControlPlanes(3);
+    stopDns = await startBareControlPlanes(3);
     manager = await addManagerMachine('manager-1');
     await manager.node.exec(['apt-get', 'install', '-y', '-qq', '--no-install-recommends', 'git']);
-    await type(manager.node, release);
+    await runAsCkeUser(manager.node, release);
   });
   afterAll(async () => {
     await stopDns?.();
@@ -126,7 +126,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const ports = ['7232', '9465'].map((port) => `-L ${port}:127.0.0.1:${port}`).join(' ');
     await laptop(`ssh -f -N ${ports} cke@${address} >/dev/null 2>&1`);
     const workflow = { guide: 'cluster/NAME', here: `cluster/${cluster}` };
-    expect(await laptop(deviating(ofTemporal, [workflow]))).toContain('WorkflowExecutionStarted');
+    expect(await laptop(applySubstitutions(ofTemporal, [workflow]))).toContain('WorkflowExecutionStarted');
 
     const [ofViewer = ''] = blocksOf('client.md', 'Roles', 1);
     await typedThere(ofViewer, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
@@ -214,7 +214,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const [make = '', check = ''] = blocksOf('manager-care.md', 'Backups', 2);
     const begun = performance.now();
     await typedThere(make, { answers: { 'Operator token': vault.rootToken } });
-    figure('a backup', seconds(performance.now() - begun));
+    printMeasurement('a backup', seconds(performance.now() - begun));
     const controlC = '\u0003';
     await typedThere(check, { answers: { 'Unseal Key': controlC }, code: 1 });
     expect(await manager.type('docker volume ls --quiet')).not.toContain('cke-check');
@@ -227,7 +227,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
 
   test('cron backs up the manager every night, and keeps the last good backup (manager-care.md)', async () => {
     const line = blocksIn('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
-    const night = deviating(line, [
+    const night = applySubstitutions(line, [
       { guide: /^(\S+ ){5}/gu, here: '' },
       { guide: '/mnt/backups', here: '~/backups' },
       { guide: String.raw`\%`, here: '%' },
@@ -257,7 +257,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       await typedThere(`${configure}\n${build}`, { instead: [values] });
       const begun = performance.now();
       expect(await typedThere(bringBack)).toContain(`clusters: ${cluster}`);
-      figure('restore', seconds(performance.now() - begun));
+      printMeasurement('restore', seconds(performance.now() - begun));
       await unsealed(unseal);
       await untilWell();
       await declare(manager);
@@ -317,7 +317,7 @@ const nextRelease = `sed -i "s/max-file: '10'/max-file: '11'/" docker-compose.ym
 git commit --quiet --all --message 'next release'`;
 
 /** Sets the .env values that a `# fill in` comment on the page asks the reader to set. */
-const filledIn = (values: Readonly<Record<string, string>>): Deviation => ({
+const filledIn = (values: Readonly<Record<string, string>>): GuideSubstitution => ({
   guide: /# fill in .*/gu,
   here: Object.entries(values)
     .map(([name, value]) => `; sed -i "s/^${name}=.*/${name}=${value}/" .env`)
@@ -344,7 +344,7 @@ async function laptopWithClient(install: string): Promise<(commands: string) => 
   rmSync(installed, { recursive: true });
   const key = ['sudo', '--user', 'cke', 'sh', '-c', 'umask 077; cat >~cke/.ssh/id_ed25519'];
   await node.exec(key, readFileSync(lab.paths.sshKey, 'utf8'));
-  const asPerson = (commands: string) => type(node, `export PATH=/var/lib/client/bin:$PATH\n${commands}`);
+  const asPerson = (commands: string) => runAsCkeUser(node, `export PATH=/var/lib/client/bin:$PATH\n${commands}`);
   await asPerson('echo "StrictHostKeyChecking accept-new" >.ssh/config');
   return asPerson;
 }

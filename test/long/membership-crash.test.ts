@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { cast } from '../e2e/cast.ts';
-import { replaceThroughDeaths, withDeaths, type Boundary } from '../e2e/deaths.ts';
-import { standingCluster, untilClean } from '../e2e/standing.ts';
-import { figure, memberNames, reconcile, seconds, untilConverged } from '../e2e/story.ts';
+import { pickReplacementNodes } from '../e2e/cast.ts';
+import { replaceDespiteDeaths, withDeaths, type Boundary } from '../e2e/deaths.ts';
+import { ensureCluster, untilClean } from '../e2e/standing.ts';
+import { printMeasurement, memberNames, reconcile, seconds, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const after = (activity: string): Boundary => ({ activity, when: 'after' });
 
@@ -22,21 +22,24 @@ const boundaries: Boundary[] = [
 ].map(after);
 
 describe('the Temporal worker is killed right after it has made a change, before it can report the change', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('new workers detect the changes already made, and finish replacing a control plane', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();
       await withDeaths(boundaries, async () => {
-        await replaceThroughDeaths(goes, free);
+        await replaceDespiteDeaths(goes, free);
         await untilClean(goes);
         await untilConverged(400);
       });
-      figure(`replacement with ${boundaries.length} deaths of the worker`, seconds(performance.now() - begun));
+      printMeasurement(
+        `replacement with ${boundaries.length} deaths of the worker`,
+        seconds(performance.now() - begun),
+      );
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
       expect(await memberNames()).toEqual([...stays, free].sort());
-      await expectStanding();
+      await expectLabAsDeclared();
     });
   });
 });

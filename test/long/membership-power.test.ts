@@ -1,16 +1,16 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { cast } from '../e2e/cast.ts';
-import { saysMissing } from '../e2e/power-loss.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { pickReplacementNodes } from '../e2e/cast.ts';
+import { reportsNodeBlocker } from '../e2e/power-loss.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { lab, memberNames, reconcile, replaceNode, until, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 describe('a control plane is replaced, while clients write', () => {
-  beforeAll(standingCluster);
+  beforeAll(ensureCluster);
 
   test('when another control plane loses power, the replacement pauses, names that node, and resumes once it is back', async () => {
-    const { goes, stays, free } = await cast();
+    const { goes, stays, free } = await pickReplacementNodes();
     const [off = ''] = stays;
     await underLoad('power lost in the middle of a replacement', async (load) => {
       const replacing = replaceNode(goes, free);
@@ -21,7 +21,10 @@ describe('a control plane is replaced, while clients write', () => {
       });
       load.excuse(off);
       await lab.node(off).powerOff();
-      await until('a blocker for the dead node', () => saysMissing(off), { seconds: 300, everyMilliseconds: 1000 });
+      await until('a blocker for the dead node', () => reportsNodeBlocker(off), {
+        seconds: 300,
+        everyMilliseconds: 1000,
+      });
       await replacing;
       const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
       expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
@@ -34,7 +37,7 @@ describe('a control plane is replaced, while clients write', () => {
       load.readmit(off);
       await untilConverged(300);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
-      await expectStanding();
+      await expectLabAsDeclared();
     });
   });
 });

@@ -1,22 +1,22 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
 import { applyAndFinish, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { cke, lab, memberNames, reconcile, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
 const five = [...three, spare, otherSpare];
 
 describe('the cluster grows from three control planes to five and shrinks back, while clients write', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await lab.addNode(otherSpare);
   });
   afterAll(async () => {
     await lab.node('cp-3').powerOn();
-    await standingCluster();
+    await ensureCluster();
     await lab.removeNode(otherSpare);
   });
 
@@ -24,7 +24,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
     underLoad('3 → 5 control planes', async () => {
       await applyAndFinish('3 → 5', withControlPlanes(five));
       expect(await memberNames()).toEqual(five.toSorted());
-      await expectStanding();
+      await expectLabAsDeclared();
     }));
 
   test('5 → 3 is refused while a control plane that would stay is down: the error gives the quorum numbers, and nothing changes', () =>
@@ -46,7 +46,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
     underLoad('5 → 3 control planes', async () => {
       await applyAndFinish('5 → 3', withControlPlanes(three));
       expect(await memberNames()).toEqual(three);
-      await expectStanding();
+      await expectLabAsDeclared();
     }));
 
   test('removing two of three control planes at once is refused, because they are a majority', async () => {

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
 import { applyAndFinish, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { standingCluster, untilClean } from '../e2e/standing.ts';
+import { ensureCluster, untilClean } from '../e2e/standing.ts';
 import { cke, lab, memberNames, reconcile } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];
@@ -12,7 +12,7 @@ const after = [spare, ...added];
 
 describe('one declaration replaces all three control planes with other machines, while clients write', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     for (const name of added) await lab.addNode(name);
   });
   afterAll(async () => {
@@ -33,7 +33,7 @@ describe('one declaration replaces all three control planes with other machines,
       await applyAndFinish('three swapped', withControlPlanes(after, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(after);
       for (const name of before) await untilClean(name);
-      await expectStanding();
+      await expectLabAsDeclared();
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
     }));
 
@@ -42,6 +42,6 @@ describe('one declaration replaces all three control planes with other machines,
       await applyAndFinish('three swapped back', withControlPlanes(before, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(before);
       for (const name of after) await untilClean(name);
-      await expectStanding();
+      await expectLabAsDeclared();
     }));
 });

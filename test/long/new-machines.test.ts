@@ -6,21 +6,21 @@ import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { freshLab, kubernetesNodes, prepareKubectl, standingCluster } from '../e2e/standing.ts';
+import { freshLab, kubernetesNodes, prepareKubectl, ensureCluster } from '../e2e/standing.ts';
 import {
   apply,
   cke,
   cluster,
-  figure,
+  printMeasurement,
   kubectl,
   lab,
   memberNames,
-  nothingLeft,
+  reconcileIsNoOp,
   run,
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 import { startBucket } from './bucket.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
@@ -38,7 +38,7 @@ describe(
     let successors = '';
 
     beforeAll(async () => {
-      await standingCluster();
+      await ensureCluster();
       bucket = await startBucket(lab.record().gateway, join(lab.paths.directory, 'bucket'));
       const { accessKeyId, secretAccessKey, ...target } = bucket.access;
       const login = [`access_key_id=${accessKeyId}`, `secret_access_key=${secretAccessKey}`];
@@ -91,8 +91,8 @@ describe(
       const begun = performance.now();
       const { code, stderr } = await restore('--lost', ...before);
       expect([0, 3], stderr).toContain(code);
-      await until('an operation that finds nothing to do', nothingLeft, { seconds: 900, everyMilliseconds: 2000 });
-      figure('restore onto new machines', seconds(performance.now() - begun));
+      await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
+      printMeasurement('restore onto new machines', seconds(performance.now() - begun));
       expect(await memberNames()).toEqual(after.toSorted());
     });
 
@@ -101,7 +101,7 @@ describe(
       expect(await kubectl('get', 'configmap', '-o', 'name')).toContain('configmap/kept');
       const names = (await kubernetesNodes()).map(({ metadata }) => metadata.name);
       expect(names.toSorted()).toEqual([...after, 'worker-1', 'worker-2'].toSorted());
-      await expectStanding();
+      await expectLabAsDeclared();
     });
   },
 );

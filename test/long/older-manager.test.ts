@@ -8,7 +8,7 @@ import { repository, writeAtomically } from '../../lab/state.ts';
 import { containerIds, replaced } from '../e2e/containers.ts';
 import {
   addManagerMachine,
-  bareControlPlanes,
+  startBareControlPlanes,
   declare,
   installManager,
   managerMachine,
@@ -81,7 +81,7 @@ describe('a manager that was installed from an older docker-compose.yml', { time
   let fields: string[];
 
   beforeAll(async () => {
-    stopDns = await bareControlPlanes(1, 'first release too');
+    stopDns = await startBareControlPlanes(1, 'first release too');
     await lab.node('cp-1').exec(['docker', 'tag', 'haproxy:3.0.25', 'haproxy:3.0.10']);
     await lab.node('cp-1').exec(['chown', 'cke', authorizedKeys]);
     const { node } = await addManagerMachine('manager');

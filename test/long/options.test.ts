@@ -1,12 +1,12 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { components, namingOf, type Component } from '../../cluster/components/component.ts';
+import { components, componentInfo, type Component } from '../../cluster/components/component.ts';
 import { allContainers, dockerOf } from '../e2e/containers.ts';
 import type { Container } from '../e2e/containers.ts';
 import { declaredNames, nodeEntry, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, figure, kubectl, lab, planOf, run, seconds } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, printMeasurement, kubectl, lab, planOf, run, seconds } from '../e2e/story.ts';
 
 /** The extra argument for each component, and the text that must then appear on its command line or in HAProxy's configuration. */
 const additions: Record<string, { args: string; shows: string }> = {
@@ -39,17 +39,17 @@ function withEverything(document: Document): void {
 
 describe('extra arguments, binds and environment variables for every component, and node labels, annotations and taints', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     for (const name of declaredNames)
       await lab.node(name).exec(['sh', '-c', `mkdir -p ${source} && echo of ${name} > ${source}/marker`]);
   });
-  afterAll(standingCluster);
+  afterAll(ensureCluster);
 
   test('the declared options appear on every container and on the Node', async () => {
     const begun = performance.now();
     const report = await apply(writeDeclaration(withEverything));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    figure('apply with extra options for every component', seconds(performance.now() - begun));
+    printMeasurement('apply with extra options for every component', seconds(performance.now() - begun));
     const ours = await ourContainers();
     expect(new Set(ours.map(({ name }) => name))).toEqual(new Set(components.filter((one) => one !== 'vault-kms')));
     for (const one of ours) await expectAdditions(one);
@@ -89,7 +89,7 @@ async function ourContainers(): Promise<Container[]> {
 
 /** Checks the extra options both in `docker inspect` and from the point of view of the running process. */
 async function expectAdditions({ node, name, pid, command }: Container): Promise<void> {
-  const option = namingOf[name as Component].options;
+  const option = componentInfo[name as Component].options;
   const where = `${name} on ${node}`;
   expect(await added(node, name), where).toEqual([`STORY=${option}`, `${source}:${destination}:ro`]);
   const inside = `/proc/${pid}/root${destination}/marker`;

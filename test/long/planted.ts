@@ -48,7 +48,7 @@ const secretNamed = (name: string, more: object) => ({
 
 const file = (name: string): string => join(lab.paths.directory, `canary-${name}`);
 
-function written(name: string, text: string): string {
+function writeCanaryFile(name: string, text: string): string {
   writeAtomically(file(name), text, 0o600);
   return file(name);
 }
@@ -56,7 +56,7 @@ function written(name: string, text: string): string {
 /** Applies a user's Secret that contains the marker password. */
 export async function setSecret(): Promise<void> {
   const manifest = stringify(secretNamed('canary', { stringData: { password: canaries.password } }));
-  await run('cke-client', 'resource', 'set', written('secret.yaml', manifest), '--wait', '--cluster', cluster);
+  await run('cke-client', 'resource', 'set', writeCanaryFile('secret.yaml', manifest), '--wait', '--cluster', cluster);
 }
 
 export async function deleteSecrets(): Promise<void> {
@@ -65,7 +65,7 @@ export async function deleteSecrets(): Promise<void> {
 }
 
 /** Runs cke-client on invalid inputs that contain secrets, and returns all output. cke-client or an API server must refuse each. */
-export async function refusals(): Promise<string> {
+export async function collectRefusalOutput(): Promise<string> {
   const value = Buffer.from(canaries.refused).toString('base64');
   const noCertificate = { type: 'kubernetes.io/tls', data: { 'tls.key': value } };
   const manifests = {
@@ -81,10 +81,10 @@ export async function refusals(): Promise<string> {
     said.push(stdout, stderr);
   };
   for (const [name, text] of Object.entries(manifests))
-    await ask('resource', 'set', written(name, text), '--wait', '--cluster', cluster);
-  await ask('init', cluster, '--ssh-key', written('ssh-key', `-----BEGIN OPENSSH\n${canaries.sshKey}\n`));
+    await ask('resource', 'set', writeCanaryFile(name, text), '--wait', '--cluster', cluster);
+  await ask('init', cluster, '--ssh-key', writeCanaryFile('ssh-key', `-----BEGIN OPENSSH\n${canaries.sshKey}\n`));
   const pasted = readFileSync(join(lab.paths.directory, `${cluster}.yaml`), 'utf8');
-  await ask('validate', written('pasted.yaml', `${pasted}token: ${canaries.refused}\n`));
+  await ask('validate', writeCanaryFile('pasted.yaml', `${pasted}token: ${canaries.refused}\n`));
   said.push((await cke('resource', 'list', '--cluster', cluster)).stdout);
   said.push((await cke('history', '--steps', '--cluster', cluster)).stdout);
   return said.join('\n');
@@ -103,14 +103,17 @@ export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }
   const secretId = readFileSync(join(lab.paths.credentials, cluster, 'secret-id'), 'utf8').trim();
   const root = readVaultKeys(lab.paths).rootToken;
   const secrets: Secret[] = [
-    { what: 'the SSH key', needles: pieces(readFileSync(lab.paths.sshKey, 'utf8')) },
-    { what: 'the service account key', needles: pieces(serviceAccount.private_key) },
+    { what: 'the SSH key', needles: pemSearchStrings(readFileSync(lab.paths.sshKey, 'utf8')) },
+    { what: 'the service account key', needles: pemSearchStrings(serviceAccount.private_key) },
     { what: 'the encryption key', needles: encryption.keys.map(({ secret }) => secret) },
     { what: 'the key of payloads', needles: Object.values(payloads.keys) },
     { what: 'the root token of Vault', needles: [root] },
     { what: 'the secret-id', needles: [secretId] },
-    ...keys.map(({ what, pem }) => ({ what, needles: pieces(pem) })),
-    ...Object.entries(canaries).map(([what, text]) => ({ what: `the canary ${what}`, needles: spellings(text) })),
+    ...keys.map(({ what, pem }) => ({ what, needles: pemSearchStrings(pem) })),
+    ...Object.entries(canaries).map(([what, text]) => ({
+      what: `the canary ${what}`,
+      needles: wordSearchStrings(text),
+    })),
   ];
   const vault = [encryption, serviceAccount, ssh, notifications, payloads];
   const planted = [canaries.password, canaries.refused, canaries.sshKey, notifications['canary'] ?? ''];
@@ -145,14 +148,14 @@ async function keysOnNodes(): Promise<{ what: string; pem: string }[]> {
 const decoded = (text: string): string => Buffer.from(text, 'base64').toString();
 
 /** Search strings for a PEM text: a line from its middle, and a piece of its base64 encoding, which kubeconfigs and payloads use. */
-function pieces(pem: string): string[] {
+function pemSearchStrings(pem: string): string[] {
   const lines = pem.trim().split('\n').slice(1, -1);
   const middle = lines[Math.floor(lines.length / 2)] ?? '';
   return [middle, Buffer.from(pem).toString('base64').slice(64, 128)];
 }
 
 /** Search strings for a word: the word itself, and its base64 encoding at each of the three possible alignments in a longer text. */
-function spellings(text: string): string[] {
+function wordSearchStrings(text: string): string[] {
   const shifted = [0, 1, 2].map((by) => Buffer.from(`${'x'.repeat(by)}${text}`).toString('base64'));
   return [text, ...shifted.map((base64) => base64.slice(4, 4 * Math.floor((text.length * 8) / 24) - 4))];
 }

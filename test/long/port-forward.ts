@@ -7,7 +7,7 @@ import { lab } from '../e2e/story.ts';
  * Starts `kubectl port-forward` on a local port that kubectl picks, returns the response to `GET /`, and stops kubectl.
  * If kubectl exits early, throws an error with its output.
  */
-export async function throughForward(...args: string[]): Promise<string> {
+export async function getViaPortForward(...args: string[]): Promise<string> {
   const env = { ...process.env, ...lab.environment() };
   const forward = spawn('kubectl', ['port-forward', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   try {

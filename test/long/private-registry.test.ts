@@ -1,14 +1,14 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { present } from '../../lab/versions.ts';
+import { presentVersions } from '../../lab/versions.ts';
 import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { apply, cke, cluster, kubectl, lab, run } from '../e2e/story.ts';
 
-const tagged = `kube-proxy:v${present.kubernetes}`;
+const tagged = `kube-proxy:v${presentVersions.kubernetes}`;
 const original = `registry.k8s.io/${tagged}`;
 const entry = 'lab';
 const node = workerNames[0] ?? '';
@@ -35,7 +35,7 @@ async function storeLogin(login: string): Promise<void> {
 
 describe('images come from a registry that requires a login', () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     registry = await startRegistry();
     first = await registry.hold(original, tagged);
     second = await registry.hold(original, `again/${tagged}`);
@@ -44,7 +44,7 @@ describe('images come from a registry that requires a login', () => {
   afterAll(async () => {
     await kubectl('delete', 'pod', 'pulled', '--ignore-not-found', '--grace-period=0', '--force');
     await nameOriginal();
-    await standingCluster();
+    await ensureCluster();
     registry?.stop();
   });
 

@@ -1,19 +1,19 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loseData } from '../e2e/emptied.ts';
-import { prepareKubectl, standingCluster } from '../e2e/standing.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
 import {
   cke,
   cluster,
-  figure,
+  printMeasurement,
   kubectl,
   lab,
   memberNames,
-  nothingLeft,
+  reconcileIsNoOp,
   reconcile,
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const names = Array.from({ length: 50 }, (_, index) => `written-${index}`);
 
@@ -23,7 +23,7 @@ describe(
     timeout: 1_200_000,
   },
   () => {
-    beforeAll(standingCluster);
+    beforeAll(ensureCluster);
     afterAll(async () => {
       await kubectl('delete', 'configmap', ...names, '--ignore-not-found');
     });
@@ -59,8 +59,8 @@ describe(
       const { code, stderr } = await recover('cp-1');
       expect(stderr).toContain('with the data of cp-1');
       expect([0, 3], stderr).toContain(code);
-      await until('an operation that finds nothing to do', nothingLeft, { seconds: 900, everyMilliseconds: 2000 });
-      figure('recovery from one member', seconds(performance.now() - begun));
+      await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
+      printMeasurement('recovery from one member', seconds(performance.now() - begun));
       expect(await memberNames()).toEqual(['cp-1', 'cp-2', 'cp-3']);
     });
 
@@ -68,7 +68,7 @@ describe(
       await prepareKubectl();
       const found = (await kubectl('get', 'configmap', '-o', 'name')).split('\n');
       expect(found).toEqual(expect.arrayContaining(names.map((name) => `configmap/${name}`)));
-      await expectStanding();
+      await expectLabAsDeclared();
     });
   },
 );

@@ -5,24 +5,27 @@ import process from 'node:process';
 import { expect } from 'vitest';
 import { type Document, parseDocument } from 'yaml';
 import { lab, until } from '../e2e/story.ts';
-import { blocksOf, deviating, type Deviation } from './guide.ts';
+import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import { type Answers, typeAtTerminal } from './terminal.ts';
 
 /** The working directory of a user who follows the documentation. It holds the cluster.yaml of the lab's cluster. */
 export const directory = mkdtempSync(join(tmpdir(), 'cke-pages-'));
-export const at = (file: string): string => join(directory, file);
+export const inReaderDirectory = (file: string): string => join(directory, file);
 
-export interface Typing {
-  readonly instead?: readonly Deviation[];
+export interface DocumentedRunOptions {
+  readonly instead?: readonly GuideSubstitution[];
   readonly answers?: Answers;
   /** The exit code that the page promises. */
   readonly code?: number;
 }
 
 /** Types documented commands at a terminal, and returns the terminal's output. */
-export async function typed(commands: string, { instead = [], answers = {}, code = 0 }: Typing = {}): Promise<string> {
-  const environment = { ...process.env, ...lab.environment(), KUBECONFIG: at('admin.kubeconfig') };
-  const here = deviating(commands, instead);
+export async function runDocumentedCommands(
+  commands: string,
+  { instead = [], answers = {}, code = 0 }: DocumentedRunOptions = {},
+): Promise<string> {
+  const environment = { ...process.env, ...lab.environment(), KUBECONFIG: inReaderDirectory('admin.kubeconfig') };
+  const here = applySubstitutions(commands, instead);
   const ended = await typeAtTerminal({ directory, environment, commands: here, answers });
   expect(ended.code, `${here}\n${ended.shown.slice(-4000)}`).toBe(code);
   return ended.shown;
@@ -39,16 +42,16 @@ export const untilShown = (command: string, wanted: RegExp, seconds = 300): Prom
   until(
     `${String(wanted)} from ${command}`,
     async () => {
-      const shown = await typed(`${command} || true`);
+      const shown = await runDocumentedCommands(`${command} || true`);
       return wanted.test(shown) ? shown : undefined;
     },
     { seconds, everyMilliseconds: 2000 },
   );
 
 export function edit(change: (document: Document) => void, file = 'cluster.yaml'): void {
-  const document = parseDocument(readFileSync(at(file), 'utf8'));
+  const document = parseDocument(readFileSync(inReaderDirectory(file), 'utf8'));
   change(document);
-  writeFileSync(at(file), document.toString());
+  writeFileSync(inReaderDirectory(file), document.toString());
 }
 
 export interface NodeEntry {
@@ -58,7 +61,7 @@ export interface NodeEntry {
 }
 
 export const declaredNodes = (): NodeEntry[] =>
-  (parseDocument(readFileSync(at('cluster.yaml'), 'utf8')).toJS() as { nodes: NodeEntry[] }).nodes;
+  (parseDocument(readFileSync(inReaderDirectory('cluster.yaml'), 'utf8')).toJS() as { nodes: NodeEntry[] }).nodes;
 
 /** Changes one node in cluster.yaml. */
 export const editNode = (name: string, fields: Readonly<Record<string, unknown>>): void =>

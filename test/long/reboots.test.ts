@@ -4,8 +4,8 @@ import type { RebootView } from '../../cluster/reboot.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 const more = ['worker-3', 'worker-4', 'worker-5'];
 const names = [...declaredNames, ...more];
@@ -80,7 +80,7 @@ async function othersOff(name: string): Promise<string[]> {
 let powered: Promise<void>;
 
 beforeAll(async () => {
-  await standingCluster();
+  await ensureCluster();
   for (const name of more) await lab.addNode(name);
   expect(await apply(writeDeclaration(undefined, names))).toMatchObject({ outcome: 'converged' });
   powered = keepPowered();
@@ -89,7 +89,7 @@ afterAll(async () => {
   firmware.abort();
   await powered;
   await kubectl('delete', ...workloads, '--ignore-not-found');
-  await standingCluster();
+  await ensureCluster();
   for (const name of more) await lab.removeNode(name);
 });
 
@@ -136,7 +136,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
   })();
   const begun = performance.now();
   const ended = await cke('reboot', '--all', '--wait', '--cluster', cluster);
-  figure('eight nodes rebooted', seconds(performance.now() - begun));
+  printMeasurement('eight nodes rebooted', seconds(performance.now() - begun));
   sampling.abort();
   await sampled;
   expect(ended.code, ended.stderr).toBe(0);
@@ -149,7 +149,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
   // The node that rebooted last may still be replacing its pod.
   await until('updated pods', async () => (await updated()).length === names.length || undefined, { seconds: 120 });
   const answers = available.filter((count) => count !== undefined);
-  figure('queries for available pods (sent, answered)', `${available.length}, ${answers.length}`);
+  printMeasurement('queries for available pods (sent, answered)', `${available.length}, ${answers.length}`);
   expect(answers.length).toBeGreaterThan(available.length * 0.9);
   expect(Math.min(...answers)).toBeGreaterThanOrEqual(replicas - 1);
   expect(await kubectl('get', 'job/sum', '--output=jsonpath={.status.succeeded}')).toBe('1');
@@ -163,7 +163,7 @@ test('the Temporal worker dies before and after each activity of a reboot: the m
     expect(code, stderr).toBe(0);
     await untilAllTakePods();
   });
-  figure('deaths of the worker during a reboot', deaths.length);
+  printMeasurement('deaths of the worker during a reboot', deaths.length);
   const own = ['askForReboot', 'evictPods', 'rebootMachine', 'checkBoot', 'uncordonNode'];
   expect(deaths).toEqual(expect.arrayContaining(own.flatMap((name) => [`before ${name}`, `after ${name}`])));
   expect(started).toEqual(['worker-2']);

@@ -41,8 +41,13 @@ export async function startRegistry(): Promise<Registry> {
   const stop = () => void child.kill('SIGKILL');
   process.once('exit', stop);
   await until('the registry', () => asksForLogin(host, at('ca.crt')), { seconds: 30 });
-  for (const name of declaredNames) await trust(name, host, readFileSync(at('ca.crt'), 'utf8'));
-  return { host, login: `${login.username}:${login.password}`, hold: (image, name) => hold(host, image, name), stop };
+  for (const name of declaredNames) await installRegistryCa(name, host, readFileSync(at('ca.crt'), 'utf8'));
+  return {
+    host,
+    login: `${login.username}:${login.password}`,
+    hold: (image, name) => pushToRegistry(host, image, name),
+    stop,
+  };
 }
 
 /** Returns the path of the registry binary. Unpacks it from Debian's package, next to the lab's other programs, if necessary. */
@@ -71,13 +76,13 @@ async function asksForLogin(host: string, authority: string): Promise<true | und
 }
 
 /** Installs the CA on a node. Docker reads certs.d at each pull; containerd reads the system's root CAs only at its first pull. */
-async function trust(name: string, host: string, authority: string): Promise<void> {
+async function installRegistryCa(name: string, host: string, authority: string): Promise<void> {
   const [docker, system] = [`/etc/docker/certs.d/${host}`, '/etc/ssl/certs'];
   const script = `mkdir -p ${docker} ${system} && tee ${docker}/ca.crt >>${system}/ca-certificates.crt`;
   await lab.node(name).exec(['sh', '-ec', script], authority);
 }
 
-async function hold(host: string, image: string, name: string): Promise<string> {
+async function pushToRegistry(host: string, image: string, name: string): Promise<string> {
   const docker = dockerOf(lab.node('cp-1'));
   const [repository = '', tag = ''] = name.split(':');
   await docker.getImage(image).tag({ repo: `${host}/${repository}`, tag });

@@ -7,8 +7,8 @@ import type { RepairView } from '../../cluster/repair.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 /** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
@@ -90,7 +90,7 @@ beforeAll(async () => {
   writeFileSync(orders, '');
   chmodSync(orders, 0o666);
   chmodSync(directory, 0o755);
-  await standingCluster();
+  await ensureCluster();
   const file = writeDeclaration((document) => {
     document.set('repair', document.createNode(repair));
     document.set('reboot', document.createNode(reboot));
@@ -103,7 +103,7 @@ afterAll(async () => {
   await obeying;
   await cke('repair', 'delete', '--cluster', cluster);
   rmSync(directory, { recursive: true });
-  await standingCluster();
+  await ensureCluster();
 });
 
 const repairs = async () =>
@@ -127,7 +127,7 @@ test('a worker node and a control plane that have lost power are power-cycled, o
     await lab.node(name).powerOff();
     const begun = performance.now();
     const { code, stderr } = await askFor(name, 'unreachable');
-    figure(`${name} repaired`, seconds(performance.now() - begun));
+    printMeasurement(`${name} repaired`, seconds(performance.now() - begun));
     expect(code, stderr).toBe(0);
     expect(ordered().slice(before)).toEqual([lab.node(name).address]);
     expect(await repairOf(name)).toMatchObject({ stage: 'succeeded' });
@@ -150,7 +150,7 @@ test('the Temporal worker dies before and after each activity of a repair: the n
     expect(code, stderr).toBe(0);
     await untilReady('worker-2');
   });
-  figure('deaths of the worker during a repair', deaths.length);
+  printMeasurement('deaths of the worker during a repair', deaths.length);
   const own = ['askForRepair', 'checkRepair', 'evictPods', 'repairMachine', 'uncordonNode'];
   expect(deaths).toEqual(expect.arrayContaining(own.flatMap((name) => [`before ${name}`, `after ${name}`])));
   expect(ordered().slice(before)).toEqual([lab.node('worker-2').address]);

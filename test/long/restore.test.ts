@@ -3,21 +3,21 @@ import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { boundaryText, withDeaths, type Boundary } from '../e2e/deaths.ts';
 import { dataDirectory, loseData } from '../e2e/emptied.ts';
 import { fromJson } from '../e2e/json.ts';
-import { prepareKubectl, standingCluster } from '../e2e/standing.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
 import {
   cke,
   cluster,
-  figure,
+  printMeasurement,
   kubectl,
   lab,
   memberNames,
-  nothingLeft,
+  reconcileIsNoOp,
   reconcile,
   run,
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectStanding } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/whole.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const lost = ['cp-2', 'cp-3'];
@@ -31,7 +31,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   const made = { place: '', before: '' };
 
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await kubectl('create', 'configmap', 'kept', '--from-literal=a=1');
     const json = await run('cke-client', 'etcd', 'backup', '--cluster', cluster, '--output', 'json');
     const outcome = fromJson<BackupOutcome>(json);
@@ -64,9 +64,9 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     const begun = performance.now();
     await withDeaths(deaths, async () => {
       await until('a restore that is on record', isOrdered, { seconds: 300, everyMilliseconds: 1000 });
-      await until('an operation that finds nothing to do', nothingLeft, { seconds: 900, everyMilliseconds: 2000 });
+      await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
     });
-    figure('restore while the worker is killed repeatedly', seconds(performance.now() - begun));
+    printMeasurement('restore while the worker is killed repeatedly', seconds(performance.now() - begun));
     expect(await memberNames()).toEqual(controlPlanes);
   });
 
@@ -76,7 +76,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     expect(await kubectl('get', 'configmap', '-o', 'name')).not.toContain('configmap/later');
     await kubectl('create', 'configmap', 'later', '--from-literal=a=2');
     await until('nodes that are ready', allReady, { seconds: 120, everyMilliseconds: 2000 });
-    await expectStanding();
+    await expectLabAsDeclared();
   });
 
   test('the old data directory is left in place (W-09), and the copies of the snapshot are removed', async () => {

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { authorities, pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { authorities, kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { rotatables, tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { retryingApiClient } from '../e2e/api-client.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { showings } from '../e2e/doors.ts';
+import { captureCredentials } from '../e2e/doors.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, reconcile, seconds, status } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, printMeasurement, reconcile, seconds, status } from '../e2e/story.ts';
 
 /** This test rotates only the etcd peer CA, because that rotation could cost etcd its quorum. `npm run test:ca` rotates all CAs. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
@@ -18,7 +18,7 @@ const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
 describe('CAs are rotated while a client sends requests and retries failures', { timeout: longest }, () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
   });
   afterAll(async () => {
@@ -26,20 +26,20 @@ describe('CAs are rotated while a client sends requests and retries failures', {
   });
 
   test.each(rotated)('%s: no request is lost, and the old credentials are refused afterwards', async (of) => {
-    const before = await showings(of);
+    const before = await captureCredentials(of);
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const { from, to } = await rotate(of);
-    figure(`rotation of ${of}`, seconds(performance.now() - begun));
+    printMeasurement(`rotation of ${of}`, seconds(performance.now() - begun));
     const answered = await client.stop();
-    figure(`requests answered during the rotation of ${of}`, answered);
+    printMeasurement(`requests answered during the rotation of ${of}`, answered);
     expect(answered).toBeGreaterThan(0);
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     expect(await issuersOf(of)).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
-    const after = await showings(of);
+    const after = await captureCredentials(of);
     for (const { what, isBelieved } of after) expect(await isBelieved(), `${what}, new credentials`).toBe('yes');
     for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, old credentials`).not.toBe('yes');
   });
@@ -57,5 +57,5 @@ describe('CAs are rotated while a client sends requests and retries failures', {
 });
 
 test('the list of what can be rotated is exactly Vault’s CAs, the token signing key and the KMS plugins’ CA', () => {
-  expect(rotatables).toEqual([...authorities, tokenSigner, pluginAuthority]);
+  expect(rotatables).toEqual([...authorities, tokenSigner, kmsPluginAuthority]);
 });

@@ -1,20 +1,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { beginKeyChange, keyChanged, reached, recorded } from '../e2e/key-changes.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { cke, cluster, figure, lab, seconds } from '../e2e/story.ts';
-import { createSecrets, readAndWrite, storedPrefixes, wrongValues, type Account } from '../e2e/stored-secrets.ts';
+import { beginKeyChange, untilKeyChanged, untilKeyChangeStage, readEncryptionRecord } from '../e2e/key-changes.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { cke, cluster, printMeasurement, lab, seconds } from '../e2e/story.ts';
+import {
+  createSecrets,
+  readAndWrite,
+  storedPrefixes,
+  wrongValues,
+  type SecretTrafficLog,
+} from '../e2e/stored-secrets.ts';
 
 const count = 500;
 
 describe('the encryption key is rotated while 500 Secrets are read and written', () => {
   const end = new AbortController();
-  const going: { account?: Promise<Account>; before: string; begun: number } = { before: '', begun: 0 };
+  const going: { account?: Promise<SecretTrafficLog>; before: string; begun: number } = { before: '', begun: 0 };
 
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     await createSecrets(count);
-    going.before = (await recorded()).settled[0] ?? '';
+    going.before = (await readEncryptionRecord()).settled[0] ?? '';
   });
   afterAll(async () => {
     end.abort();
@@ -28,18 +34,21 @@ describe('the encryption key is rotated while 500 Secrets are read and written',
     going.begun = performance.now();
     await beginKeyChange();
 
-    await reached('leading');
+    await untilKeyChangeStage('leading');
     await lab.endWorkers('kill');
     await lab.startWorkers();
-    await reached('rewriting');
+    await untilKeyChangeStage('rewriting');
     await lab.sealVault();
     const { code, stdout } = await cke('secrets', 'status', '--cluster', cluster);
     expect([code, stdout]).toEqual([0, expect.stringMatching(/rewriting|dropping/)]);
     await sleep(5_000);
     await lab.unsealVault();
 
-    await keyChanged();
-    figure('key rotation for 500 Secrets, worker killed and Vault sealed', seconds(performance.now() - going.begun));
+    await untilKeyChanged();
+    printMeasurement(
+      'key rotation for 500 Secrets, worker killed and Vault sealed',
+      seconds(performance.now() - going.begun),
+    );
   });
 
   test('every sampled read of a Secret succeeded on every API server', async () => {
@@ -47,12 +56,12 @@ describe('the encryption key is rotated while 500 Secrets are read and written',
     const account = await going.account;
     expect(account?.unreadable).toEqual([]);
     for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(account?.samples[node] ?? 0, node).toBeGreaterThan(50);
-    figure('reads', Object.values(account?.samples ?? {}).join(', '));
-    figure('Secrets written to', account?.written.size ?? 0);
+    printMeasurement('reads', Object.values(account?.samples ?? {}).join(', '));
+    printMeasurement('Secrets written to', account?.written.size ?? 0);
   });
 
   test('every Secret holds its last written value, and is stored in etcd under the new key', async () => {
-    const { settled } = await recorded();
+    const { settled } = await readEncryptionRecord();
     expect(settled).toHaveLength(1);
     expect(settled[0]).not.toBe(going.before);
     const stored = await storedPrefixes();

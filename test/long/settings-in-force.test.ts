@@ -5,8 +5,8 @@ import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration
 import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, figure, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
 const [, chosen = ''] = workerNames;
@@ -97,16 +97,16 @@ const apiVia = (name: string) => ['--server', `https://${lab.node(name).address}
 describe('component settings take effect in the cluster', () => {
   let extender: OutsideServer | undefined;
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     extender = await serveOutside((_, body) => ({ status: 200, body: filter(body) }));
     const begun = performance.now();
     const report = await apply(writeDeclaration(settings(extender)));
-    figure('audit log, extender and another mode of kube-proxy', seconds(performance.now() - begun));
+    printMeasurement('audit log, extender and another mode of kube-proxy', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   });
   afterAll(async () => {
     await kubectl('delete', 'pod', '-l', 'story=settings', '--ignore-not-found');
-    await standingCluster();
+    await ensureCluster();
     await extender?.stop();
     for (const name of controlPlanes) await lab.node(name).exec(['rm', '-rf', '/var/log/audited']);
   });

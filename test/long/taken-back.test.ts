@@ -1,18 +1,18 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerIds } from '../e2e/containers.ts';
-import { present } from '../../lab/versions.ts';
+import { presentVersions } from '../../lab/versions.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { standingCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/standing.ts';
 import { apply, cke, untilConverged } from '../e2e/story.ts';
 
 /** A Kubernetes version for which no registry has an image. */
-const mistyped = present.kubernetes.replace(/\d+$/u, '99');
+const mistyped = presentVersions.kubernetes.replace(/\d+$/u, '99');
 
 describe('a version that does not exist is declared', () => {
   const before: { containers: Record<string, string> } = { containers: {} };
 
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     before.containers = await containerIds();
   });
   afterAll(async () => {

@@ -10,7 +10,7 @@ import { allContainers, containerIds, replaced } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { prepareKubectl } from '../e2e/standing.ts';
-import { cke, cluster, figure, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
+import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
 /** Every later release must be able to take over a cluster built by this commit or a newer one. The versions are its defaults. */
@@ -72,7 +72,7 @@ describe('a cluster that an older release built from a declaration without a ver
     await lab.startWorkers();
     const report = await reconcile();
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    for (const step of report.done) figure('done by the new worker', step);
+    for (const step of report.done) printMeasurement('done by the new worker', step);
     const recreated = replaced(containers, await containerIds()).map((place) => place.replace(/^.*\//u, ''));
     expect([...new Set(recreated)].sort(), 'recreated').toEqual(mended);
     expect(await imagesOfKubernetes()).toEqual(images);

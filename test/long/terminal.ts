@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 
-interface Typing {
+interface TerminalInput {
   readonly directory: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly commands: string;
@@ -13,7 +13,7 @@ interface Typing {
 export type Answers = Readonly<Record<string, string | (() => string)>>;
 
 /** Simulates a user at a terminal: runs the commands until one fails. Returns the exit code and all terminal output. */
-export async function typeAtTerminal({ directory, environment, commands, answers = {} }: Typing) {
+export async function typeAtTerminal({ directory, environment, commands, answers = {} }: TerminalInput) {
   const shell = spawn('script', ['--quiet', '--return', '--command', 'stty cols 250; bash -ec "$TYPED"', '/dev/null'], {
     cwd: directory,
     env: { ...environment, TYPED: commands },

@@ -1,19 +1,19 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { run, stream } from '../../lab/command.ts';
+import { run, spawnOutputStream } from '../../lab/command.ts';
 import type { ImageChoice } from '../../lab/image-store.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { makeManagerImages, managerImages } from '../../lab/manager/images.ts';
-import { enter, runInside } from '../../lab/node/machine.ts';
+import { nsenterCommand, runInside } from '../../lab/node/machine.ts';
 import { Progress } from '../../lab/progress.ts';
 import { repository } from '../../lab/state.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { bareControlPlanes } from '../e2e/manager-machine.ts';
-import { cluster, figure, lab, seconds, until } from '../e2e/story.ts';
-import { type } from '../fixtures/person.ts';
-import { blocksOf, deviating, type Deviation } from './guide.ts';
+import { startBareControlPlanes } from '../e2e/manager-machine.ts';
+import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
+import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
 const page = 'three-managers.md';
 const composeFile = 'deploy/three/docker-compose.yml';
@@ -33,12 +33,12 @@ export function managers(): [LabNode, LabNode, LabNode] {
  */
 export async function startMachines(images?: ImageChoice): Promise<() => Promise<void>> {
   const isKept = existsSync(lab.paths.directory);
-  const stopDns = await bareControlPlanes(1, images);
+  const stopDns = await startBareControlPlanes(1, images);
   if (isKept) return stopDns;
   for (const name of ['worker-1', 'worker-2']) await lab.addNode(name);
   const first = await lab.addNode('manager-1', asInstalled);
   await makeManagerImages(first, new Progress(), [composeFile, 'deploy/three/postgres/Dockerfile', 'Dockerfile']);
-  await settle(first);
+  await installCheckout(first);
   for (const name of ['manager-2', 'manager-3']) await addMachine(name, first);
   return stopDns;
 }
@@ -48,9 +48,9 @@ export async function addMachine(name: string, other: LabNode, files = [composeF
   const machine = await lab.addNode(name, asInstalled);
   const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
   const images = Object.keys(managerImages).filter((image) => naming.includes(image));
-  const [command = '', ...saving] = enter(other.pid() ?? 0, ['docker', 'save', ...images]);
-  await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], stream(command, saving));
-  await settle(machine);
+  const [command = '', ...saving] = nsenterCommand(other.pid() ?? 0, ['docker', 'save', ...images]);
+  await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], spawnOutputStream(command, saving));
+  await installCheckout(machine);
   return machine;
 }
 
@@ -58,7 +58,7 @@ export async function addMachine(name: string, other: LabNode, files = [composeF
  * Copies the checkout into the user's home and installs an SSH key that can log in to the other machines.
  * Also makes the Dockerfile take its npm packages from an image instead of the Internet.
  */
-export async function settle(machine: LabNode): Promise<void> {
+export async function installCheckout(machine: LabNode): Promise<void> {
   const checkout = join(machine.disk, 'checkout');
   const files = await run('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: repository });
   for (const file of files.trim().split('\n')) cpSync(join(repository, file), join(checkout, file));
@@ -76,24 +76,24 @@ chown -R cke: .`,
   ]);
 }
 
-export const noTerminal: Deviation = { guide: 'compose exec', here: 'compose exec -T' };
+export const noTerminal: GuideSubstitution = { guide: 'compose exec', here: 'compose exec -T' };
 
-export const itsAddresses = (): Deviation[] =>
+export const addressSubstitutions = (): GuideSubstitution[] =>
   managers().map(({ address }, index) => ({ guide: `10.0.0.2${index + 1}`, here: address }));
 
-export const inDirectory = (machine: LabNode, commands: string): Promise<string> =>
-  type(machine, `cd ~/cke/deploy/three\n${commands}`);
+export const runInDeployDirectory = (machine: LabNode, commands: string): Promise<string> =>
+  runAsCkeUser(machine, `cd ~/cke/deploy/three\n${commands}`);
 
 /** Types `cke-client …` on a machine, in the directory of cluster.yaml. */
 export function cke(machine: LabNode, words: string): Promise<string> {
   const [alias = ''] = blocksOf(page, '4.').join('').split('\n');
-  return type(machine, `${alias}\ncd ~/cke\n${words}`);
+  return runAsCkeUser(machine, `${alias}\ncd ~/cke\n${words}`);
 }
 
 /** Runs chapter 1 of getting-started.md, except for the clone: the checkout already exists. */
 export async function installDocker(machine: LabNode): Promise<void> {
   const [onDebian = '', , groups = ''] = blocksOf('getting-started.md', '1.');
-  await type(machine, onDebian + groups);
+  await runAsCkeUser(machine, onDebian + groups);
 }
 
 /** Runs chapters 1 to 4 of three-managers.md. */
@@ -101,28 +101,32 @@ export async function startManager(): Promise<void> {
   const [first] = managers();
   await Promise.all(managers().map(installDocker));
   const begun = performance.now();
-  await type(first, deviating(blocksOf(page, '2.').join(''), itsAddresses()));
-  figure('set-up.sh', seconds(performance.now() - begun));
+  await runAsCkeUser(first, applySubstitutions(blocksOf(page, '2.').join(''), addressSubstitutions()));
+  printMeasurement('set-up.sh', seconds(performance.now() - begun));
   const [initialise = '', , switchOnAudit = ''] = blocksOf(page, '3.', 3);
   const oneKey = {
     guide: '-key-shares=5 -key-threshold=3',
     here: '-key-shares=1 -key-threshold=1 -format=json >~/vault.json',
   };
-  await type(first, deviating(initialise, [noTerminal, oneKey]));
+  await runAsCkeUser(first, applySubstitutions(initialise, [noTerminal, oneKey]));
   for (const machine of managers()) await unseal(machine);
   const token = { guide: 'read -rs VAULT_TOKEN', here: `VAULT_TOKEN='${(await vaultKeys()).rootToken}'` };
-  expect(await type(first, deviating(switchOnAudit, [noTerminal, token]))).toContain('Enabled the file audit device');
-  for (const machine of managers()) await allIsWell(machine);
+  expect(await runAsCkeUser(first, applySubstitutions(switchOnAudit, [noTerminal, token]))).toContain(
+    'Enabled the file audit device',
+  );
+  for (const machine of managers()) await untilDoctorPasses(machine);
 }
 
 /** Reads the output of `vault operator init`, which is saved on the first machine. */
 export async function vaultKeys(): Promise<{ unsealKey: string; rootToken: string }> {
-  const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await type(managers()[0], 'cat vault.json'));
+  const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(
+    await runAsCkeUser(managers()[0], 'cat vault.json'),
+  );
   return { unsealKey: said.unseal_keys_b64[0] ?? '', rootToken: said.root_token };
 }
 
 export const vaultStatus = (machine: LabNode): Promise<string> =>
-  inDirectory(machine, 'docker compose exec -T vault vault status || true');
+  runInDeployDirectory(machine, 'docker compose exec -T vault vault status || true');
 
 export async function unseal(machine: LabNode): Promise<void> {
   // A new Vault node has to join the cluster before it can be unsealed.
@@ -133,7 +137,7 @@ export async function unseal(machine: LabNode): Promise<void> {
   );
   const [, command = ''] = blocksOf(page, '3.');
   const key = { guide: 'operator unseal', here: `operator unseal '${(await vaultKeys()).unsealKey}'` };
-  await type(machine, deviating(command, [noTerminal, key]));
+  await runAsCkeUser(machine, applySubstitutions(command, [noTerminal, key]));
 }
 
 /** Runs commands that call set-up.sh on the first machine, and unseals Vault on each machine when set-up.sh waits for the unseal. */
@@ -145,13 +149,13 @@ export async function setUpAndUnseal(commands: string): Promise<void> {
       await unseal(machine);
     }
   };
-  await Promise.all([type(managers()[0], commands), unsealEach()]);
+  await Promise.all([runAsCkeUser(managers()[0], commands), unsealEach()]);
 }
 
-export async function allIsWell(machine: LabNode): Promise<void> {
+export async function untilDoctorPasses(machine: LabNode): Promise<void> {
   await until(
     `"All is well" from cke-client doctor on ${machine.name}`,
-    async () => (await type(machine, blocksOf(page, '4.').join(''))).includes('All is well') || undefined,
+    async () => (await runAsCkeUser(machine, blocksOf(page, '4.').join(''))).includes('All is well') || undefined,
     { seconds: 180, everyMilliseconds: 3000 },
   );
 }
@@ -184,7 +188,7 @@ export async function workerAndSpare(): Promise<[worker: string, spare: string]>
  * Replaces the worker node with the free server, and runs `event` as soon as that server has a container.
  * Returns the output of `replace`.
  */
-export async function replaceWhile(other: LabNode, event: () => Promise<void>): Promise<string> {
+export async function replaceWorkerDuring(other: LabNode, event: () => Promise<void>): Promise<string> {
   const [goes, comes] = await workerAndSpare();
   const begun = performance.now();
   const replacing = cke(other, `cke-client replace ${goes} --with ${lab.node(comes).address} --hostname ${comes}`);
@@ -193,6 +197,6 @@ export async function replaceWhile(other: LabNode, event: () => Promise<void>): 
   await until(`a container on ${comes}`, async () => (await hasContainers(comes)) || undefined, patience);
   await event();
   const said = await replacing;
-  figure(`${goes} → ${comes}`, seconds(performance.now() - begun));
+  printMeasurement(`${goes} → ${comes}`, seconds(performance.now() - begun));
   return said;
 }

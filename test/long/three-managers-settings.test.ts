@@ -4,16 +4,16 @@ import { containerOn } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { cluster, lab } from '../e2e/story.ts';
 import { startUpstream } from '../e2e/upstream-dns.ts';
-import { type } from '../fixtures/person.ts';
-import { blocksOf, deviating } from './guide.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
+import { blocksOf, applySubstitutions } from './guide.ts';
 import {
-  allIsWell,
+  untilDoctorPasses,
   buildCluster,
   cke,
-  inDirectory,
-  itsAddresses,
+  runInDeployDirectory,
+  addressSubstitutions,
   managers,
-  replaceWhile,
+  replaceWorkerDuring,
   sendDeclaration,
   setUpAndUnseal,
   startMachines,
@@ -64,13 +64,13 @@ afterAll(async () => stopDns?.());
 test('a manager whose Temporal uses an external PostgreSQL builds a cluster', long, async () => {
   await database.exec(['sh', '-ec', startPostgresql]);
   const ca = await database.exec(['cat', '/etc/postgresql/17/main/ca.crt']);
-  const own = deviating(blocksOf(page, 'Your own PostgreSQL').join(''), [
+  const own = applySubstitutions(blocksOf(page, 'Your own PostgreSQL').join(''), [
     { guide: /-----BEGIN.*END CERTIFICATE-----/gs, here: ca.trim() },
     { guide: '…', here: password },
     { guide: '5432', here: '6432' },
   ]);
   const [first] = managers();
-  await type(first, `cat >~/cke/deploy/three/.env <<'END'\n${own}END`);
+  await runAsCkeUser(first, `cat >~/cke/deploy/three/.env <<'END'\n${own}END`);
   await startManager();
   expect(await containerOn(first, 'cke-three-postgres-1')).toBeUndefined();
   expect(await buildCluster()).toContain('converged');
@@ -82,15 +82,17 @@ test(
   async () => {
     const [, second] = managers();
     const [open = ''] = blocksOf(page, 'Keys that never leave Vault');
-    const said = await replaceWhile(second, () => setUpAndUnseal(deviating(open, itsAddresses())));
+    const said = await replaceWorkerDuring(second, () =>
+      setUpAndUnseal(applySubstitutions(open, addressSubstitutions())),
+    );
     expect(said).toContain('converged');
-    for (const machine of managers()) await allIsWell(machine);
+    for (const machine of managers()) await untilDoctorPasses(machine);
   },
 );
 
 test('Vault encrypts Secrets for a control plane', long, async () => {
   const [first, second] = managers();
-  const ca = await inDirectory(first, 'docker compose exec -T vault cat /tls/ca.crt');
+  const ca = await runInDeployDirectory(first, 'docker compose exec -T vault cat /tls/ca.crt');
   const [worker] = await workerAndSpare();
   const byVault = writeDeclaration(
     (document) => {

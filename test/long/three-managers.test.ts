@@ -5,21 +5,21 @@ import { Progress } from '../../lab/progress.ts';
 import program from '../../package.json' with { type: 'json' };
 import { containerIds, containerOn, replaced } from '../e2e/containers.ts';
 import { addLaptop } from '../e2e/laptop.ts';
-import { managerMachine, settings } from '../e2e/manager-machine.ts';
-import { cluster, figure, lab, seconds, until } from '../e2e/story.ts';
-import { type } from '../fixtures/person.ts';
-import { blocksOf, deviating, type Deviation } from './guide.ts';
+import { managerMachine, writeEnvFileCommand } from '../e2e/manager-machine.ts';
+import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { runAsCkeUser } from '../fixtures/person.ts';
+import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import {
   addMachine,
-  allIsWell,
+  untilDoctorPasses,
   buildCluster,
   cke,
-  inDirectory,
+  runInDeployDirectory,
   installDocker,
-  itsAddresses,
+  addressSubstitutions,
   managers,
   noTerminal,
-  replaceWhile,
+  replaceWorkerDuring,
   startMachines,
   startManager,
   unseal,
@@ -67,10 +67,14 @@ test(
     const [first] = managers();
     const [command = ''] = blocksOf(page, 'People');
     const { rootToken } = await vaultKeys();
-    const makeLogin = (...named: Deviation[]) => {
+    const makeLogin = (...named: GuideSubstitution[]) => {
       const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
-      const making = deviating(command, [...named, token, { guide: 'alice@10.0.0.21', here: `cke@${first.address}` }]);
-      return type(first, `${making}cat login.cke`);
+      const making = applySubstitutions(command, [
+        ...named,
+        token,
+        { guide: 'alice@10.0.0.21', here: `cke@${first.address}` },
+      ]);
+      return runAsCkeUser(first, `${making}cat login.cke`);
     };
     const laptop = await addLaptop();
     await laptop('cat >login.cke && cke-client login login.cke', await makeLogin());
@@ -100,17 +104,17 @@ test('renewed certificates take effect without a restart of etcd, Vault or Postg
     Promise.all(['etcd', 'vault', 'postgres'].map((name) => containerOn(second, `cke-three-${name}-1`))).then((found) =>
       found.map((one) => one?.startedAt),
     );
-  const [serial, begun] = [await type(first, show), await starts()];
-  const renew = deviating(blocksOf(page, 'Certificates').join(''), itsAddresses());
-  await type(first, renew);
-  expect(await type(first, show)).not.toBe(serial);
+  const [serial, begun] = [await runAsCkeUser(first, show), await starts()];
+  const renew = applySubstitutions(blocksOf(page, 'Certificates').join(''), addressSubstitutions());
+  await runAsCkeUser(first, renew);
+  expect(await runAsCkeUser(first, show)).not.toBe(serial);
   expect(await starts()).toEqual(begun);
   const [command, ...addresses] = renew.trim().split(' ');
   const otherOrder = [command, ...addresses.toReversed()].join(' ');
-  await expect(type(first, otherOrder)).rejects.toThrow(
+  await expect(runAsCkeUser(first, otherOrder)).rejects.toThrow(
     `nothing was changed: cke@${managers()[2].address} is manager-3`,
   );
-  for (const machine of managers()) await allIsWell(machine);
+  for (const machine of managers()) await untilDoctorPasses(machine);
 });
 
 interface Death {
@@ -127,7 +131,7 @@ async function withAllRoles(): Promise<Death> {
   const active = async () =>
     /Active Node Address +\S*(manager-\d)|HA Mode +active/.exec(await vaultStatus(first)) ?? undefined;
   const [, name = first.name] = await until('an active Vault', active, { seconds: 120, everyMilliseconds: 1000 });
-  await inDirectory(
+  await runInDeployDirectory(
     first,
     `all=https://manager-1:2379,https://manager-2:2379,https://manager-3:2379
 member=$(docker compose exec -T etcd etcdctl member list | grep ${name} | cut -d, -f1)
@@ -147,7 +151,7 @@ test.each(['etcd', 'vault', 'postgres', 'proxy', 'temporal', 'worker'])(
     const { victim, other } = await withAllRoles();
     const name = `cke-three-${service}-1`;
     const before = await containerOn(victim, name);
-    const said = await replaceWhile(other, async () => {
+    const said = await replaceWorkerDuring(other, async () => {
       await victim.exec(['kill', '-KILL', String(before?.pid)]);
     });
     expect(said).toContain('converged');
@@ -162,10 +166,10 @@ test(
   { retry: 0 },
   async () => {
     const { victim, other } = await withAllRoles();
-    expect(await replaceWhile(other, () => victim.powerOff())).toContain('converged');
+    expect(await replaceWorkerDuring(other, () => victim.powerOff())).toContain('converged');
     await victim.powerOn();
     await unseal(victim);
-    await allIsWell(victim);
+    await untilDoctorPasses(victim);
   },
 );
 
@@ -180,18 +184,18 @@ test(
     const comes = await addMachine('manager-4', first);
     await lab.removeNode(lost.name);
     await installDocker(comes);
-    const commands = deviating(blocksOf(page, 'Replace a machine').join(''), [
+    const commands = applySubstitutions(blocksOf(page, 'Replace a machine').join(''), [
       noTerminal,
       { guide: '10.0.0.21', here: first.address },
       { guide: '10.0.0.22', here: second.address },
       { guide: '10.0.0.24', here: comes.address },
     ]);
-    await type(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
+    await runAsCkeUser(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
     await unseal(comes);
-    for (const machine of managers()) await allIsWell(machine);
+    for (const machine of managers()) await untilDoctorPasses(machine);
     const [states = ''] = blocksOf(page, 'When something dies');
     const areComplete = async () => {
-      const said = await inDirectory(comes, deviating(states, [noTerminal]));
+      const said = await runInDeployDirectory(comes, applySubstitutions(states, [noTerminal]));
       return (
         (said.match(/ started /g)?.length === 3 && said.match(/ (running|streaming) /g)?.length === 3) || undefined
       );
@@ -208,27 +212,29 @@ test(
     const [first, second, last] = managers();
     const next = '99.0.0';
     const checkOut = `"sed -i 's/\\(version.*\\|cke-.*\\)${program.version}/\\1${next}/' cke/package.json cke/deploy/three/docker-compose.yml"`;
-    const upgrade = deviating(blocksOf(page, 'Upgrade').join(''), [
+    const upgrade = applySubstitutions(blocksOf(page, 'Upgrade').join(''), [
       { guide: 'git -C cke pull', here: checkOut },
-      ...itsAddresses(),
+      ...addressSubstitutions(),
     ]);
     const before = await containerIds();
     const begun = performance.now();
-    const upgrading = type(first, upgrade).then(() => figure('upgrade', seconds(performance.now() - begun)));
+    const upgrading = runAsCkeUser(first, upgrade).then(() =>
+      printMeasurement('upgrade', seconds(performance.now() - begun)),
+    );
     upgrading.catch(() => undefined);
     const hasImage = async () =>
       (await last.attempt(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
     const patience = { seconds: 900, everyMilliseconds: 1000 };
     await Promise.race([upgrading, until('the images of the next release', hasImage, patience)]);
     // As the page warns, cke-client may stop following the operation during the upgrade.
-    const said = await replaceWhile(second, () => upgrading).catch((error: unknown) => {
+    const said = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
       return cke(second, 'cke-client reconcile --wait');
     });
     expect(said).toContain('converged');
     for (const machine of managers()) {
-      expect(await inDirectory(machine, 'docker compose ps worker')).toContain(`cke-temporal:${next}`);
-      await allIsWell(machine);
+      expect(await runInDeployDirectory(machine, 'docker compose ps worker')).toContain(`cke-temporal:${next}`);
+      await untilDoctorPasses(machine);
     }
     expect(replaced(before, await containerIds()).filter((place) => place.startsWith('cp-'))).toEqual([]);
   },
@@ -243,15 +249,15 @@ test(
     const { rootToken, unsealKey } = await vaultKeys();
     // Test the backup on a machine whose Vault is a standby, as two of three are. The snapshot must then come from the active Vault.
     if (/HA Mode +active/.test(await vaultStatus(first)))
-      await inDirectory(
+      await runInDeployDirectory(
         first,
         `docker compose exec -T --env VAULT_TOKEN='${rootToken}' vault vault operator step-down`,
       );
     await expect.poll(() => vaultStatus(first), { timeout: 120_000 }).toMatch(/Active Node Address +https/);
     const commands = `export VAULT_TOKEN='${rootToken}'\n${blocksOf(page, 'Backups').join('')}`;
-    const checked = await type(first, `echo BACKUP_PASSWORD=two >>~/cke/deploy/three/.env\n${commands}`);
+    const checked = await runAsCkeUser(first, `echo BACKUP_PASSWORD=two >>~/cke/deploy/three/.env\n${commands}`);
     expect(checked).toContain(`clusters: ${cluster}`);
-    const backup = await type(first, 'base64 manager.backup');
+    const backup = await runAsCkeUser(first, 'base64 manager.backup');
     const { name } = await addMachine('manager', first, ['deploy/three/docker-compose.yml', 'Dockerfile']);
     for (const lost of managers()) await lab.removeNode(lost.name);
 
@@ -259,7 +265,7 @@ test(
     await makeManagerImages(lab.node(name), new Progress());
     const manager = managerMachine(name);
     await manager.type(
-      `${settings}; docker compose build --quiet; base64 --decode >manager.backup <<'END'\n${backup}END`,
+      `${writeEnvFileCommand}; docker compose build --quiet; base64 --decode >manager.backup <<'END'\n${backup}END`,
     );
     const restored = await manager.type('deploy/restore.sh manager.backup');
     expect(restored).toContain(`clusters: ${cluster}`);

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PlanPreview } from '../../cluster/saved-plan.ts';
-import { present, previous } from '../../lab/versions.ts';
+import { presentVersions, previousVersions } from '../../lab/versions.ts';
 import type { ImagesProgress } from '../../workflows/contracts.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { cke, lab, planOf, status, until } from '../e2e/story.ts';
 import {
-  buildAt,
+  buildClusterWithWorkload,
   controlPlanes,
   etcdctl,
   expectEtcd,
@@ -32,13 +32,13 @@ async function dataOf36(): Promise<true | undefined> {
 }
 
 describe('a cluster is upgraded while clients use it', () => {
-  beforeAll(() => buildAt(() => versions(previous), 'older too'));
+  beforeAll(() => buildClusterWithWorkload(() => versions(previousVersions), 'older too'));
   // No other test file uses these versions, and a downgrade is impossible, so the lab is torn down.
   afterAll(() => lab.down());
 
   test.each([
-    ['a Kubernetes downgrade', { ...previous, kubernetes: '1.36.1' }, /downgrade refused, 1\.36\.8 → 1\.36\.1/],
-    ['an etcd downgrade', { ...previous, etcd: '3.6.14' }, /downgrade refused, v3\.6\.16 → v3\.6\.14/],
+    ['a Kubernetes downgrade', { ...previousVersions, kubernetes: '1.36.1' }, /downgrade refused, 1\.36\.8 → 1\.36\.1/],
+    ['an etcd downgrade', { ...previousVersions, etcd: '3.6.14' }, /downgrade refused, v3\.6\.16 → v3\.6\.14/],
   ])('%s is refused with an error that names both versions, and nothing changes', async (_what, wish, says) => {
     const said = await cke('apply', versions(wish), '--yes');
     expect(said.code).toBe(1);
@@ -47,11 +47,11 @@ describe('a cluster is upgraded while clients use it', () => {
   });
 
   test('images can be pulled to the nodes in advance', async () => {
-    const file = versions({ ...previous, kubernetes: present.kubernetes });
+    const file = versions({ ...previousVersions, kubernetes: presentVersions.kubernetes });
     const said = await cke('images', 'pull', file, '--output', 'json');
     expect(said.code, said.stderr).toBe(0);
     expect(fromJson<ImagesProgress>(said.stdout)).toMatchObject({ of: 5, done: 5, failed: [] });
-    const wanting = await cke('images', 'pull', versions({ ...previous, etcd: '3.6.99' }), '--output', 'json');
+    const wanting = await cke('images', 'pull', versions({ ...previousVersions, etcd: '3.6.99' }), '--output', 'json');
     expect(wanting.code).toBe(1);
     expect(
       fromJson<ImagesProgress>(wanting.stdout)
@@ -62,7 +62,7 @@ describe('a cluster is upgraded while clients use it', () => {
   });
 
   test('plan shows the rounds of the upgrade and the disruption that each step causes', async () => {
-    const plan = await planOf(versions({ ...previous, kubernetes: present.kubernetes }));
+    const plan = await planOf(versions({ ...previousVersions, kubernetes: presentVersions.kubernetes }));
     const { forecast } = plan as PlanPreview;
     const steps = forecast.rounds.flatMap((round) => round.steps);
     for (const name of controlPlanes)
@@ -76,30 +76,32 @@ describe('a cluster is upgraded while clients use it', () => {
 
   test('a minor Kubernetes upgrade replaces the API servers one by one, then the other components, and no request fails', async () => {
     const pods = await podsOf('app=echo');
-    const file = versions({ ...previous, kubernetes: present.kubernetes });
-    await withClients('upgrade of Kubernetes', () => upgradeTo(present.kubernetes, file));
+    const file = versions({ ...previousVersions, kubernetes: presentVersions.kubernetes });
+    await withClients('upgrade of Kubernetes', () => upgradeTo(presentVersions.kubernetes, file));
     await expectOrder();
-    await expectVersion(present.kubernetes);
+    await expectVersion(presentVersions.kubernetes);
     expect(await podsOf('app=echo'), 'pods that were there before').toEqual(pods);
     await expectNoDrift();
   });
 
   test('a minor etcd upgrade restarts one member at a time, and no request fails', async () => {
-    const report = await withClients('upgrade of etcd', () => upgradeTo(`etcd ${present.etcd}`, versions(present)));
+    const report = await withClients('upgrade of etcd', () =>
+      upgradeTo(`etcd ${presentVersions.etcd}`, versions(presentVersions)),
+    );
     const restarts = report.done.filter((step) => step.startsWith('restart the etcd member'));
     expect(restarts.map((step) => /cp-\d/.exec(step)?.[0] ?? step).sort()).toEqual(controlPlanes);
-    await expectEtcd(present.etcd);
+    await expectEtcd(presentVersions.etcd);
     await expectNoDrift();
   });
 
   test('a minor etcd downgrade is accepted only after etcdctl downgrade enable, and no request fails', async () => {
-    const file = versions({ ...present, etcd: previous.etcd });
+    const file = versions({ ...presentVersions, etcd: previousVersions.etcd });
     const refused = await cke('apply', file, '--yes');
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');
     await etcdctl('downgrade', 'enable', '3.6');
     await until('data that etcd 3.6 reads', dataOf36, { seconds: 60 });
-    await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previous.etcd}`, file));
-    await expectEtcd(previous.etcd);
+    await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previousVersions.etcd}`, file));
+    await expectEtcd(previousVersions.etcd);
     await expectNoDrift();
   });
 });

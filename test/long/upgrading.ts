@@ -9,7 +9,7 @@ import { fromJson } from '../e2e/json.ts';
 import { sampleRunning } from '../e2e/sample-running.ts';
 import { freshLab, prepareKubectl } from '../e2e/standing.ts';
 import { clientCredentials } from '../e2e/servers.ts';
-import { apply, cluster, figure, kubectl, lab, reconcile, run, seconds, status } from '../e2e/story.ts';
+import { apply, cluster, printMeasurement, kubectl, lab, reconcile, run, seconds, status } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { startRiversClients } from '../workload/rivers-clients.ts';
 
@@ -30,7 +30,10 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
     const asked = clients.stop();
     const failed = asked.filter(({ outcome }) => outcome === 'failed');
     const again = asked.filter(({ failures }) => failures.length > 0);
-    figure(`${what}: requests through rivers`, `${asked.length}, ${again.length} tried again, ${failed.length} failed`);
+    printMeasurement(
+      `${what}: requests through rivers`,
+      `${asked.length}, ${again.length} tried again, ${failed.length} failed`,
+    );
     expect(asked.length).toBeGreaterThan(100);
     expect(failed, 'requests that failed').toEqual([]);
     expect(several, 'nodes on which the same component was down at the same time').toEqual([]);
@@ -42,13 +45,13 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
 export async function upgradeTo(what: string, file: string): Promise<OperationReport> {
   const begun = performance.now();
   const report = await apply(file);
-  figure(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
+  printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
   expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   return report;
 }
 
 /** Builds the declared cluster in a fresh lab, and deploys pods and a Service on it. */
-export async function buildAt(declaration: () => string, images: ImageChoice): Promise<void> {
+export async function buildClusterWithWorkload(declaration: () => string, images: ImageChoice): Promise<void> {
   await freshLab({ images });
   await lab.startWorkers();
   // On a busy machine the first operation may give up on a step. The next operation then completes the work.

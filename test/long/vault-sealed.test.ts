@@ -4,16 +4,16 @@ import { pairsOn, type Pair } from '../e2e/certificates.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { whileSealed } from '../e2e/sealed.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, cke, cluster, figure, lab, reconcile, seconds, status } from '../e2e/story.ts';
-import { underWay } from '../e2e/temporal-server.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, cke, cluster, printMeasurement, lab, reconcile, seconds, status } from '../e2e/story.ts';
+import { untilActivityRuns } from '../e2e/temporal-server.ts';
 
 const sealedSeconds = 30;
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
 describe('Vault is sealed while certificates are rotated', { timeout: 900_000 }, () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
   });
   afterAll(async () => {
     await lab.unsealVault();
@@ -25,13 +25,16 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const going = cke('certificates', 'rotate', '--cluster', cluster);
-    await underWay('installFiles');
+    await untilActivityRuns('installFiles');
     await whileSealed(sealedSeconds, async () => {
       for (const pair of await allPairs()) expect(pair, `${pair.path} on ${pair.node}`).toMatchObject({ fits: true });
     });
     const { code, stderr } = await going;
     expect(code, stderr).toBe(0);
-    figure('rotation of all leaf certificates, Vault sealed in the middle', seconds(performance.now() - begun));
+    printMeasurement(
+      'rotation of all leaf certificates, Vault sealed in the middle',
+      seconds(performance.now() - begun),
+    );
     await client.stop();
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     const after = await allPairs();
@@ -45,10 +48,10 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     const begun = performance.now();
     const going = rotate('server');
     await expect.poll(stageNow, { timeout: 120_000, interval: 200 }).toBe('reissue');
-    await underWay('installFiles');
+    await untilActivityRuns('installFiles');
     await whileSealed(sealedSeconds, async () => expect(await stageNow()).toBe('reissue'));
     const { from, to } = await going;
-    figure('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
+    printMeasurement('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
     await client.stop();
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     expect(await issuersOf('server')).toEqual([to]);

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { olderKubernetes, present, previous } from '../../lab/versions.ts';
+import { olderKubernetes, presentVersions, previousVersions } from '../../lab/versions.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { cke, lab, planOf } from '../e2e/story.ts';
 import {
-  buildAt,
+  buildClusterWithWorkload,
   expectEtcd,
   expectNoDrift,
   expectOrder,
@@ -14,13 +14,13 @@ import {
 } from './upgrading.ts';
 
 const [oldest, next] = olderKubernetes;
-const upgrades = [...olderKubernetes.slice(1), present.kubernetes];
+const upgrades = [...olderKubernetes.slice(1), presentVersions.kubernetes];
 
 /** Sets only kubernetes_version, as a user would. All images, including etcd's, follow from that version. */
 const at = (version: string) => writeDeclaration((document) => document.set('kubernetes_version', version));
 
 describe('a cluster is upgraded from the oldest minor version to the newest while clients use it', () => {
-  beforeAll(() => buildAt(() => at(oldest), 'all older too'));
+  beforeAll(() => buildClusterWithWorkload(() => at(oldest), 'all older too'));
   afterAll(() => lab.down());
 
   test('skipping a minor version is refused, and nothing changes', async () => {
@@ -33,8 +33,8 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
   // No retry: it would have to downgrade the cluster first, and downgrades are refused.
   test('the minor versions are applied in order, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
     const pods = await podsOf('app=echo');
-    await expectEtcd(previous.etcd);
-    await withClients(`${oldest} → ${present.kubernetes}`, async () => {
+    await expectEtcd(previousVersions.etcd);
+    await withClients(`${oldest} → ${presentVersions.kubernetes}`, async () => {
       for (const version of upgrades) {
         await upgradeTo(version, at(version));
         await expectOrder();
@@ -42,7 +42,7 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
         await expectNoDrift();
       }
     });
-    await expectEtcd(present.etcd);
+    await expectEtcd(presentVersions.etcd);
     expect(await podsOf('app=echo'), 'pods that were there before').toEqual(pods);
   });
 });

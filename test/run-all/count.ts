@@ -43,7 +43,7 @@ export interface CountInput {
  * Counts a project's tests. Anything that could hide failures counts as a failure itself: a file that could not be loaded, a failed
  * hook, a run with no tests, and a runner that ended with an error but named no failed test.
  */
-export function count({ suite, ending, json }: CountInput): Outcome {
+export function countTestResults({ suite, ending, json }: CountInput): Outcome {
   const files = json === undefined ? [] : filesIn(json);
   const tests = files.flatMap(({ assertionResults }) => assertionResults);
   const withStatus = (status: string) => tests.filter((test) => test.status === status);
@@ -52,7 +52,7 @@ export function count({ suite, ending, json }: CountInput): Outcome {
     ...files.filter(isBrokenFile).map(({ name, message }) => `${name}: ${firstLine(message)}`),
   ];
   const passed = withStatus('passed').length;
-  const complaint = complaintAbout({ ending, json, tests: tests.length, failures: failures.length });
+  const complaint = whyRunnerFailed({ ending, json, tests: tests.length, failures: failures.length });
   return {
     suite,
     passed,
@@ -76,14 +76,14 @@ const isBrokenFile = ({ status, assertionResults }: FileResult): boolean =>
 
 const firstLine = (text = ''): string => text.split('\n')[0] || 'it failed outside its tests';
 
-interface Sums {
+interface RunnerTotals {
   ending: Ending;
   json: string | undefined;
   tests: number;
   failures: number;
 }
 
-function complaintAbout({ ending, json, tests, failures }: Sums): string | undefined {
+function whyRunnerFailed({ ending, json, tests, failures }: RunnerTotals): string | undefined {
   const minutes = Math.round(ending.milliseconds / 60_000);
   if (ending.kind === 'out of time') return `stopped: not done within ${minutes} min`;
   if (ending.kind === 'cancelled') return 'stopped before its end';

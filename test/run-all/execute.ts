@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { stdout } from 'node:process';
-import { signalIfThere } from '../../lab/processes.ts';
+import { signalIfRunning } from '../../lab/processes.ts';
 import type { Ending } from './count.ts';
 
 export interface Execution {
@@ -50,7 +50,7 @@ export function execute({ title, argv, env, limitMilliseconds, signal }: Executi
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
-  if (pid !== undefined) signalIfThere(-pid, signal);
+  if (pid !== undefined) signalIfRunning(-pid, signal);
 }
 
 /** E.g. "3 min 05 s". */

@@ -1,6 +1,6 @@
 import { freemem } from 'node:os';
 import { availableMemory } from 'node:process';
-import { attempt } from '../../lab/command.ts';
+import { tryRun } from '../../lab/command.ts';
 
 const gibibyte = 2 ** 30;
 
@@ -15,10 +15,10 @@ const neededBytes = 12 * gibibyte;
 export async function keepInMemory(directory: string): Promise<void> {
   // `freemem` ignores a container's memory limit, and `availableMemory` ignores a full machine.
   if (Math.min(freemem(), availableMemory()) < neededBytes) return;
-  await attempt('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
+  await tryRun('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
 }
 
 /** Unmounts the tmpfs of `keepInMemory`, if there is one. */
 export async function releaseMemory(directory: string): Promise<void> {
-  await attempt('umount', ['--lazy', directory]);
+  await tryRun('umount', ['--lazy', directory]);
 }

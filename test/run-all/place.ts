@@ -11,13 +11,13 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import process, { env } from 'node:process';
-import { attempt } from '../../lab/command.ts';
-import { signalIfThere, startTimeOf } from '../../lab/processes.ts';
+import { tryRun } from '../../lab/command.ts';
+import { signalIfRunning, startTimeOf } from '../../lab/processes.ts';
 import { repository } from '../../lab/state.ts';
 import { keepInMemory, releaseMemory } from './memory.ts';
 
 /** The directory where one run of `npm test` keeps its labs, reports and temporary files, so that all of them can be cleaned up. */
-export interface Place {
+export interface TestRunDirectory {
   readonly directory: string;
   /**
    * The environment for the run's programs. It omits the cluster settings of the developer's shell, and points labs and temporary files
@@ -30,7 +30,7 @@ export interface Place {
 
 /** The context passed to each part of a run. */
 export interface RunContext {
-  readonly place: Place;
+  readonly place: TestRunDirectory;
   readonly signal: AbortSignal;
   /** The deadline of the whole run, in milliseconds since 1970. */
   readonly end: number;
@@ -43,11 +43,11 @@ const temporaryLink = 'temporary';
 const mark = 'CKE_TEST_RUN';
 
 /** Creates the directory of this run, after removing the leftovers of killed runs. */
-export async function openPlace(): Promise<Place> {
+export async function createTestRunDirectory(): Promise<TestRunDirectory> {
   const parent = join(repository, '.lab');
   mkdirSync(parent, { recursive: true });
   for (const name of readdirSync(parent)) {
-    if (name.startsWith(prefix) && !isAlive(name)) await clear(join(parent, name));
+    if (name.startsWith(prefix) && !isAlive(name)) await cleanUpTestRun(join(parent, name));
   }
   const directory = join(parent, `${prefix}${process.pid}-${startTimeOf(process.pid)}`);
   mkdirSync(directory);
@@ -57,18 +57,18 @@ export async function openPlace(): Promise<Place> {
   return {
     directory,
     environment: {
-      ...withoutClusters(env),
+      ...withoutClusterVariables(env),
       CKE_LAB_STATE: directory,
       TMPDIR: temporary,
       [mark]: basename(directory),
       CI: 'true',
       FORCE_COLOR: env['FORCE_COLOR'] ?? '0',
     },
-    close: () => clear(directory),
+    close: () => cleanUpTestRun(directory),
   };
 }
 
-function withoutClusters(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+function withoutClusterVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const foreign = /^(CKE_(?!LAB_CACHE$|LAB_DEBIAN_MIRROR$)|VAULT_|ETCDCTL_|TEMPORAL_|KUBECONFIG$|NODE_OPTIONS$|VITEST)/;
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !foreign.test(name)));
 }
@@ -79,15 +79,15 @@ function isAlive(name: string): boolean {
 }
 
 /** Stops each lab with its `down` command, then kills any remaining process that has the run's mark in its environment. */
-async function clear(directory: string): Promise<string[]> {
+async function cleanUpTestRun(directory: string): Promise<string[]> {
   const left: string[] = [];
   for (const lab of readdirSync(directory, { withFileTypes: true })) {
     if (!lab.isDirectory() || lab.name.startsWith('.')) continue;
     const argv = [join(repository, 'lab', 'main.ts'), 'down', '--name', lab.name];
-    const { code, stderr } = await attempt(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
+    const { code, stderr } = await tryRun(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
     if (code !== 0) left.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
   }
-  for (const pid of processesMarked(basename(directory))) signalIfThere(pid, 'SIGKILL');
+  for (const pid of processesMarked(basename(directory))) signalIfRunning(pid, 'SIGKILL');
   const temporary = join(directory, temporaryLink);
   if (existsSync(temporary)) await remove(realpathSync(temporary));
   if (left.length === 0) await remove(directory);

@@ -4,7 +4,7 @@ import { repository } from '../../lab/state.ts';
 import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
-import { broken } from './verdict.ts';
+import { failedSuiteOutcome } from './verdict.ts';
 
 /** Building everything from scratch takes about 15 minutes on two cores. */
 const limitMilliseconds = 40 * 60_000;
@@ -17,5 +17,5 @@ export async function prepare({ place, signal }: RunContext): Promise<Outcome[]>
   const { kind, code, milliseconds } = ending;
   if (kind === 'exited' && code === 0) return [];
   const why = kind === 'exited' ? 'the build failed; see its output above' : kind;
-  return [{ ...broken('building servers', why), milliseconds }];
+  return [{ ...failedSuiteOutcome('building servers', why), milliseconds }];
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath, stdout } from 'node:process';
 import { repository } from '../../lab/state.ts';
-import { count } from './count.ts';
+import { countTestResults } from './count.ts';
 import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './place.ts';
@@ -25,7 +25,7 @@ export const busySuites: readonly Suite[] = [
 export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
 
 /** The e2e tests run alone. A cluster that lacks CPU time retries its steps, and the whole run then takes longer. */
-export const stories: Suite = { name: 'e2e', limitMinutes: 75 };
+export const e2eSuite: Suite = { name: 'e2e', limitMinutes: 75 };
 
 /** Runs a suite and counts its tests. Stops the suite at its own time limit, or at the deadline of the whole run. */
 export async function runSuite({ name, limitMinutes }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
@@ -39,5 +39,5 @@ export async function runSuite({ name, limitMinutes }: Suite, { place, signal, e
     limitMilliseconds: Math.max(1000, Math.min(limitMinutes * 60_000, end - Date.now())),
     signal,
   });
-  return count({ suite: name, ending, json: existsSync(json) ? readFileSync(json, 'utf8') : undefined });
+  return countTestResults({ suite: name, ending, json: existsSync(json) ? readFileSync(json, 'utf8') : undefined });
 }

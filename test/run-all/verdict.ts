@@ -3,7 +3,7 @@ import type { Outcome } from './count.ts';
 import { minutesAndSeconds } from './execute.ts';
 
 /** The outcome of a suite that failed as a whole: one failure, with the reason. */
-export function broken(suite: string, why: string): Outcome {
+export function failedSuiteOutcome(suite: string, why: string): Outcome {
   return { suite, passed: 0, failed: 1, skipped: 0, milliseconds: 0, failures: [why] };
 }
 

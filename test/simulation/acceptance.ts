@@ -1,6 +1,6 @@
 import { judgeObservedChange } from '../../cluster/decide/change-rules.ts';
 import { isMinorUpgrade, judgeObservedUpgrade } from '../../cluster/decide/upgrade-rules.ts';
-import { judgeChange } from '../../cluster/declaration/changes.ts';
+import { validateChange } from '../../cluster/declaration/changes.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes, controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { quorum } from '../../cluster/etcd/quorum.ts';
@@ -13,7 +13,7 @@ import { latest, type World } from './model/world.ts';
 export type Acceptance = (world: World, after: Declaration) => boolean;
 
 /** Checks D-01, D-04 and D-08 against etcd's actual voters. This is stricter than `apply` while members are being replaced. */
-export const keepingVoters: Acceptance = (world, after) => {
+export const keepsVoterQuorum: Acceptance = (world, after) => {
   const masters = controlPlaneNames(after);
   const votes = voters(world).map(({ node }) => node);
   if (world.records.etcd.state !== 'done') return keepsFirstMembers(world, after);
@@ -22,10 +22,10 @@ export const keepingVoters: Acceptance = (world, after) => {
 };
 
 /** The checks of client/change-rules.ts: compares the two declarations and, if the change requires it, also checks a fresh observation. */
-export const asApply: Acceptance = (world, wished) => {
+export const passesApplyChecks: Acceptance = (world, wished) => {
   const accepted = latest(world);
   if (controlPlanes(wished).length % 2 === 0 || !keepsFirstMembers(world, wished)) return false;
-  if (judgeChange(accepted, wished).length > 0) return false;
+  if (validateChange(accepted, wished).length > 0) return false;
   const stay = controlPlaneNames(wished);
   const takesAway = controlPlaneNames(accepted).some((name) => !stay.includes(name));
   if (!takesAway && !isMinorUpgrade(accepted, wished)) return true;

@@ -1,13 +1,13 @@
 import type { ApprovalRecord } from '../../activities/store/approvals.ts';
-import { answer, expire, stands } from './model/approvals.ts';
-import { latest, say, type World } from './model/world.ts';
+import { answer, expire, isApprovalLive } from './model/approvals.ts';
+import { latest, logTrace, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 const person = 'somebody';
 
 /** A person answers a pending approval request, or replays an answer to any request, even a closed one. Or a request expires. */
-export function answerOne(world: World, choice: number): void {
-  const open = world.approvals.filter((record) => stands(world, record));
+export function playApprovalEvent(world: World, choice: number): void {
+  const open = world.approvals.filter((record) => isApprovalLive(world, record));
   const waiting = open.filter((record) => record.answer === undefined);
   const what = pick(
     ['approved', 'approved', 'approved', 'approved', 'rejected', 'expired', 'replayed'] as const,
@@ -23,19 +23,20 @@ export function answerOne(world: World, choice: number): void {
 /** Approves every pending request. */
 export function approveAll(world: World): void {
   for (const record of world.approvals)
-    if (record.answer === undefined && stands(world, record)) answer(world, record, { answer: 'approved', by: person });
+    if (record.answer === undefined && isApprovalLive(world, record))
+      answer(world, record, { answer: 'approved', by: person });
 }
 
 /** The rejections that still apply to the current revision. */
 export function rejections(world: World): ApprovalRecord[] {
   const revision = world.declarations.length;
   return world.approvals.filter(
-    (record) => record.answer?.answer === 'rejected' && record.revision === revision && stands(world, record),
+    (record) => record.answer?.answer === 'rejected' && record.revision === revision && isApprovalLive(world, record),
   );
 }
 
 /** Adds a revision with the same content, as if only a comment had changed. Every approval is then requested again. */
-export function declareAnew(world: World): void {
+export function addIdenticalRevision(world: World): void {
   world.declarations.push({ ...latest(world) });
-  say(world, 'the declaration gets a comment');
+  logTrace(world, 'the declaration gets a comment');
 }

@@ -14,19 +14,19 @@ import { hostOf, violate, type Host, type ModelContainer, type World } from './m
  * P11: an action that needs approval under the policy happens only if an approval for exactly that action was valid when the action was
  * decided.
  */
-interface Doing {
+interface ActionContext {
   world: World;
   decision: Decision | undefined;
 }
 
-interface Demand {
+interface RequiredApproval {
   risk: ApprovalReason;
   subject: Partial<ApprovalSubject>;
   what: string;
 }
 
-function demand({ world, decision }: Doing, { risk, subject, what }: Demand): void {
-  if (decision === undefined || !asksFor(decision, risk)) return;
+function checkApproved({ world, decision }: ActionContext, { risk, subject, what }: RequiredApproval): void {
+  if (decision === undefined || !policyRequiresApproval(decision, risk)) return;
   const wanted = Object.entries({ ...subject, revision: decision.revision });
   const allowed = decision.approved.some((one) =>
     wanted.every(([field, value]) => one[field as keyof ApprovalSubject] === value),
@@ -35,13 +35,13 @@ function demand({ world, decision }: Doing, { risk, subject, what }: Demand): vo
 }
 
 /** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
-function asksFor({ declaration }: Decision, risk: ApprovalReason): boolean {
+function policyRequiresApproval({ declaration }: Decision, risk: ApprovalReason): boolean {
   const last = risk === 'control-plane-removal' && controlPlanes(declaration).length === 1;
   return last || declaration.approvals.required_for.includes(risk);
 }
 
 /** Called right before a member is removed from etcd. Removing a learner puts no data at risk, so it needs no approval. */
-export function mayLeaveEtcd(doing: Doing, memberId: string): void {
+export function checkMemberRemovalApproved(doing: ActionContext, memberId: string): void {
   const { world, decision } = doing;
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member?.role !== 'voter' || decision === undefined) return;
@@ -51,38 +51,42 @@ export function mayLeaveEtcd(doing: Doing, memberId: string): void {
   const isLost = stays?.control_plane === true && directoryState(world, hostOf(world, node)) !== 'intact';
   if (isLost) {
     const subject = { kind: 'make-member-anew', target: node, from: `member ${memberId}` };
-    return demand(doing, { risk: 'data-loss', subject, what });
+    return checkApproved(doing, { risk: 'data-loss', subject, what });
   }
   const to = stays === undefined ? 'gone' : stays.control_plane ? 'a new member' : 'worker';
-  demand(doing, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
+  checkApproved(doing, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
 }
 
 /** Called right before anything is removed from a node that is no longer declared. */
-export function mayTakeApart(doing: Doing, node: string, what: string): void {
+export function checkTeardownApproved(doing: ActionContext, node: string, what: string): void {
   const { decision, world } = doing;
   if (decision === undefined || nodeNamed(decision.declaration, node) !== undefined) return;
   const votes = memberOn(world, node)?.role === 'voter';
   const risk = votes || world.records.nodes?.[node]?.control_plane ? 'control-plane-removal' : 'worker-removal';
-  demand(doing, { risk, subject: { kind: 'remove-node', target: node, to: 'gone' }, what: `${what} on ${node}` });
+  checkApproved(doing, {
+    risk,
+    subject: { kind: 'remove-node', target: node, to: 'gone' },
+    what: `${what} on ${node}`,
+  });
 }
 
-interface Stopping extends Doing {
+interface StopContext extends ActionContext {
   host: Host;
   container: ModelContainer;
 }
 
 /** Called right before we stop a container. `wanted` is the text of the replacement's spec, or undefined if there is no replacement. */
-export function mayStop(stopping: Stopping, wanted: string | undefined): void {
+export function checkStopApproved(stopping: StopContext, wanted: string | undefined): void {
   const { host, container, world } = stopping;
   const { component } = container;
   // The removal of an etcd member is checked separately, and stopping a member during bootstrap disrupts nothing.
   if (component === 'etcd' && (wanted === undefined || world.records.etcd.state !== 'done')) return;
-  if (wanted === undefined) return mayTakeApart(stopping, host.name, `${component} was stopped`);
-  mayUpgrade(stopping, wanted);
+  if (wanted === undefined) return checkTeardownApproved(stopping, host.name, `${component} was stopped`);
+  checkUpgradeApproved(stopping, wanted);
   if (isOutage(stopping)) {
     const kind = component === 'etcd' ? 'restart-etcd-member' : 'run-component';
     const subject = { kind, target: host.name, from: container.id.slice(0, 12) };
-    demand(stopping, {
+    checkApproved(stopping, {
       risk: 'outage',
       subject,
       what: `${component} on ${host.name} was stopped and nothing else serves`,
@@ -90,12 +94,16 @@ export function mayStop(stopping: Stopping, wanted: string | undefined): void {
   }
 }
 
-function mayUpgrade(stopping: Stopping, wanted: string): void {
+function checkUpgradeApproved(stopping: StopContext, wanted: string): void {
   const { host, container, world } = stopping;
   const [from, to] = [container.spec, wanted].map((spec) => parseImageReference(imageOf(world, spec))?.tag);
   if (from === undefined || to === undefined || from === to) return;
   const subject = { kind: 'upgrade', target: productOf(container.component), from, to };
-  demand(stopping, { risk: 'version-upgrade', subject, what: `${container.component} on ${host.name} got ${to}` });
+  checkApproved(stopping, {
+    risk: 'version-upgrade',
+    subject,
+    what: `${container.component} on ${host.name} got ${to}`,
+  });
 }
 
 const productOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
@@ -104,7 +112,7 @@ const productOf = (component: Component): string => (component.startsWith('kube'
  * Whether the container is the only API server, or one of at most two etcd members, and is healthy. A container that started less than
  * 10 s ago does not count, because the operation may not have seen it healthy yet.
  */
-function isOutage({ world, decision, host, container }: Stopping): boolean {
+function isOutage({ world, decision, host, container }: StopContext): boolean {
   const { component, startedAt } = container;
   if (world.now - startedAt < 10 || !serves(world, host, component)) return false;
   if (component === 'etcd') return memberOn(world, host.name)?.role === 'voter' && world.etcd.members.length <= 2;

@@ -1,14 +1,14 @@
 import { mayRemoveFailedVoter } from '../../cluster/etcd/removal.ts';
-import { approveAll, declareAnew, rejections } from './answers.ts';
+import { approveAll, addIdenticalRevision, rejections } from './answers.ts';
 import { endFaults } from './events.ts';
 import { lacksLeavingVoter, lostMembers } from './faults.ts';
 import { isMemberUp, memberOn } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
-import { say, violate } from './model/world.ts';
-import { whyNodesRemain, whyNotConverged, whyRestDiffers } from './plan-properties.ts';
+import { logTrace, violate } from './model/world.ts';
+import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './plan-properties.ts';
 import { finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
-import { asAdvised } from './upgrade-edits.ts';
-import type { People } from './weathers.ts';
+import { advisedDeclaration } from './upgrade-edits.ts';
+import type { OperatorBehaviour } from './weathers.ts';
 
 /** The cluster must converge within this many simulated seconds after the faults end. */
 const convergesWithin = 600;
@@ -17,17 +17,17 @@ const convergesWithin = 600;
  * Ends the faults and checks that the cluster converges. If a person rejected a request, everything unrelated must converge first. A
  * new revision then requests the approval again.
  */
-export async function converge(simulation: Simulation, people: People): Promise<void> {
+export async function converge(simulation: Simulation, people: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
   endFaults(simulation);
-  await comeToRest(simulation, people);
+  await runUntilAtRest(simulation, people);
   if (world.violations.length > 0) return;
   if (lacksLeavingVoter(world) && simulation.lastReport?.outcome === 'blocked') return;
-  if (followsAdvice(simulation)) await comeToRest(simulation, people);
+  if (applyUpgradeAdvice(simulation)) await runUntilAtRest(simulation, people);
   if (rejections(world).length > 0) {
-    checkRest(simulation);
-    declareAnew(world);
-    await comeToRest(simulation, people);
+    checkRejectionHandled(simulation);
+    addIdenticalRevision(world);
+    await runUntilAtRest(simulation, people);
   }
   if (world.violations.length === 0) checkEnd(simulation);
 }
@@ -36,42 +36,49 @@ export async function converge(simulation: Simulation, people: People): Promise<
  * A second minor upgrade can be declared while the first steps of the previous upgrade are in flight. The intermediate version then has
  * to be declared again, as the blocker advises.
  */
-function followsAdvice({ world, lastReport }: Simulation): boolean {
-  const advised = lastReport?.blockers.map(({ because }) => asAdvised(world, because)).find((one) => one !== undefined);
+function applyUpgradeAdvice({ world, lastReport }: Simulation): boolean {
+  const advised = lastReport?.blockers
+    .map(({ because }) => advisedDeclaration(world, because))
+    .find((one) => one !== undefined);
   if (advised === undefined) return false;
   world.declarations.push(advised);
-  say(world, `the declaration changes as advised: Kubernetes ${advised.kubernetes_version}`);
+  logTrace(world, `the declaration changes as advised: Kubernetes ${advised.kubernetes_version}`);
   return true;
 }
 
-async function comeToRest(simulation: Simulation, people: People): Promise<void> {
+async function runUntilAtRest(simulation: Simulation, people: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
   const deadline = world.now + convergesWithin;
   // An operation that started during the faults may still report them, so only operations that started afterwards count.
   for (let fresh = simulation.run === undefined; ; fresh = true) {
     // Give an etcd election in progress time to finish.
     if (fresh) tick(simulation, 5);
-    const finished = await operateFairly(simulation, deadline);
+    const finished = await runOperationToEnd(simulation, deadline);
     if (world.violations.length > 0) return;
     if (!finished)
-      return violate(world, 'P13', `not converged ${convergesWithin} s after the last fault: ${whyNot(simulation)}`);
+      return violate(
+        world,
+        'P13',
+        `not converged ${convergesWithin} s after the last fault: ${convergenceDiagnosis(simulation)}`,
+      );
     if (fresh && isAtRest(simulation, people)) return;
     if (people === 'say yes in the end') approveAll(world);
   }
 }
 
 /** Checks that a rejection is reported, and that it blocks no unrelated work. */
-function checkRest(simulation: Simulation): void {
+function checkRejectionHandled(simulation: Simulation): void {
   const { world, memory, lastReport } = simulation;
   const told = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
-  const lack = whyRestDiffers(world, memory);
-  if (lack !== undefined) violate(world, 'P11', `a rejection blocks unrelated work: ${lack}; ${whyNot(simulation)}`);
+  const lack = whyUnrelatedWorkRemains(world, memory);
+  if (lack !== undefined)
+    violate(world, 'P11', `a rejection blocks unrelated work: ${lack}; ${convergenceDiagnosis(simulation)}`);
   if (!told && lastReport?.outcome !== 'converged')
-    violate(world, 'P16', `something is rejected, and nobody is told: ${whyNot(simulation)}`);
+    violate(world, 'P16', `something is rejected, and nobody is told: ${convergenceDiagnosis(simulation)}`);
 }
 
 /** Runs one operation to its end, completing every call in order. Returns false on a timeout or a violation. */
-async function operateFairly(simulation: Simulation, deadline: number): Promise<boolean> {
+async function runOperationToEnd(simulation: Simulation, deadline: number): Promise<boolean> {
   const { world, calls } = simulation;
   startOperation(simulation);
   await settle(simulation);
@@ -89,18 +96,18 @@ async function operateFairly(simulation: Simulation, deadline: number): Promise<
  * P14: the last operation did nothing, and nothing is expected to change automatically. Failed attempts to start a member that lost its
  * data are allowed.
  */
-function isAtRest(simulation: Simulation, people: People): boolean {
+function isAtRest(simulation: Simulation, people: OperatorBehaviour): boolean {
   const { lastReport, world } = simulation;
   if (lastReport === undefined || lastReport.done.length > 0) return false;
   if (people === 'say yes in the end' && lastReport.pending !== undefined) return false;
   // A member that lost its data gets 10 s to come back before it is replaced (I-09).
   const lost = lostMembers(world);
-  if (lost.some((name) => mayBeMadeAnew(simulation, name))) return false;
+  if (lost.some((name) => mayRecreateLostMember(simulation, name))) return false;
   if (lastReport.outcome === 'failed') return lost.length > 0;
   return lastReport.outcome === 'converged' || lastReport.outcome === 'blocked';
 }
 
-function whyNot({ world, memory, lastReport }: Simulation): string {
+function convergenceDiagnosis({ world, memory, lastReport }: Simulation): string {
   const told = lastReport && [
     ...lastReport.blockers.map(({ because }) => because),
     ...lastReport.waits.map(({ on, because }) => `${on}: ${because}`),
@@ -117,7 +124,7 @@ function checkEnd(simulation: Simulation): void {
     return violate(
       world,
       'P16',
-      `nothing is broken any more, but the operation does not converge: ${whyNot(simulation)}`,
+      `nothing is broken any more, but the operation does not converge: ${convergenceDiagnosis(simulation)}`,
     );
   if (lost.length === 0) {
     const lack = whyNotConverged(world, memory) ?? whyNodesRemain(world);
@@ -128,12 +135,12 @@ function checkEnd(simulation: Simulation): void {
     violate(world, 'W-05', `the data of ${lost.join(', ')} are gone, but the operation reports convergence`);
   for (const name of lost)
     if (!isMemberUp(world, name) && !lastReport?.blockers.some(({ gate, node }) => node === name && gate === 'W-05'))
-      violate(world, 'W-05', `the data of ${name} are gone, and nobody is told: ${whyNot(simulation)}`);
-  say(world, `at rest without the data of ${lost.join(', ')}`);
+      violate(world, 'W-05', `the data of ${name} are gone, and nobody is told: ${convergenceDiagnosis(simulation)}`);
+  logTrace(world, `at rest without the data of ${lost.join(', ')}`);
 }
 
 /** Whether a member that lost its data can be replaced now: the removal rules allow it, and no approval is pending or rejected. */
-function mayBeMadeAnew({ world, lastReport }: Simulation, name: string): boolean {
+function mayRecreateLostMember({ world, lastReport }: Simulation, name: string): boolean {
   const { etcd } = observe(world);
   const member = memberOn(world, name);
   if (etcd.state !== 'observed' || member === undefined || isMemberUp(world, name)) return false;

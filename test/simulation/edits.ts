@@ -1,8 +1,8 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { Acceptance } from './acceptance.ts';
 import type { DeclarationEdit } from './change.ts';
-import { badFlag, editable, withExtraArgs, withLabel, type Editable, type Shape } from './model/fleet.ts';
-import { latest, say } from './model/world.ts';
+import { badFlag, editable, withExtraArgs, withLabel, type Editable, type FleetShape } from './model/fleet.ts';
+import { latest, logTrace } from './model/world.ts';
 import { nodesChange, roleChange } from './node-edits.ts';
 import { pick } from './schedules.ts';
 import type { Simulation } from './simulation.ts';
@@ -25,7 +25,7 @@ export type EditKind =
 
 export interface Editing {
   simulation: Simulation;
-  shape: Shape;
+  shape: FleetShape;
   /** The components whose options may be edited. */
   edited: readonly Editable[];
   /** The kinds of edit to choose from. A kind that is listed more often is chosen more often. */
@@ -42,7 +42,7 @@ export function edit(editing: Editing, choice: number): void {
   if (change === undefined || after === before || !editing.isAccepted(world, after)) return;
   world.declarations.push(after);
   watch.tried.clear();
-  say(world, `the declaration changes: ${change.name}, now revision ${world.declarations.length}`);
+  logTrace(world, `the declaration changes: ${change.name}, now revision ${world.declarations.length}`);
 }
 
 function changeOf(
@@ -61,7 +61,7 @@ function changeOf(
     case 'bad flag':
       return { name: `${option} ${badFlag}`, make: (before) => withExtraArgs(before, option, [badFlag]) };
     case 'good again':
-      return goodAgain;
+      return removeBadFlagsEdit;
     case 'label': {
       const [name, value] = [pick(declaration.nodes, rest).name, `tier-${(rest >> 3) % 3}`];
       return { name: `label ${value} on ${name}`, make: (before) => withLabel(before, name, value) };
@@ -77,7 +77,7 @@ function changeOf(
   }
 }
 
-export const goodAgain: DeclarationEdit = { name: 'no bad flags', make: withoutBadFlags };
+export const removeBadFlagsEdit: DeclarationEdit = { name: 'no bad flags', make: withoutBadFlags };
 
 function withoutBadFlags(declaration: Declaration): Declaration {
   return editable

@@ -1,18 +1,18 @@
 import { components } from '../../cluster/components/component.ts';
-import { answerOne } from './answers.ts';
-import { edit, goodAgain } from './edits.ts';
-import { harm, heal } from './faults.ts';
+import { playApprovalEvent } from './answers.ts';
+import { edit, removeBadFlagsEdit } from './edits.ts';
+import { injectFault, restoreHost } from './faults.ts';
 import { powerOn } from './model/engine.ts';
-import type { Shape } from './model/fleet.ts';
-import { latest, say } from './model/world.ts';
+import type { FleetShape } from './model/fleet.ts';
+import { latest, logTrace } from './model/world.ts';
 import { pick } from './schedules.ts';
 import { crash, finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
-import type { Weather } from './weathers.ts';
+import type { EventProfile } from './weathers.ts';
 
 export interface Scene {
   simulation: Simulation;
-  shape: Shape;
-  weather: Weather;
+  shape: FleetShape;
+  weather: EventProfile;
 }
 
 /**
@@ -24,7 +24,7 @@ export async function playEvent({ simulation, shape, weather }: Scene, entry: nu
   const choice = Math.floor(entry / 24);
   switch (kind) {
     case 'go on':
-      return isIdle(simulation) ? tick(simulation) : goOn(simulation, choice);
+      return isIdle(simulation) ? tick(simulation) : completePendingCalls(simulation, choice);
     case 'time':
       return tick(simulation, 1 + (choice % 3));
     case 'break call':
@@ -32,15 +32,15 @@ export async function playEvent({ simulation, shape, weather }: Scene, entry: nu
     case 'crash':
       return crash(simulation);
     case 'answer':
-      return answerOne(simulation.world, choice);
+      return playApprovalEvent(simulation.world, choice);
     case 'edit':
       return edit({ simulation, shape, ...weather }, choice);
     case 'blur':
-      return blur(simulation, choice);
+      return addBlindSpot(simulation, choice);
     case 'heal':
-      return heal(simulation.world, choice);
+      return restoreHost(simulation.world, choice);
     case 'harm':
-      return harm(simulation.world, choice);
+      return injectFault(simulation.world, choice);
   }
 }
 
@@ -54,7 +54,7 @@ function isIdle({ run, lastReport, blurs, world }: Simulation): boolean {
 }
 
 /** Completes the next few pending calls, or advances the clock if no call is pending. */
-async function goOn(simulation: Simulation, choice: number): Promise<void> {
+async function completePendingCalls(simulation: Simulation, choice: number): Promise<void> {
   const { world, calls } = simulation;
   if (simulation.run === undefined) startOperation(simulation);
   for (let left = 1 + ((choice >> 6) % 4); left > 0; left -= 1) {
@@ -73,7 +73,7 @@ function breakCall({ world, calls }: Simulation, choice: number): void {
   if (call) finish(world, call, choice % 2 === 0 ? 'answer lost' : 'not sent');
 }
 
-function blur(simulation: Simulation, choice: number): void {
+function addBlindSpot(simulation: Simulation, choice: number): void {
   const nodes = latest(simulation.world).nodes;
   const node = pick(nodes, choice >> 3).name;
   const component = pick([...components], choice >> 6);
@@ -97,8 +97,8 @@ export function endFaults(simulation: Simulation): void {
   simulation.blurs = [];
   world.faults = 'off';
   const before = latest(world);
-  const after = goodAgain.make(before);
+  const after = removeBadFlagsEdit.make(before);
   if (after !== before) world.declarations.push(after);
   simulation.watch.tried.clear();
-  say(world, 'the faults are over');
+  logTrace(world, 'the faults are over');
 }

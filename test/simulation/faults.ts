@@ -1,12 +1,12 @@
 import { controlPlanes, isControlPlane } from '../../cluster/declaration/nodes.ts';
-import { dies, powerOff, powerOn, stop } from './model/engine.ts';
+import { crashContainer, powerOff, powerOn, stop } from './model/engine.ts';
 import { diskOf, endMember, hasQuorum, voters } from './model/etcd.ts';
 import { directoryState } from './model/observe.ts';
-import { hostOf, latest, say, type Host, type World } from './model/world.ts';
+import { hostOf, latest, logTrace, type Host, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 /** Injects one fault, selected by `choice`. */
-export function harm(world: World, choice: number): void {
+export function injectFault(world: World, choice: number): void {
   const host = pick([...world.hosts.values()], choice >> 3);
   const running = [...host.containers.values()].filter(({ state }) => state === 'running');
   const container = running.length === 0 ? undefined : pick(running, choice >> 6);
@@ -14,27 +14,27 @@ export function harm(world: World, choice: number): void {
     case 0:
       return powerOff(world, host);
     case 1:
-      say(world, `${host.name} is cut off`);
+      logTrace(world, `${host.name} is cut off`);
       host.link = 'cut';
       return;
     case 2:
     case 3:
       if (container === undefined) return;
-      say(world, `docker kill ${container.component} on ${host.name}`);
+      logTrace(world, `docker kill ${container.component} on ${host.name}`);
       return stop(world, host, container, 'a person');
     case 4:
       if (container === undefined) return;
-      say(world, `docker rm -f ${container.component} on ${host.name}`);
+      logTrace(world, `docker rm -f ${container.component} on ${host.name}`);
       stop(world, host, container, 'a person');
       host.containers.delete(container.component);
       return;
     case 5:
       if (container === undefined) return;
-      say(world, `the process of ${container.component} on ${host.name} dies`);
-      return dies(world, host, container, 'segmentation fault');
+      logTrace(world, `the process of ${container.component} on ${host.name} dies`);
+      return crashContainer(world, host, container, 'segmentation fault');
     case 6:
       if (!world.kubernetes.nodes.delete(host.name)) return;
-      return say(world, `kubectl delete node ${host.name}`);
+      return logTrace(world, `kubectl delete node ${host.name}`);
     default:
       return wipe(world, host);
   }
@@ -52,13 +52,13 @@ function wipe(world: World, host: Host): void {
   );
   const spare = Math.floor((voters(world).length - 1) / 2);
   if (others.length >= spare) return;
-  say(world, `the etcd directory of ${host.name} is emptied`);
+  logTrace(world, `the etcd directory of ${host.name} is emptied`);
   disk.emptied = 'while running';
   const container = host.containers.get('etcd');
   if (container?.state !== 'running' || host.power === 'off') endMember(world, host);
 }
 
-export function heal(world: World, choice: number): void {
+export function restoreHost(world: World, choice: number): void {
   const host = pick([...world.hosts.values()], choice);
   powerOn(world, host);
   host.link = 'up';

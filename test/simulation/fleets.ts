@@ -1,10 +1,10 @@
 import type { ApprovalReason } from '../../cluster/declaration/maintenance.ts';
-import type { Shape } from './model/fleet.ts';
+import type { FleetShape } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
 /** The fleet that a schedule runs on. A `fresh` fleet is bootstrapped while faults are being injected. */
 export interface Fleet {
-  shape: Shape;
+  shape: FleetShape;
   from: 'fresh' | 'converged';
 }
 
@@ -24,10 +24,10 @@ const fleets: Fleet[] = [
  */
 export const firstUpkeepSeed = 1_000_000_000;
 
-export const isUpkept = (seed: number): boolean => seed >= firstUpkeepSeed;
+export const isUpkeepSeed = (seed: number): boolean => seed >= firstUpkeepSeed;
 
-const old = { kubernetes: '1.33.13', etcd: '3.6.14' };
-const everything: ApprovalReason[] = [
+const olderVersions = { kubernetes: '1.33.13', etcd: '3.6.14' };
+const allApprovalReasons: ApprovalReason[] = [
   'control-plane-removal',
   'worker-removal',
   'data-loss',
@@ -35,20 +35,38 @@ const everything: ApprovalReason[] = [
   'version-upgrade',
 ];
 
-const upkept: Fleet[] = [
-  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareMasters: 1, ...old }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 3, ...old }, from: 'converged' },
+const upkeepFleets: Fleet[] = [
+  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareMasters: 1, ...olderVersions }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 3, ...olderVersions }, from: 'converged' },
   {
-    shape: { controlPlanes: 3, workers: 2, spares: 0, spareMasters: 1, ...old, approvals: everything },
+    shape: {
+      controlPlanes: 3,
+      workers: 2,
+      spares: 0,
+      spareMasters: 1,
+      ...olderVersions,
+      approvals: allApprovalReasons,
+    },
     from: 'converged',
   },
-  { shape: { controlPlanes: 3, workers: 3, spares: 0, spareMasters: 1, ...old, drains: 2 }, from: 'converged' },
-  { shape: { controlPlanes: 5, workers: 2, spares: 0, spareMasters: 1, ...old }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 1, ...old }, from: 'fresh' },
   {
-    shape: { controlPlanes: 1, workers: 2, spares: 1, spareMasters: 2, ...old, drains: 1, approvals: everything },
+    shape: { controlPlanes: 3, workers: 3, spares: 0, spareMasters: 1, ...olderVersions, drains: 2 },
+    from: 'converged',
+  },
+  { shape: { controlPlanes: 5, workers: 2, spares: 0, spareMasters: 1, ...olderVersions }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 1, ...olderVersions }, from: 'fresh' },
+  {
+    shape: {
+      controlPlanes: 1,
+      workers: 2,
+      spares: 1,
+      spareMasters: 2,
+      ...olderVersions,
+      drains: 1,
+      approvals: allApprovalReasons,
+    },
     from: 'converged',
   },
 ];
 
-export const fleetOf = (seed: number): Fleet => pick(isUpkept(seed) ? upkept : fleets, seed);
+export const fleetOf = (seed: number): Fleet => pick(isUpkeepSeed(seed) ? upkeepFleets : fleets, seed);

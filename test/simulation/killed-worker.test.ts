@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Reboot, Repair } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { createLife } from './life.ts';
+import { createKillableWorker } from './life.ts';
 import { createMachines, machineActivities } from './machines.ts';
-import { createMemory } from './memory.ts';
+import { createSpecCache } from './memory.ts';
 import { convergedWorld } from './model/birth.ts';
 import { hostOf, violate } from './model/world.ts';
 import { createSimulation, finish, settle, startOperation, tick } from './simulation.ts';
@@ -49,7 +49,7 @@ const repair: Repair = {
 
 const at = new Date(0).toISOString();
 const shape = { controlPlanes: 3, workers: 2, spares: 0, spareMasters: 0 };
-const memory = createMemory();
+const memory = createSpecCache();
 
 interface Story {
   /** The node to reboot or repair. */
@@ -82,7 +82,7 @@ async function played(story: Story, fatal = Infinity) {
   if (cordoned) Object.assign(world.kubernetes.nodes.get(node) ?? {}, { schedulable: 'no' });
 
   const simulation = createSimulation({ world, memory });
-  const life = createLife(fatal, (seconds) => simulation.calls.sleep(seconds));
+  const life = createKillableWorker(fatal, (seconds) => simulation.calls.sleep(seconds));
   const machines = createMachines(world, { goesDownAfter });
   const postponed = () => (world.records.reboots?.[node] ?? world.records.repairs?.[address])?.postponed;
   let failed = 0;

@@ -6,9 +6,9 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { attributeChanges } from '../../cluster/node-attributes/attribute-changes.ts';
-import { ownedTogether } from '../../cluster/node-attributes/owned-keys.ts';
+import { mergeOwnedAttributes } from '../../cluster/node-attributes/owned-keys.ts';
 import { endpointsIn } from '../../cluster/resources/endpoint-slice.ts';
-import { mayTakeApart } from './approval-properties.ts';
+import { checkTeardownApproved } from './approval-properties.ts';
 import type { Run } from './calls.ts';
 import { servingApiServers } from './model/serving.ts';
 import { hostOf, type World } from './model/world.ts';
@@ -96,7 +96,7 @@ export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfD
     schedulability: async ({ node }) => (nodes.get(node)?.schedulable === 'no' ? 'cordoned' : 'schedulable'),
     evictPods: async ({ node }) => {
       await write(`cordon ${node}`, () => {
-        mayTakeApart(doing(), node, 'pods were evicted');
+        checkTeardownApproved(doing(), node, 'pods were evicted');
         const live = nodes.get(node);
         if (live) live.schedulable = 'no';
       });
@@ -104,7 +104,7 @@ export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfD
     },
     deleteNode: ({ node }) =>
       write(`delete the Node object of ${node}`, () => {
-        mayTakeApart(doing(), node, 'the Node object was deleted');
+        checkTeardownApproved(doing(), node, 'the Node object was deleted');
         nodes.delete(node);
       }),
   };
@@ -136,7 +136,7 @@ function update(world: World, declaration: Declaration, name: string): void {
   const owned = world.records.ownedAttributes[name] ?? { labels: [], annotations: [], taints: [] };
   const changes = attributeChanges({ declaration, node, live, owned });
   if (changes === undefined) return;
-  world.records.ownedAttributes[name] = ownedTogether(owned, changes.owned);
+  world.records.ownedAttributes[name] = mergeOwnedAttributes(owned, changes.owned);
   patch(live.labels, changes.labels);
   patch(live.annotations, changes.annotations);
   if (changes.taints) live.taints = changes.taints;

@@ -12,16 +12,17 @@ interface Listeners {
 const youngGenerationMegabytes = 64;
 
 /** The number of seeds that a lane (a worker thread) runs per batch. A batch shares one `Memory`, which takes about a second to fill. */
-const piece = 1_000;
+const seedsPerBatch = 1_000;
 
 /** Runs seeds on several threads in parallel, until all seeds are done or the signal aborts. */
 export async function playOnLanes(seeds: Seeds, lanes: number, listeners: Listeners & { signal: AbortSignal }) {
-  const pieces = cut(seeds);
+  const pieces = splitIntoBatches(seeds);
   await Promise.all(Array.from({ length: lanes }, () => playOnLane(pieces, listeners)));
 }
 
-function* cut({ from, count, ...rest }: Seeds): Generator<Seeds> {
-  for (let at = 0; at < count; at += piece) yield { from: from + at, count: Math.min(piece, count - at), ...rest };
+function* splitIntoBatches({ from, count, ...rest }: Seeds): Generator<Seeds> {
+  for (let at = 0; at < count; at += seedsPerBatch)
+    yield { from: from + at, count: Math.min(seedsPerBatch, count - at), ...rest };
 }
 
 function playOnLane(pieces: Generator<Seeds>, listeners: Listeners & { signal: AbortSignal }) {

@@ -4,7 +4,7 @@ const noticedAfterSeconds = 10;
 type Call = (...input: never[]) => Promise<unknown>;
 
 /** Simulates a Temporal worker that is killed at some point, and the worker that takes over. */
-export interface Life {
+export interface KillableWorker {
   /** The names of the calls that have completed. */
   calls: string[];
   /** Wraps a port so that the worker can be killed after any of its calls. The call takes effect, but never returns. */
@@ -14,20 +14,20 @@ export interface Life {
 }
 
 /** The worker is killed after call number `fatal`, counted from 1 across all ports. */
-export function createLife(fatal: number, sleep: (seconds: number) => Promise<void>): Life {
+export function createKillableWorker(fatal: number, sleep: (seconds: number) => Promise<void>): KillableWorker {
   const calls: string[] = [];
   const death = Promise.withResolvers<'killed'>();
   return {
     calls,
     mortal: (port) =>
-      each(port, (name, call) => async (...input) => {
+      wrapMethods(port, (name, call) => async (...input) => {
         const answer = await call(...input);
         if (calls.push(name) !== fatal) return answer;
         death.resolve('killed');
         return new Promise(() => undefined);
       }),
     repeated: (activities) =>
-      each(activities, (_name, activity) => async (...input) => {
+      wrapMethods(activities, (_name, activity) => async (...input) => {
         if (calls.length >= fatal) return activity(...input);
         if ((await Promise.race([activity(...input), death.promise])) !== 'killed') return undefined;
         await sleep(noticedAfterSeconds);
@@ -36,6 +36,6 @@ export function createLife(fatal: number, sleep: (seconds: number) => Promise<vo
   };
 }
 
-function each<T extends object>(port: T, wrap: (name: string, call: Call) => Call): T {
+function wrapMethods<T extends object>(port: T, wrap: (name: string, call: Call) => Call): T {
   return Object.fromEntries(Object.entries(port).map(([name, call]) => [name, wrap(name, call as Call)])) as T;
 }

@@ -7,9 +7,9 @@ import type { ClusterRecords, RebootRecord, RepairRecord } from '../../cluster/o
 import type { Run } from './calls.ts';
 import { modelEtcdPorts } from './etcd-ports.ts';
 import { modelKubernetes } from './kubernetes-activities.ts';
-import type { Life } from './life.ts';
+import type { KillableWorker } from './life.ts';
 import { powerOff, powerOn } from './model/engine.ts';
-import { hostOf, isReachable, say, violate, type World } from './model/world.ts';
+import { hostOf, isReachable, logTrace, violate, type World } from './model/world.ts';
 import { modelFence, modelPlaces } from './ports.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -34,7 +34,7 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
   return {
     told,
     tell: (name) => {
-      say(world, `${name} is told to reboot`);
+      logTrace(world, `${name} is told to reboot`);
       if (world.kubernetes.nodes.get(name)?.schedulable !== 'no')
         violate(world, 'drained', `${name} was told to reboot while it was not cordoned`);
       told.push(name);
@@ -59,7 +59,7 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
 interface Scene {
   simulation: Simulation;
   run: Run;
-  life: Life;
+  life: KillableWorker;
   machines: Machines;
 }
 

@@ -1,16 +1,16 @@
-import { memberships, type Memberships } from '../../activities/etcd/members.ts';
+import { createMembershipClient, type MembershipClient } from '../../activities/etcd/members.ts';
 import { hasQuorum } from './model/etcd.ts';
 import { addLearner, promote, remove } from './model/membership.ts';
 import { observeEtcd } from './model/observe.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
-import { mayLeaveEtcd } from './approval-properties.ts';
+import { checkMemberRemovalApproved } from './approval-properties.ts';
 import type { Run } from './calls.ts';
 import { violate } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The real code that changes etcd's membership, including its safety rules, with fake gateways that edit the model's member list. */
-export function modelMemberships(simulation: Simulation, run: Run): Memberships {
+export function modelMemberships(simulation: Simulation, run: Run): MembershipClient {
   const { world, calls, watch } = simulation;
   /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
   const change = <T>(what: string, act: () => T) => {
@@ -30,17 +30,17 @@ export function modelMemberships(simulation: Simulation, run: Run): Memberships 
     promote: (id: string) => change(`promote etcd member ${id}`, () => promote(world, id)),
     remove: (id: string) =>
       safely(`remove etcd member ${id}`, () => {
-        mayLeaveEtcd({ world, decision: run.decision }, id);
+        checkMemberRemovalApproved({ world, decision: run.decision }, id);
         remove(world, id);
       }),
   };
-  type Ports = Parameters<typeof memberships>[0];
+  type Ports = Parameters<typeof createMembershipClient>[0];
   const ports = {
     facts: async () => factsOf(lookAtEtcd(simulation)),
     gatewayOf: (_reach: unknown, _member: EtcdMember) => gateway,
     syncedGateway: () => gateway,
   } as unknown as Ports;
-  return memberships(ports);
+  return createMembershipClient(ports);
 }
 
 /** Simulates the snapshot that is taken before a membership change. */

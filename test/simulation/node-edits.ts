@@ -1,12 +1,12 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlanes, nodeNamed, workers } from '../../cluster/declaration/nodes.ts';
 import type { DeclarationEdit } from './change.ts';
-import { spareMaster, spareWorker, type Shape } from './model/fleet.ts';
+import { spareControlPlane, spareWorker, type FleetShape } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
 interface NodesChange {
   kind: 'another worker' | 'no worker' | 'swap' | 'swap all' | 'grow' | 'shrink';
-  shape: Shape;
+  shape: FleetShape;
   declaration: Declaration;
   rest: number;
 }
@@ -21,41 +21,43 @@ export function nodesChange({ kind, shape, declaration, rest }: NodesChange): De
   const leaver = pick(masters, rest);
   switch (kind) {
     case 'another worker':
-      return replaced([], freeWorkers.slice(0, 1));
+      return replaceNodesEdit([], freeWorkers.slice(0, 1));
     case 'no worker':
-      return replaced(below.slice(-1), []);
+      return replaceNodesEdit(below.slice(-1), []);
     case 'swap':
-      return freeMasters.length === 0 ? undefined : replaced([leaver], freeMasters.slice(0, 1));
+      return freeMasters.length === 0 ? undefined : replaceNodesEdit([leaver], freeMasters.slice(0, 1));
     case 'swap all':
-      return freeMasters.length < masters.length ? undefined : replaced(masters, freeMasters.slice(0, masters.length));
+      return freeMasters.length < masters.length
+        ? undefined
+        : replaceNodesEdit(masters, freeMasters.slice(0, masters.length));
     case 'grow':
-      return freeMasters.length < 2 ? undefined : replaced([], freeMasters.slice(0, 2));
+      return freeMasters.length < 2 ? undefined : replaceNodesEdit([], freeMasters.slice(0, 2));
     case 'shrink':
-      return masters.length < 5 ? undefined : replaced([leaver, pick(masters, rest + 1)], []);
+      return masters.length < 5 ? undefined : replaceNodesEdit([leaver, pick(masters, rest + 1)], []);
   }
 }
 
-function freeMachines(shape: Shape, declaration: Declaration): NodeDeclaration[] {
+function freeMachines(shape: FleetShape, declaration: Declaration): NodeDeclaration[] {
   return [
-    ...Array.from({ length: shape.spareMasters }, (_, index) => spareMaster(declaration, shape, index)),
+    ...Array.from({ length: shape.spareMasters }, (_, index) => spareControlPlane(declaration, shape, index)),
     ...Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index)),
-    ...original(shape, declaration),
+    ...initialNodes(shape, declaration),
   ].filter(
     (spare, at, all) => !nodeNamed(declaration, spare.name) && all.findIndex(({ name }) => name === spare.name) === at,
   );
 }
 
 /** The nodes that the fleet's first declaration had. */
-function original(shape: Shape, like: Declaration): NodeDeclaration[] {
+function initialNodes(shape: FleetShape, like: Declaration): NodeDeclaration[] {
   return [
     ...Array.from({ length: shape.controlPlanes }, (_, index) =>
-      spareMaster(like, { ...shape, controlPlanes: 0 }, index),
+      spareControlPlane(like, { ...shape, controlPlanes: 0 }, index),
     ),
     ...Array.from({ length: shape.workers }, (_, index) => spareWorker(like, { ...shape, workers: 0 }, index)),
   ];
 }
 
-function replaced(leave: NodeDeclaration[], come: NodeDeclaration[]): DeclarationEdit | undefined {
+function replaceNodesEdit(leave: NodeDeclaration[], come: NodeDeclaration[]): DeclarationEdit | undefined {
   if (leave.length + come.length === 0) return undefined;
   const names = (nodes: NodeDeclaration[]) => nodes.map(({ name }) => name).join(', ');
   const stays = ({ name }: NodeDeclaration) => !leave.some((one) => one.name === name);
@@ -74,10 +76,10 @@ export function roleChange(declaration: Declaration, rest: number): DeclarationE
   const [master, worker] = [masters[rest % masters.length], below[rest % Math.max(1, below.length)]];
   const pairs = [master && worker ? [master, worker] : [], below.slice(0, 2), masters.slice(-2)];
   const turned = pick(pairs, rest >> 4);
-  return turned.length < 2 || turned.length === masters.length ? undefined : turn(turned);
+  return turned.length < 2 || turned.length === masters.length ? undefined : flipRolesEdit(turned);
 }
 
-function turn(turned: NodeDeclaration[]): DeclarationEdit {
+function flipRolesEdit(turned: NodeDeclaration[]): DeclarationEdit {
   const names = turned.map(({ name }) => name);
   const turnedOver = (node: NodeDeclaration) =>
     names.includes(node.name) ? { ...node, control_plane: !node.control_plane } : node;

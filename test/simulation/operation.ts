@@ -1,6 +1,6 @@
 import type { Mandate } from '../../activities/contracts/mandates.ts';
 import type { StepActivities } from '../../activities/contracts/steps.ts';
-import { servedBy } from '../../cluster/approval.ts';
+import { approvalsConsumedBy } from '../../cluster/approval.ts';
 import type { SetAside } from '../../cluster/decide/facts.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { OperationReport, Plan } from '../../cluster/plan.ts';
@@ -9,7 +9,7 @@ import { type Step, unitsOf } from '../../cluster/steps/step.ts';
 import type { Run } from './calls.ts';
 import { modelActivities } from './activities.ts';
 import type { Simulation } from './simulation.ts';
-import { say } from './model/world.ts';
+import { logTrace } from './model/world.ts';
 
 const longestWait = 25;
 const attempts = 4;
@@ -32,14 +32,14 @@ export async function operate(simulation: Simulation, run: Run): Promise<Report>
     spent = [];
     run.decision = decision;
     await calls.moment(`round ${rounds} of epoch ${run.epoch}: ${plan.phase}`, run);
-    await whenAlive(run);
+    await hangIfDead(run);
     if (run.epoch !== world.epoch) return ended('failed', { plan, done, rounds });
     if (plan.steps.length === 0) {
       if (plan.waits.every(({ until }) => until === 'approval') || waited >= longestWait)
         return conclude({ plan, done, rounds, setAside });
       const seconds = 1 + Math.floor(waited / 2);
       await calls.sleep(seconds);
-      await whenAlive(run);
+      await hangIfDead(run);
       waited += seconds;
       continue;
     }
@@ -49,7 +49,7 @@ export async function operate(simulation: Simulation, run: Run): Promise<Report>
       plan.steps.map((step) => runStep({ step, mandate, activities, simulation, done })),
     );
     const failed = results.flat();
-    spent = servedBy(plan.steps, new Set(failed.map(({ step }) => step)));
+    spent = approvalsConsumedBy(plan.steps, new Set(failed.map(({ step }) => step)));
     setAside.push(...failed);
   }
 }
@@ -70,17 +70,17 @@ async function runStep({ step, mandate, activities, simulation, done }: StepInpu
         done.push(unit.title);
         return [];
       } catch (error) {
-        return [asideOf(step, unit, error, simulation)];
+        return [setAsideFor(step, unit, error, simulation)];
       }
     }),
   );
   return failures.flat();
 }
 
-function asideOf(step: Step, unit: Unit, error: unknown, { world }: Simulation): SetAside {
+function setAsideFor(step: Step, unit: Unit, error: unknown, { world }: Simulation): SetAside {
   if (!(error instanceof CkeError)) throw error;
   const { code, message } = error.complaint;
-  say(world, `failed: ${unit.title}: ${message}`);
+  logTrace(world, `failed: ${unit.title}: ${message}`);
   return {
     step: step.kind,
     ...(unit.node !== undefined && { node: unit.node }),
@@ -107,19 +107,19 @@ async function attempt(simulation: Simulation, run: Run, call: () => Promise<voi
   for (let tried = 1; ; tried += 1) {
     try {
       await call();
-      return await whenAlive(run);
+      return await hangIfDead(run);
     } catch (error) {
       if (!(error instanceof CkeError)) throw error;
-      await whenAlive(run);
+      await hangIfDead(run);
       if (error.complaint.remedy === 'never' || tried >= attempts) throw error;
       await simulation.calls.sleep(1);
-      await whenAlive(run);
+      await hangIfDead(run);
     }
   }
 }
 
 /** Never resolves for a run that has died, so the steps of that run do not continue. */
-function whenAlive(run: Run): Promise<void> {
+function hangIfDead(run: Run): Promise<void> {
   return run.state === 'alive' ? Promise.resolve() : new Promise(() => undefined);
 }
 

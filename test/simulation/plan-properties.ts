@@ -5,31 +5,31 @@ import type { Observation } from '../../cluster/observation.ts';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { lostMembers } from './faults.ts';
-import type { Memory } from './memory.ts';
+import type { SpecCache } from './memory.ts';
 import { specOf } from './model/engine.ts';
 import { voters } from './model/etcd.ts';
 import { badFlag } from './model/fleet.ts';
 import { serves } from './model/serving.ts';
 import { hostOf, isReachable, latest, violate, type ModelContainer, type World } from './model/world.ts';
 
-interface Judged {
+interface PlanCheckInput {
   world: World;
-  memory: Memory;
+  memory: SpecCache;
   plan: Plan;
   observation: Observation;
 }
 
 /** Checks the properties that every plan must have, whether or not it is carried out. */
-export function checkPlan({ world, memory, plan, observation }: Judged): void {
+export function checkPlan({ world, memory, plan, observation }: PlanCheckInput): void {
   for (const step of plan.steps) {
     const unseen = nodesOf(step).filter(
       (name) => (observation.nodes[name] ?? observation.departing?.[name]?.seen)?.state !== 'observed',
     );
     if (unseen.length > 0 && !needsNoNode.includes(step.kind))
       violate(world, 'P10', `${step.kind} is planned on ${unseen.join(', ')}, which could not be observed`);
-    if (step.disruption === 'restart') restartsOnlyWhatServes(world, step, observation);
+    if (step.disruption === 'restart') checkRestartsOnlyHealthy(world, step, observation);
   }
-  const takers = plan.steps.filter(takesAway);
+  const takers = plan.steps.filter(stopsEtcdOrApiServer);
   if (takers.length > 1)
     violate(world, 'E-06', `${takers.map(({ kind }) => kind).join(' and ')} are planned for the same round`);
   const isDone = plan.steps.length + plan.blockers.length + plan.waits.length + (plan.pending ?? []).length === 0;
@@ -48,7 +48,7 @@ const needsNoNode: Step['kind'][] = [
   'postpone-repair',
 ];
 
-const takesAway = (step: Step): boolean =>
+const stopsEtcdOrApiServer = (step: Step): boolean =>
   step.disruption !== 'none' &&
   (step.kind === 'restart-etcd-member' || (step.kind === 'run-component' && step.component === 'kube-apiserver'));
 
@@ -56,7 +56,7 @@ const takesAway = (step: Step): boolean =>
  * P10, A-01: a step may restart only a component that was observed healthy. Restarting an API server also requires that all other API
  * servers were observed healthy.
  */
-function restartsOnlyWhatServes(world: World, step: Step, observation: Observation): void {
+function checkRestartsOnlyHealthy(world: World, step: Step, observation: Observation): void {
   if (step.kind !== 'run-component') return;
   const healthy = (name: string) => {
     const seen = observation.nodes[name];
@@ -83,7 +83,7 @@ function restartsOnlyWhatServes(world: World, step: Step, observation: Observati
 }
 
 /** Describes how the true state still differs from the declaration. Returns undefined if there is no difference. */
-export function whyNotConverged(world: World, memory: Memory): string | undefined {
+export function whyNotConverged(world: World, memory: SpecCache): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
@@ -117,7 +117,7 @@ export function whyNotConverged(world: World, memory: Memory): string | undefine
  * Like `whyNotConverged`, but ignores versions and etcd membership. Checks only rivers, labels, and that existing containers are
  * healthy.
  */
-export function whyRestDiffers(world: World, memory: Memory): string | undefined {
+export function whyUnrelatedWorkRemains(world: World, memory: SpecCache): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);

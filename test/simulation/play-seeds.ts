@@ -1,4 +1,4 @@
-import { createMemory, type Memory } from './memory.ts';
+import { createSpecCache, type SpecCache } from './memory.ts';
 import { shrink } from './schedules.ts';
 import { subjects, type Subject } from './subjects.ts';
 
@@ -27,7 +27,7 @@ export interface PlayedSeed {
 
 /** Plays the schedules one after the other. */
 export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGenerator<PlayedSeed> {
-  const memory = createMemory();
+  const memory = createSpecCache();
   const { scheduleOf, run } = subjects[about];
   for (let seed = from; seed < from + count; seed += 1) {
     const schedule = scheduleOf(seed, length);
@@ -47,7 +47,7 @@ export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGe
 }
 
 interface Failing {
-  memory: Memory;
+  memory: SpecCache;
   schedule: number[];
   property: string;
   about: Subject;

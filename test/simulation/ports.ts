@@ -6,14 +6,14 @@ import type { NodeMandate } from '../../activities/contracts/mandates.ts';
 import { filesDigest } from '../../activities/render-files.ts';
 import type { BarePlace, NodePlace, Places } from '../../activities/steps/places.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { runs } from '../../cluster/components/component-spec.ts';
+import { shouldRunComponent } from '../../cluster/components/component-spec.ts';
 import type { ComponentSpec } from '../../cluster/components/spec.ts';
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { departedNode } from '../../cluster/declaration/enrolled.ts';
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { mayStop, mayTakeApart } from './approval-properties.ts';
+import { checkStopApproved, checkTeardownApproved } from './approval-properties.ts';
 import type { Run } from './calls.ts';
 import { create, findContainer, start, stop } from './model/engine.ts';
 import { readSet } from './model/file-sets.ts';
@@ -21,7 +21,7 @@ import { directoryState } from './model/observe.ts';
 import { hostOf, violate, type Host, type ModelContainer } from './model/world.ts';
 import { afterCreate, beforeStart, beforeStop } from './properties.ts';
 import type { Simulation } from './simulation.ts';
-import { keepsSkew } from './version-properties.ts';
+import { checkVersionSkew } from './version-properties.ts';
 
 /** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
 export function modelPlaces(simulation: Simulation, run: Run): Places {
@@ -42,7 +42,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     if (known === undefined) throw stale(`${mandate.node} is not on record`);
     if (nodeNamed(declaration, mandate.node))
       throw stale(`${mandate.node} is still declared, so it must not be cleaned up`);
-    return bare(declaration, departedNode(mandate.node, known), nothingWanted);
+    return bare(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
   };
   const whole = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
     const wanted = (component: Component) => {
@@ -52,7 +52,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     };
     return {
       ...bare(declaration, node, (component) =>
-        runs(declaration, node, component) ? memory.textOf(wanted(component)) : nothingWanted(),
+        shouldRunComponent(declaration, node, component) ? memory.textOf(wanted(component)) : throwNoSpecWanted(),
       ),
       pull: async () => undefined,
       openLocalPort: async () => 'nobody listens',
@@ -67,7 +67,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     anywhere: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
-      return node === undefined ? departed(mandate) : bare(declaration, node, nothingWanted);
+      return node === undefined ? departed(mandate) : bare(declaration, node, throwNoSpecWanted);
     },
     ofMember: async (mandate) => {
       const declaration = declarationOf(mandate);
@@ -82,7 +82,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
   };
 }
 
-function nothingWanted(): string {
+function throwNoSpecWanted(): string {
   throw stale('no spec is wanted for this component on this node');
 }
 
@@ -132,7 +132,7 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
         if (container === undefined) return 'gone';
         if (container.state === 'running' || container.state === 'restarting') return 'already-running';
         beforeStart({ world, watch, host, container });
-        keepsSkew({ world, host, container, decision: run.decision });
+        checkVersionSkew({ world, host, container, decision: run.decision });
         container.restarts = 0;
         const answer = start(world, host, container);
         if (answer !== 'started')
@@ -145,7 +145,7 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
         if (container === undefined) return 'gone';
         const wanted = wantedText(text, container);
         beforeStop({ world, watch, host, container, run }, wanted);
-        mayStop({ world, host, container, decision: run.decision }, wanted);
+        checkStopApproved({ world, host, container, decision: run.decision }, wanted);
         if (container.state === 'exited' || container.state === 'created') return 'already-stopped';
         stop(world, host, container, 'us');
         return 'stopped';
@@ -225,7 +225,7 @@ function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
         host,
         act: () => {
           const component = set.component as Component;
-          if ((host.fileSets.get(component)?.epoch ?? 0) > set.by.epoch) throw overtaken(set);
+          if ((host.fileSets.get(component)?.epoch ?? 0) > set.by.epoch) throw filesFencedError(set);
           host.fileSets.set(component, readSet(set));
           return { generation: set.manifest.digest };
         },
@@ -237,7 +237,7 @@ function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
         run,
         host,
         act: () => {
-          mayTakeApart({ world, decision: run.decision }, host.name, 'files were removed');
+          checkTeardownApproved({ world, decision: run.decision }, host.name, 'files were removed');
           host.fileSets.clear();
         },
       }),
@@ -274,7 +274,7 @@ function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
   };
 }
 
-function overtaken({ component, by }: FileSet): CkeError {
+function filesFencedError({ component, by }: FileSet): CkeError {
   const message = `the files of ${component} were installed by a newer operation than ${by.epoch}`;
   return new CkeError({ code: 'Fenced', message, remedy: 'never' });
 }

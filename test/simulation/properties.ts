@@ -10,7 +10,7 @@ import { isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { hostOf, latest, violate, type Host, type ModelContainer, type World } from './model/world.ts';
 
 /** State that the safety checks keep between simulation events. */
-export interface Watch {
+export interface SafetyState {
   /** Hosts whose API server we took down. A host is removed once its API server is healthy again or the machine is powered off. */
   downBecauseOfUs: Set<string>;
   /** For each component, the hosts on which we replaced a healthy container with a spec that crashes. */
@@ -27,7 +27,7 @@ export interface Watch {
   votersDown: Set<string>;
 }
 
-export function createWatch(): Watch {
+export function createSafetyState(): SafetyState {
   return {
     downBecauseOfUs: new Set(),
     tried: new Map(),
@@ -41,7 +41,7 @@ export function createWatch(): Watch {
 
 export interface Subject {
   world: World;
-  watch: Watch;
+  watch: SafetyState;
   host: Host;
   container: ModelContainer;
 }
@@ -56,13 +56,13 @@ export function beforeStop(
   // Replacing etcd members during bootstrap is not a disruption: they must all have the same spec, and they have no clients yet.
   const isReplaced = wanted !== undefined && (component !== 'etcd' || world.records.etcd.state === 'done');
   if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
-  if (component === 'etcd' && world.records.etcd.state === 'done') stopsVoter({ world, watch, host }, wanted);
-  if (component === 'kube-apiserver') isWithdrawn(world, host);
+  if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, watch, host }, wanted);
+  if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
   // A worker can crash after it has requested the stop of a dead API server. If that stop arrives just after the server has recovered, it
   // does not count as taking the server down.
   const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
-  if (opensGap && wanted !== undefined) takesDown(world, watch, host);
+  if (opensGap && wanted !== undefined) checkOneApiServerDown(world, watch, host);
   // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
   // registers it again. So is a kubelet that started less than 10 s ago: it may have registered after the plan was made.
   const lost = !watch.registered.has(host.name) || world.now - container.startedAt < 10;
@@ -84,10 +84,10 @@ function hasServed(world: World, host: Host): boolean {
  * We take down at most one voter at a time. The voter must not be the leader when it is stopped (I-08). If it is leaving the
  * cluster, it must already be removed from the member list (W-08).
  */
-function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
+function checkVoterStop({ world, watch, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
   const all = voters(world);
   if (!all.some(({ node }) => node === host.name)) return;
-  keepsQuorum(world, host);
+  checkQuorumKept(world, host);
   watch.votersDown.add(host.name);
   if (watch.votersDown.size > 1)
     violate(
@@ -103,7 +103,7 @@ function stopsVoter({ world, watch, host }: Omit<Subject, 'container'>, wanted: 
 }
 
 /** A-01: before an API server is stopped, clients are directed to another API server, if there is one. */
-function isWithdrawn(world: World, host: Host): void {
+function checkApiServerWithdrawn(world: World, host: Host): void {
   const { ready } = world.kubernetes.endpoints;
   if (ready.length > 1 && ready.includes(host.address))
     violate(world, 'A-01', `the API server on ${host.name} was stopped while clients were sent to it`);
@@ -113,7 +113,7 @@ function isWithdrawn(world: World, host: Host): void {
  * P2, P3: our steps never cost etcd its quorum. Clusters of one or two voters are exempt, because stopping any voter
  * loses their quorum.
  */
-function keepsQuorum(world: World, host: Host): void {
+function checkQuorumKept(world: World, host: Host): void {
   const all = voters(world);
   if (all.length <= 2 || !all.some(({ node }) => node === host.name)) return;
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node)).length;
@@ -126,8 +126,8 @@ function keepsQuorum(world: World, host: Host): void {
 }
 
 /** P6: we never have more than one API server down at a time. */
-function takesDown(world: World, watch: Watch, host: Host): void {
-  if (!isMaster(world, host.name)) return;
+function checkOneApiServerDown(world: World, watch: SafetyState, host: Host): void {
+  if (!isDeclaredControlPlane(world, host.name)) return;
   watch.downBecauseOfUs.add(host.name);
   if (watch.downBecauseOfUs.size > 1)
     violate(
@@ -163,21 +163,21 @@ export function beforeStart({ world, watch, host, container }: Subject): void {
  * Called after every observation. A spec that crashes may be tried on only one node. If that node is unreachable or no longer declared,
  * the attempt is forgotten, so that another node may be tried.
  */
-export function afterLook({ world, watch }: Pick<Subject, 'world' | 'watch'>, seen: string[]): void {
+export function afterObservation({ world, watch }: Pick<Subject, 'world' | 'watch'>, seen: string[]): void {
   watch.registered = new Set(world.kubernetes.nodes.keys());
   for (const nodes of watch.tried.values()) for (const name of nodes) if (!seen.includes(name)) nodes.delete(name);
 }
 
 /** After every event. */
-export function afterEvent(world: World, watch: Watch): void {
+export function afterEvent(world: World, watch: SafetyState): void {
   for (const name of watch.downBecauseOfUs) {
     const host = hostOf(world, name);
     // An API server on a powered-off machine is not down because of us. On a node that an operator excluded, it may stay down forever.
-    const isExcused = !isMaster(world, name) || host.power === 'off' || world.leftOut.has(name);
+    const isExcused = !isDeclaredControlPlane(world, name) || host.power === 'off' || world.leftOut.has(name);
     if (isExcused || serves(world, host, 'kube-apiserver')) watch.downBecauseOfUs.delete(name);
   }
   for (const name of watch.votersDown)
     if (isSynced(world, name) || memberOn(world, name)?.role !== 'voter') watch.votersDown.delete(name);
 }
 
-const isMaster = (world: World, name: string): boolean => isControlPlane(latest(world), name);
+const isDeclaredControlPlane = (world: World, name: string): boolean => isControlPlane(latest(world), name);

@@ -1,13 +1,13 @@
 import { converge } from './converge.ts';
 import { playEvent } from './events.ts';
 import { fleetOf } from './fleets.ts';
-import type { Memory } from './memory.ts';
+import type { SpecCache } from './memory.ts';
 import { convergedWorld, freshWorld } from './model/birth.ts';
 import type { Violation, World } from './model/world.ts';
 import { createSimulation, settle } from './simulation.ts';
-import { weatherOf } from './weathers.ts';
+import { eventProfileOf } from './weathers.ts';
 
-export interface Played {
+export interface ScheduleResult {
   violations: Violation[];
   trace: string[];
   /** The simulated time at the end of the schedule, in seconds. */
@@ -17,17 +17,17 @@ export interface Played {
 interface Play {
   /** Small numbers. The first one chooses the fleet and seeds the random generator. */
   schedule: readonly number[];
-  memory: Memory;
+  memory: SpecCache;
 }
 
 /** Plays one schedule of faults against the model, then lets the faults end and waits for the fleet to converge. */
-export async function runSchedule({ schedule, memory }: Play): Promise<Played> {
+export async function runSchedule({ schedule, memory }: Play): Promise<ScheduleResult> {
   const [first = 0, ...entries] = schedule;
   const { shape, from } = fleetOf(first);
   const birth = from === 'fresh' ? freshWorld : convergedWorld;
   const world = birth({ shape, seed: first, memory });
   const simulation = createSimulation({ world, memory });
-  const scene = { simulation, shape, weather: weatherOf(first) };
+  const scene = { simulation, shape, weather: eventProfileOf(first) };
   // A schedule never waits for real I/O, so yield here to let the event loop run.
   await new Promise((resolve) => setImmediate(resolve));
   for (const entry of entries) {

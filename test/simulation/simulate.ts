@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { firstUpkeepSeed } from './fleets.ts';
 import { playOnLanes } from './lanes.ts';
-import { createMemory } from './memory.ts';
+import { createSpecCache } from './memory.ts';
 import type { Seeds } from './play-seeds.ts';
 import { isSubject, subjects, type Subject } from './subjects.ts';
 
@@ -13,8 +13,8 @@ npm run simulate -- [--about rotations] --replay 7,2318,…
     plays one schedule and prints its events`;
 
 /** Stop after this many schedules have broken a rule: by then it is clear that something is wrong. */
-const enough = 5;
-const secondsBetweenNews = 10;
+const maxViolatingSchedules = 5;
+const progressIntervalSeconds = 10;
 
 const { values } = parseArgs({
   options: {
@@ -37,7 +37,7 @@ else
   );
 
 async function replay(schedule: number[], about: Subject): Promise<void> {
-  const { trace, violations } = await subjects[about].run({ schedule, memory: createMemory() });
+  const { trace, violations } = await subjects[about].run({ schedule, memory: createSpecCache() });
   console.log(trace.join('\n'));
   if (violations.length > 0) process.exitCode = 1;
 }
@@ -53,7 +53,7 @@ async function simulate(seeds: Seeds, lanes: number): Promise<void> {
     const days = (modelSeconds / 86_400).toFixed(1);
     return `${played} of ${seeds.count} schedules from seed ${seeds.from} (${days} days of the fleet), ${(played / seconds).toFixed(0)} per second and core: ${violating} violating`;
   };
-  const news = setInterval(() => console.log(summary()), secondsBetweenNews * 1000);
+  const news = setInterval(() => console.log(summary()), progressIntervalSeconds * 1000);
   await playOnLanes(seeds, lanes, {
     signal: stop.signal,
     played: (seconds) => {
@@ -63,7 +63,7 @@ async function simulate(seeds: Seeds, lanes: number): Promise<void> {
     found: ({ seed, property, because, replay: command }) => {
       violating += 1;
       console.log(`seed ${seed} breaks ${property}: ${because}\n  ${command}`);
-      if (violating >= enough) stop.abort();
+      if (violating >= maxViolatingSchedules) stop.abort();
     },
   });
   clearInterval(news);

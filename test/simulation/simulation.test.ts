@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { firstUpkeepSeed } from './fleets.ts';
-import { createMemory } from './memory.ts';
+import { createSpecCache } from './memory.ts';
 import { regressions } from './regressions.ts';
 import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';
@@ -20,12 +20,12 @@ const limitMilliseconds = 30_000;
 const length = 120;
 
 test.each(regressions)('seed %i no longer shows this bug: %s', async (seed) => {
-  const { violations } = await runSchedule({ schedule: scheduleOf(seed, length), memory: createMemory() });
+  const { violations } = await runSchedule({ schedule: scheduleOf(seed, length), memory: createSpecCache() });
   expect(violations).toEqual([]);
 });
 
 test.each(ranges)('%s: no order of events breaks a rule, and everything converges in the end', async (_, firstSeed) => {
-  const memory = createMemory();
+  const memory = createSpecCache();
   const end = performance.now() + limitMilliseconds;
   let played = 0;
   for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {

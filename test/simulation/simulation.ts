@@ -1,4 +1,4 @@
-import { createSteadiness, type Steadiness } from '../../activities/etcd/steadiness.ts';
+import { createSyncTracker, type SyncTracker } from '../../activities/etcd/steadiness.ts';
 import { approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import type { StepActivities } from '../../activities/contracts/steps.ts';
@@ -7,32 +7,32 @@ import type { SetAside } from '../../cluster/decide/facts.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { createCalls, type Call, type Calls, type Decision, type Run } from './calls.ts';
-import type { Memory } from './memory.ts';
-import { approvedIn, ask, spend, timeIn } from './model/approvals.ts';
+import type { SpecCache } from './memory.ts';
+import { approvedIn, recordApprovalRequests, markApprovalsSpent, timeIn } from './model/approvals.ts';
 import { tickEngine } from './model/engine.ts';
 import { tickEtcd } from './model/etcd.ts';
 import { tickKubernetes } from './model/kubernetes.ts';
-import { observe, type Blur } from './model/observe.ts';
-import { latest, say, violate, type World } from './model/world.ts';
+import { observe, type BlindSpot } from './model/observe.ts';
+import { latest, logTrace, violate, type World } from './model/world.ts';
 import { operate, type Report } from './operation.ts';
 import { pick } from './schedules.ts';
 import { checkPlan } from './plan-properties.ts';
-import { afterEvent, afterLook, createWatch, type Watch } from './properties.ts';
+import { afterEvent, afterObservation, createSafetyState, type SafetyState } from './properties.ts';
 
 export interface Simulation {
   world: World;
-  memory: Memory;
-  watch: Watch;
+  memory: SpecCache;
+  watch: SafetyState;
   calls: Calls;
   /** Tracks how long the etcd members have been unchanged. It is reset when the manager dies. */
-  steadiness: Steadiness;
+  steadiness: SyncTracker;
   /** The parts of the cluster that the next observation will miss. */
-  blurs: Blur[];
+  blurs: BlindSpot[];
   /** The running operation, if any. */
   run: Run | undefined;
   lastReport: (Report & { at: number }) | undefined;
   /** Hooks for special kinds of schedule, such as rotations. */
-  more: Additions;
+  more: SimulationHooks;
   decide(round: Round): { plan: Plan; decision: Decision };
   /** A new operation takes the next epoch. */
   takeOver(): number;
@@ -45,7 +45,7 @@ interface Round {
   spent: string[];
 }
 
-export interface Additions {
+export interface SimulationHooks {
   /** Activities in place of the model's usual ones. */
   activities?: (run: Run) => Partial<StepActivities>;
   /** Properties that must hold after every event. */
@@ -59,7 +59,7 @@ export interface Additions {
 
 interface Setting {
   world: World;
-  memory: Memory;
+  memory: SpecCache;
 }
 
 export function createSimulation({ world, memory }: Setting): Simulation {
@@ -67,26 +67,26 @@ export function createSimulation({ world, memory }: Setting): Simulation {
   const simulation: Simulation = {
     world,
     memory,
-    watch: createWatch(),
+    watch: createSafetyState(),
     calls,
-    steadiness: createSteadiness(() => world.now * 1000),
+    steadiness: createSyncTracker(() => world.now * 1000),
     blurs: [],
     run: undefined,
     lastReport: undefined,
     more: {},
     decide: ({ setAside, spent }) => {
-      spend(world, spent);
+      markApprovalsSpent(world, spent);
       const seen = observe(world, simulation.blurs);
       const observation = { ...seen, etcd: simulation.steadiness.note('model', seen.etcd) };
       simulation.blurs = [];
-      afterLook(simulation, seenNodes(observation));
+      afterObservation(simulation, seenNodes(observation));
       const { compare, readImage } = memory;
       const decision = decisionOf(world);
       const { declaration, revision } = decision;
       const approvals = simulation.more.approvals?.() ?? approvalFacts(world.approvals, revision, timeIn(world));
       const plan = decide({ declaration, observation, setAside, approvals, compare, readImage });
-      spend(world, obsoleteApprovals(world.approvals, plan, timeIn(world)));
-      ask(world, plan.pending ?? []);
+      markApprovalsSpent(world, obsoleteApprovals(world.approvals, plan, timeIn(world)));
+      recordApprovalRequests(world, plan.pending ?? []);
       checkPlan({ world, memory, plan, observation });
       simulation.more.planned?.(plan);
       return { plan, decision };
@@ -126,7 +126,7 @@ function settleDeadRuns({ world, calls }: Simulation): void {
 
 export function finish(world: World, call: Call, ending: Parameters<Call['end']>[0]): void {
   const late = call.run.state === 'dead' ? ' (late)' : '';
-  say(world, `${call.what}${ending === 'done' ? '' : `: ${ending}`}${late}`);
+  logTrace(world, `${call.what}${ending === 'done' ? '' : `: ${ending}`}${late}`);
   call.end(ending);
 }
 
@@ -139,7 +139,7 @@ export function startOperation(simulation: Simulation): void {
       if (run.state === 'dead') return;
       simulation.run = undefined;
       simulation.lastReport = { ...report, at: simulation.world.now };
-      say(simulation.world, `operation ${run.epoch} ends: ${report.outcome}`);
+      logTrace(simulation.world, `operation ${run.epoch} ends: ${report.outcome}`);
     },
     (error: unknown) => violate(simulation.world, 'no exception', String(error instanceof Error ? error.stack : error)),
   );
@@ -148,9 +148,9 @@ export function startOperation(simulation: Simulation): void {
 /** Kills the manager. Calls that it has already sent may still take effect. */
 export function crash(simulation: Simulation): void {
   if (simulation.run === undefined) return;
-  say(simulation.world, `the manager dies in operation ${simulation.run.epoch}`);
+  logTrace(simulation.world, `the manager dies in operation ${simulation.run.epoch}`);
   simulation.run.state = 'dead';
-  simulation.steadiness = createSteadiness(() => simulation.world.now * 1000);
+  simulation.steadiness = createSyncTracker(() => simulation.world.now * 1000);
   simulation.run = undefined;
 }
 

@@ -1,9 +1,9 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
-import { judgeChange } from '../../cluster/declaration/changes.ts';
+import { validateChange } from '../../cluster/declaration/changes.ts';
 import { versionOfImage } from '../../cluster/declaration/image-reference.ts';
 import { defaultImages } from '../../cluster/declaration/images.ts';
 import { compareVersions, parseVersion, type Version } from '../../cluster/declaration/versions.ts';
-import { withoutTakenBack } from '../../cluster/decide/upgrade-rules.ts';
+import { allowRevertOfUnusedVersion } from '../../cluster/decide/upgrade-rules.ts';
 import { viewCluster } from '../../cluster/view.ts';
 import type { DeclarationEdit } from './change.ts';
 import { observe } from './model/observe.ts';
@@ -16,7 +16,7 @@ const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
 /** Picks another version, usually a later one. One pick in four may be a downgrade or skip a minor, which `apply` must refuse. */
 export function kubernetesUpgrade({ kubernetes_version }: Declaration, rest: number): DeclarationEdit {
-  return kubernetesAt(wishedAfter(parseVersion(kubernetes_version), kubernetesVersions, rest));
+  return kubernetesAt(pickTargetVersion(parseVersion(kubernetes_version), kubernetesVersions, rest));
 }
 
 function kubernetesAt(version: string): DeclarationEdit {
@@ -34,17 +34,19 @@ function kubernetesAt(version: string): DeclarationEdit {
 }
 
 /** Follows the advice to declare a certain minor first: picks a version of that minor, unless that would downgrade a running component. */
-export function asAdvised(world: World, advice: string): Declaration | undefined {
+export function advisedDeclaration(world: World, advice: string): Declaration | undefined {
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));
   if (version === undefined) return undefined;
   const [accepted, wished] = [latest(world), kubernetesAt(version).make(latest(world))];
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
-  return withoutTakenBack(judgeChange(accepted, wished), { wished, view }).length === 0 ? wished : undefined;
+  return allowRevertOfUnusedVersion(validateChange(accepted, wished), { wished, view }).length === 0
+    ? wished
+    : undefined;
 }
 
 export function etcdUpgrade({ images }: Declaration, rest: number): DeclarationEdit {
-  const image = `quay.io/coreos/etcd:v${wishedAfter(versionOfImage(images.etcd), etcdVersions, rest)}`;
+  const image = `quay.io/coreos/etcd:v${pickTargetVersion(versionOfImage(images.etcd), etcdVersions, rest)}`;
   return {
     name: `etcd ${image}`,
     make: (before) =>
@@ -52,7 +54,7 @@ export function etcdUpgrade({ images }: Declaration, rest: number): DeclarationE
   };
 }
 
-function wishedAfter(now: Version | undefined, versions: string[], rest: number): string {
+function pickTargetVersion(now: Version | undefined, versions: string[], rest: number): string {
   const later = versions.filter((one) => {
     const version = parseVersion(one);
     return now !== undefined && version !== undefined && compareVersions(version, now) > 0;

@@ -24,20 +24,24 @@ interface Neighbour {
  * P7: a container that we are about to start must be compatible with every container that is running or that Docker is restarting.
  * Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
  */
-export function keepsSkew({ world, host, container, decision }: Starting): void {
+export function checkVersionSkew({ world, host, container, decision }: Starting): void {
   const version = versionOf(world, container);
   if (version === undefined || decision === undefined) return;
   for (const other of neighbours(world, decision)) {
     if (other.host === host.name && other.component === container.component) continue;
     const broken = ruleBroken(container.component, version, other);
-    if (broken !== undefined) violate(world, broken, said({ host, container }, version, other));
+    if (broken !== undefined) violate(world, broken, skewViolationText({ host, container }, version, other));
   }
   const { agreedVersion } = world.etcd;
   if (container.component === 'etcd' && agreedVersion && minorsAhead(agreedVersion, version) > 0)
     violate(world, 'S-04', `etcd ${minorOf(version)} was started on ${host.name} on data of ${minorOf(agreedVersion)}`);
 }
 
-function said({ host, container }: Pick<Starting, 'host' | 'container'>, version: Version, other: Neighbour): string {
+function skewViolationText(
+  { host, container }: Pick<Starting, 'host' | 'container'>,
+  version: Version,
+  other: Neighbour,
+): string {
   const who = `${container.component} ${minorOf(version)} was started on ${host.name}`;
   return `${who} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
 }
@@ -50,9 +54,10 @@ function ruleBroken(component: Component, version: Version, other: Neighbour): s
   }
   if (component === 'kube-apiserver' && other.component === 'kube-apiserver')
     return Math.abs(minorsAhead(version, other.version)) > 1 ? 'S-01' : undefined;
-  if (component === 'kube-apiserver') return followsBadly(other.component, minorsAhead(version, other.version));
+  if (component === 'kube-apiserver')
+    return componentSkewViolation(other.component, minorsAhead(version, other.version));
   if (other.component === 'kube-apiserver' && !other.leaves)
-    return followsBadly(component, minorsAhead(other.version, version));
+    return componentSkewViolation(component, minorsAhead(other.version, version));
   return undefined;
 }
 
@@ -64,7 +69,7 @@ const mostBehind: Partial<Record<Component, number>> = {
 };
 
 /** `behind` is the number of minors by which the component is older than an API server. It is negative if the component is newer. */
-function followsBadly(component: Component, behind: number): string | undefined {
+function componentSkewViolation(component: Component, behind: number): string | undefined {
   const most = mostBehind[component];
   return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
 }

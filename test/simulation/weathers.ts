@@ -1,6 +1,6 @@
-import { asApply, keepingVoters, type Acceptance } from './acceptance.ts';
+import { passesApplyChecks, keepsVoterQuorum, type Acceptance } from './acceptance.ts';
 import type { EditKind } from './edits.ts';
-import { isUpkept } from './fleets.ts';
+import { isUpkeepSeed } from './fleets.ts';
 import { editable, type Editable } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
@@ -10,18 +10,18 @@ export type EventKind = 'go on' | 'time' | 'break call' | 'crash' | 'edit' | 'bl
  * A weather sets how often each kind of event occurs and which options operators edit, so that each schedule stresses one area
  * (swarm testing).
  */
-export interface Weather {
+export interface EventProfile {
   kinds: EventKind[];
   edited: readonly Editable[];
   edits: readonly EditKind[];
   isAccepted: Acceptance;
-  people: People;
+  people: OperatorBehaviour;
 }
 
 /** Whether an operator answers the approval requests that are still pending when the faults end. */
-export type People = 'are silent' | 'say yes in the end';
+export type OperatorBehaviour = 'are silent' | 'say yes in the end';
 
-const usual: EditKind[] = [
+const usualEdits: EditKind[] = [
   'args',
   'args',
   'args',
@@ -35,26 +35,26 @@ const usual: EditKind[] = [
 const members: EditKind[] = ['swap', 'swap', 'swap', 'grow', 'shrink', 'shrink', 'no worker', 'another worker', 'args'];
 const versions: EditKind[] = ['kubernetes version', 'kubernetes version', 'kubernetes version', 'etcd version'];
 
-const weathers = played({ isAccepted: keepingVoters, people: 'are silent' }, [
+const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, people: 'are silent' }, [
   {
     kinds: mix({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 4 }),
     edited: editable,
-    edits: usual,
+    edits: usualEdits,
   },
   {
     kinds: mix({ 'go on': 12, time: 1, 'break call': 3, crash: 4, edit: 2, blur: 0, heal: 1, harm: 1 }),
     edited: ['kube-api', 'etcd'],
-    edits: usual,
+    edits: usualEdits,
   },
   {
     kinds: mix({ 'go on': 14, time: 3, 'break call': 1, crash: 1, edit: 4, blur: 1, heal: 0, harm: 0 }),
     edited: editable,
-    edits: usual,
+    edits: usualEdits,
   },
   {
     kinds: mix({ 'go on': 11, time: 3, 'break call': 1, crash: 0, edit: 2, blur: 4, heal: 2, harm: 1 }),
     edited: ['kube-api', 'etcd', 'etcd-rivers', 'kubelet'],
-    edits: usual,
+    edits: usualEdits,
   },
   {
     kinds: mix({ 'go on': 13, time: 3, 'break call': 1, crash: 1, edit: 2, blur: 1, heal: 1, harm: 2 }),
@@ -69,7 +69,7 @@ const weathers = played({ isAccepted: keepingVoters, people: 'are silent' }, [
 ]);
 
 /** In these weathers versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
-const upkeepWeathers = played({ isAccepted: asApply, people: 'say yes in the end' }, [
+const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
   {
     kinds: mix({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
     edited: editable,
@@ -98,10 +98,10 @@ const upkeepWeathers = played({ isAccepted: asApply, people: 'say yes in the end
 ]);
 
 /** Gives several weathers the same operator behaviour. */
-function played(
-  same: Pick<Weather, 'isAccepted' | 'people'>,
-  different: Omit<Weather, 'isAccepted' | 'people'>[],
-): Weather[] {
+function withOperatorBehaviour(
+  same: Pick<EventProfile, 'isAccepted' | 'people'>,
+  different: Omit<EventProfile, 'isAccepted' | 'people'>[],
+): EventProfile[] {
   return different.map((one) => ({ ...one, ...same }));
 }
 
@@ -112,5 +112,5 @@ function mix(shares: Partial<Record<EventKind, number>>): EventKind[] {
   );
 }
 
-export const weatherOf = (seed: number): Weather =>
-  pick(isUpkept(seed) ? upkeepWeathers : weathers, Math.floor(seed / 7));
+export const eventProfileOf = (seed: number): EventProfile =>
+  pick(isUpkeepSeed(seed) ? upkeepEventProfiles : eventProfiles, Math.floor(seed / 7));

@@ -7,7 +7,7 @@ import type { ClusterSituation } from '../../client/commands/status.ts';
 import { identityOf, retryingApiClient } from '../e2e/api-client.ts';
 import { fromJson } from '../e2e/json.ts';
 import {
-  bareControlPlanes,
+  startBareControlPlanes,
   buildCluster,
   declare,
   installManager,
@@ -18,7 +18,7 @@ import {
   type ManagerMachine,
   type VaultKeys,
 } from '../e2e/manager-machine.ts';
-import { figure, lab, seconds, until } from '../e2e/story.ts';
+import { printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { checkHistory, tally } from '../workload/check.ts';
 import { startWorkload, type Workload } from '../workload/workload.ts';
 
@@ -33,7 +33,7 @@ let keys: VaultKeys;
 
 beforeAll(async () => {
   const isKept = existsSync(lab.paths.directory);
-  stopDns = await bareControlPlanes(controlPlanes.length);
+  stopDns = await startBareControlPlanes(controlPlanes.length);
   if (isKept) {
     manager = managerMachine('manager');
     keys = await vaultKeys(manager);
@@ -64,10 +64,10 @@ test(`for ${minutes} minutes operations survive restarts of each manager contain
     const history = await workload.stop();
     const { acknowledged, refused, unknown } = tally(history);
     const writes = `${acknowledged} writes acknowledged, ${refused} refused, ${unknown} unanswered`;
-    figure(`${restarted} restarted`, `converged after ${seconds(performance.now() - since)}; ${writes}`);
+    printMeasurement(`${restarted} restarted`, `converged after ${seconds(performance.now() - since)}; ${writes}`);
     expect(checkHistory(history), 'what clients wrote and read').toEqual([]);
   }
-  figure('requests to the API answered', await api.stop());
+  printMeasurement('requests to the API answered', await api.stop());
   expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
   const history = fromJson<HistoryEntry[]>(await manager.type('cke-client history --limit 1000 --output json'));
   // Blocked operations are tolerated because they resume automatically. On a busy machine, etcd may not answer an observation in time.

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { ports } from '../../cluster/components/endpoint.ts';
-import { againAndAgain } from '../e2e/again.ts';
+import { repeatUntilStopped } from '../e2e/again.ts';
 import { allContainers, certificatesOf } from '../e2e/containers.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { lab } from '../e2e/story.ts';
@@ -11,7 +11,7 @@ const pauseMilliseconds = 2_000;
 const kubeletPort = 10_250;
 
 /** Every port that has its own certificate, by component. */
-const doors = [
+const tlsPorts = [
   { component: 'etcd', port: ports.etcdClient },
   { component: 'etcd', port: ports.etcdPeer },
   { component: 'kube-apiserver', port: ports.apiServer },
@@ -20,11 +20,11 @@ const doors = [
 
 export interface CertificateSampler {
   /** The results so far. */
-  readonly seen: Seen;
-  stop(): Promise<Seen>;
+  readonly seen: CertificateSamples;
+  stop(): Promise<CertificateSamples>;
 }
 
-interface Seen {
+interface CertificateSamples {
   samples: number;
   /** One message for each expired certificate that was seen. */
   readonly expired: Set<string>;
@@ -34,35 +34,35 @@ interface Seen {
 
 /** Repeatedly samples the certificates that components serve or were started with, directly from TLS handshakes and container labels. */
 export function sampleCertificates(): CertificateSampler {
-  const seen: Seen = { samples: 0, expired: new Set(), serials: new Map() };
+  const seen: CertificateSamples = { samples: 0, expired: new Set(), serials: new Map() };
   const note = (place: string, serial: string, until: number) => {
     seen.serials.set(place, (seen.serials.get(place) ?? new Set()).add(serial));
     if (until <= Date.now()) seen.expired.add(`${place}: ${serial} ended at ${new Date(until).toISOString()}`);
   };
-  const stop = againAndAgain(async () => {
-    await Promise.all([lookAtDoors(note), lookAtLabels(note)]);
+  const stop = repeatUntilStopped(async () => {
+    await Promise.all([sampleServedCertificates(note), sampleLabelCertificates(note)]);
     seen.samples += 1;
     await sleep(pauseMilliseconds);
   });
   return { seen, stop: () => stop().then(() => seen) };
 }
 
-type Note = (place: string, serial: string, until: number) => void;
+type RecordCertificate = (place: string, serial: string, until: number) => void;
 
 /** A server that is restarting presents no certificate. That is not a failure. */
-async function lookAtDoors(note: Note): Promise<void> {
+async function sampleServedCertificates(note: RecordCertificate): Promise<void> {
   const asked = declaredNames.flatMap((name) =>
-    doors
+    tlsPorts
       .filter(({ component }) => name.startsWith('cp-') || component === 'kubelet')
       .map(async ({ component, port }) => {
-        const shown = await shownAt(lab.node(name).address, port);
+        const shown = await certificateServedAt(lab.node(name).address, port);
         if (shown !== undefined) note(`${name} ${component}:${port}`, shown.serial, shown.until);
       }),
   );
   await Promise.all(asked);
 }
 
-function shownAt(host: string, port: number): Promise<{ serial: string; until: number } | undefined> {
+function certificateServedAt(host: string, port: number): Promise<{ serial: string; until: number } | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, rejectUnauthorized: false, timeout: 3_000, minVersion: 'TLSv1.3' });
     socket.on('secureConnect', () => {
@@ -76,7 +76,7 @@ function shownAt(host: string, port: number): Promise<{ serial: string; until: n
 }
 
 /** A component that loads certificates only at startup uses the ones listed in its container label. */
-async function lookAtLabels(note: Note): Promise<void> {
+async function sampleLabelCertificates(note: RecordCertificate): Promise<void> {
   const containers = await allContainers(declaredNames.map((name) => lab.node(name)));
   for (const container of containers) {
     if (!container.running || container.name === 'etcd' || container.name === 'kube-apiserver') continue;

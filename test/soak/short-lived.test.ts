@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { retryingApiClient } from '../e2e/api-client.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { standingCluster } from '../e2e/standing.ts';
-import { apply, figure, history, seconds, untilConverged } from '../e2e/story.ts';
+import { ensureCluster } from '../e2e/standing.ts';
+import { apply, printMeasurement, history, seconds, untilConverged } from '../e2e/story.ts';
 import { retryingEtcdClient } from './etcd-client.ts';
 import { sampleCertificates } from './served.ts';
 
@@ -23,10 +23,10 @@ function shortLived(): string {
 
 describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minutes} minutes`, () => {
   beforeAll(async () => {
-    await standingCluster();
+    await ensureCluster();
     const begun = performance.now();
     const { outcome } = await apply(shortLived());
-    figure(`switch to short-lived certificates: ${outcome}`, seconds(performance.now() - begun));
+    printMeasurement(`switch to short-lived certificates: ${outcome}`, seconds(performance.now() - begun));
   });
   afterAll(async () => {
     await apply(writeDeclaration());
@@ -40,17 +40,17 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
       await sleep(60_000);
       const { samples, expired, serials } = sampler.seen;
       const counts = [...serials.values()].map(({ size }) => size);
-      figure(
+      printMeasurement(
         `after ${minute} min`,
         `${samples} samples, ${expired.size} expired, ${Math.min(...counts)} to ${Math.max(...counts)} serials per node and kind`,
       );
     }
     const [requests, values, seen] = [await api.stop(), await etcd.stop(), await sampler.stop()];
-    figure('requests to the API answered', requests);
-    figure('values of etcd written and read back', values);
+    printMeasurement('requests to the API answered', requests);
+    printMeasurement('values of etcd written and read back', values);
     const failed = (await history(200)).filter(({ at }) => at > begun).flatMap(({ report }) => report.failed);
-    figure('steps that failed and were tried again', failed.length);
-    for (const { step, message } of failed.slice(0, 10)) figure(step, message);
+    printMeasurement('steps that failed and were tried again', failed.length);
+    for (const { step, message } of failed.slice(0, 10)) printMeasurement(step, message);
     expect([...seen.expired]).toEqual([]);
     expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
     expect(etcd.failed, 'requests to etcd that no retry saved').toEqual([]);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { componentSpec, componentsOf } from '../../cluster/components/component-spec.ts';
 import { isMapping } from '../../cluster/declaration/mapping.ts';
-import { openDeclaration, parseDeclaration } from '../../cluster/declaration/parse.ts';
+import { parseAcceptedDeclaration, parseDeclaration } from '../../cluster/declaration/parse.ts';
 import { corednsDeployment } from '../../cluster/resources/built-in/coredns-deployment.ts';
 
 /**
@@ -25,7 +25,7 @@ test.each(files)('%s means what it meant when it was accepted', (file) => {
   const then = read(file.replace(/yaml$/, 'json'));
   const now = renewed.reduce((text, [old, image]) => text.replaceAll(`"${old}"`, `"${image}"`), then);
   // Only a partial match: fields added by later releases are present too, with their defaults.
-  expect(openDeclaration({ text: read(file) })).toMatchObject({
+  expect(parseAcceptedDeclaration({ text: read(file) })).toMatchObject({
     outcome: 'opened',
     declaration: JSON.parse(now) as unknown,
   });
@@ -41,7 +41,7 @@ const builtThen = {
 };
 
 test('a cluster whose file names no version is not rebuilt for a newer default', () => {
-  const opening = openDeclaration({ text: read('flow.yaml') });
+  const opening = parseAcceptedDeclaration({ text: read('flow.yaml') });
   if (opening.outcome === 'refused') throw new Error('refused');
   const { declaration } = opening;
   const images = declaration.nodes.flatMap((node) =>
@@ -63,7 +63,7 @@ test('every field and choice of the old schema appears in at least one accepted 
 test('a rule added after a declaration was accepted applies only to new declarations', () => {
   const text = `${read('s3-backup.yaml')}\ncertificates: {lifetime_hours: 1000000}\n`;
   expect(parseDeclaration(text)).toMatchObject({ outcome: 'refused', problems: [{ code: 'out-of-range' }] });
-  expect(openDeclaration({ text })).toMatchObject({
+  expect(parseAcceptedDeclaration({ text })).toMatchObject({
     outcome: 'opened',
     declaration: { certificates: { lifetime_hours: 1_000_000 } },
   });
@@ -73,7 +73,9 @@ test.each([
   ['an unknown field', 'unknown_field: 1'],
   ['a value of the wrong type', 'dns_exporter: [1]'],
 ])('%s makes even an accepted declaration unreadable', (_, line) => {
-  expect(openDeclaration({ text: `${read('s3-backup.yaml')}\n${line}\n` })).toMatchObject({ outcome: 'refused' });
+  expect(parseAcceptedDeclaration({ text: `${read('s3-backup.yaml')}\n${line}\n` })).toMatchObject({
+    outcome: 'refused',
+  });
 });
 
 /** Lists each field of a document, as in `nodes[].address`, and each string value, as in `apiVersion=cke/v1`. */

@@ -1,6 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { filledIn } from '../../client/testing/filled-in.ts';
+import { fillPlaceholders } from '../../client/testing/filled-in.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
 
 const root = new URL('../../', import.meta.url).pathname;
@@ -15,7 +15,7 @@ const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abc
 const advice = sources
   .flatMap((file) => readFileSync(`${root}${file}`, 'utf8').split('\n'))
   .filter((line) => !/^\s*(\/?\*|\/\/)/u.test(line))
-  .map(filledIn)
+  .map(fillPlaceholders)
   .flatMap((line) => [...line.matchAll(/cke-client ([a-z](?:(?!\\n|\. |: |&&)[^,;()'`|>#…\\])*)/gu)])
   .map(([, text = '']) => text.replace(/\.$/u, '').trim())
   .filter((text) => !mentions.has(text));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { env } from 'node:process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { attempt } from '../../lab/command.ts';
+import { tryRun } from '../../lab/command.ts';
 
 /** A fake `docker` that records how it was called and creates the files that it is asked to copy. */
 const docker = `#!/bin/sh
@@ -31,7 +31,7 @@ afterAll(() => rmSync(home, { recursive: true }));
 
 test("backup.sh: the operator's token never appears in docker's arguments or environment", async () => {
   const variables = { ...env, PATH: `${home}:${env['PATH']}`, VAULT_TOKEN: 'hvs.planted' };
-  const { code, stdout, stderr } = await attempt('sh', [at('deploy/backup.sh')], { env: variables });
+  const { code, stdout, stderr } = await tryRun('sh', [at('deploy/backup.sh')], { env: variables });
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toMatch(/^Salted__/u);
   expect(readFileSync(at('calls'), 'utf8')).not.toContain('hvs.planted');

@@ -2,16 +2,16 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { components } from '../../cluster/components/component.ts';
 import { componentSpec, componentsOf } from '../../cluster/components/component-spec.ts';
-import { byVault, declare } from '../../cluster/decide/testing/fleet.ts';
+import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import {
   certificateKinds,
   type CertificateKind,
   type CertificateRequest,
 } from '../../cluster/certificates/certificate.ts';
-import { holdings, takesUp } from '../../cluster/certificates/holders.ts';
+import { certificateLocations, certificateReloadMethod } from '../../cluster/certificates/holders.ts';
 
-const declaration = declare({ encryption: byVault });
+const declaration = declare({ encryption: vaultKmsEncryption });
 const [node] = declaration.nodes;
 if (node === undefined) throw new Error('no node');
 
@@ -26,7 +26,7 @@ function placesOf(kind: CertificateKind): string[] {
 }
 
 test.each(certificateKinds)('a certificate of kind %s is installed at the paths listed in the catalogue', (kind) => {
-  const { holder, places } = holdings[kind];
+  const { holder, places } = certificateLocations[kind];
   const isOnNodes = components.some((component) => component === holder);
   expect(placesOf(kind)).toEqual(isOnNodes ? [...places].sort() : []);
 });
@@ -53,7 +53,7 @@ function requestOf(kind: CertificateKind): CertificateRequest {
 }
 
 function rowOf(kind: CertificateKind): string[] {
-  const { holder, places, lifetime } = holdings[kind];
+  const { holder, places, lifetime } = certificateLocations[kind];
   const { authority, commonName, organizations, dnsNames, ipAddresses, usages } = requestOf(kind);
   const component = components.find((one) => one === holder);
   return [
@@ -64,7 +64,7 @@ function rowOf(kind: CertificateKind): string[] {
     usages.join(', '),
     lifetime,
     `${holder}: ${places.join(', ')}`,
-    component === undefined ? '–' : takesUp(component),
+    component === undefined ? '–' : certificateReloadMethod(component),
   ];
 }
 

@@ -6,13 +6,16 @@ import { expect, test } from 'vitest';
 import { installDocker } from '../../cluster/node-needs/packages.ts';
 import { oldRuntimes } from '../../cluster/node-needs/old-runtimes.ts';
 import { runtimeLacks } from '../../cluster/node-needs/runtime-lacks.ts';
-import { ordinaryDemands, readyNode } from '../../cluster/node-needs/testing/ready-node.ts';
+import { ordinaryRequirements, readyNode } from '../../cluster/node-needs/testing/ready-node.ts';
 
 /** Runs the recommended fix commands, except the restart, on a temporary config file and returns its new contents. */
 function cured(text: string, containerd: Partial<typeof readyNode.containerd>): string {
   const file = join(mkdtempSync(join(tmpdir(), 'containerd-')), 'config.toml');
   writeFileSync(file, text);
-  const lacks = runtimeLacks({ ...readyNode, containerd: { ...readyNode.containerd, ...containerd } }, ordinaryDemands);
+  const lacks = runtimeLacks(
+    { ...readyNode, containerd: { ...readyNode.containerd, ...containerd } },
+    ordinaryRequirements,
+  );
   for (const { cure } of lacks)
     for (const command of cure.by === 'commands' ? cure.commands : [])
       if (command.startsWith('sed')) execFileSync('sh', ['-c', command.replace('/etc/containerd/config.toml', file)]);

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { filledIn } from '../../client/testing/filled-in.ts';
+import { fillPlaceholders } from '../../client/testing/filled-in.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
 import { typedCommands } from '../../client/testing/typed-commands.ts';
-import { type Block, blocksIn, pages, saidInSentences, typedBy } from '../long/guide.ts';
+import { type Block, blocksIn, pages, inlineCommands, chaptersByTestFile } from '../long/guide.ts';
 
 const root = new URL('../../', import.meta.url);
 const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
@@ -22,7 +22,7 @@ const mentions = guides
 const callsOf = (program: string, lines: string[]) => [
   ...new Map(
     lines
-      .flatMap((line) => typedCommands(filledIn(line), program))
+      .flatMap((line) => typedCommands(fillPlaceholders(line), program))
       .map((words): [string, string[]] => [words.join(' '), words]),
   ),
 ];
@@ -59,16 +59,18 @@ describe('documented commands are run by a test, or the page says why not', () =
   const ofCommands = all.filter(({ language }) => ['sh', 'bash', 'crontab'].includes(language));
 
   const isTyped = ({ page, chapter }: Block) =>
-    Object.values(typedBy).some((chapters) => chapters[page]?.some((beginning) => chapter.startsWith(beginning)));
+    Object.values(chaptersByTestFile).some((chapters) =>
+      chapters[page]?.some((beginning) => chapter.startsWith(beginning)),
+    );
 
   test('each block of commands is assigned to a test or marked as not run', () => {
     const forgotten = ofCommands.filter((block) => block.notRun === undefined && !isTyped(block));
     const help =
-      'run this block from test/long and list its chapter in typedBy (test/long/guide.ts); or put above it: <!-- not run: needs … -->';
+      'run this block from test/long and list its chapter in chaptersByTestFile (test/long/guide.ts); or put above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
   });
 
-  test.each(Object.entries(typedBy))('%s runs the chapters assigned to it', (name, chapters) => {
+  test.each(Object.entries(chaptersByTestFile))('%s runs the chapters assigned to it', (name, chapters) => {
     const source = read(`test/long/${name}`);
     for (const [page, beginnings] of Object.entries(chapters))
       for (const beginning of beginnings) {
@@ -81,7 +83,7 @@ describe('documented commands are run by a test, or the page says why not', () =
       }
   });
 
-  test('each command listed in saidInSentences appears inline on its page', () => {
-    for (const { page, command } of saidInSentences) expect(read(`docs/${page}`)).toContain(`\`${command}\``);
+  test('each command listed in inlineCommands appears inline on its page', () => {
+    for (const { page, command } of inlineCommands) expect(read(`docs/${page}`)).toContain(`\`${command}\``);
   });
 });

@@ -58,7 +58,7 @@ function isRead(path: string): boolean {
 const checks = ['.apiVersion', '.images.require_digests'];
 
 /**
- * Fields that are read, but that `isRead` misses. Either the code uses another name for their parent object, or `openDeclaration`
+ * Fields that are read, but that `isRead` misses. Either the code uses another name for their parent object, or `parseAcceptedDeclaration`
  * merges them into other fields.
  */
 const renamed = [

@@ -9,7 +9,7 @@ import type { AcceptedDeclarations } from '../../activities/declarations.ts';
 import { checkLine } from '../../client/checks.ts';
 import { historyText } from '../../client/commands/history.ts';
 import { planText } from '../../client/commands/plan.ts';
-import { storyText } from '../../client/commands/why.ts';
+import { explanationText } from '../../client/commands/why.ts';
 import { explainFailure } from '../../client/failure.ts';
 import { rendered } from '../../client/output.ts';
 import { coloured as paint } from '../../client/paint.ts';
@@ -18,7 +18,7 @@ import { reportText } from '../../client/report.ts';
 import { statusText } from '../../client/status-text.ts';
 import { outputTo } from '../../client/terminal.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { inMarkdown, visibleLine, visibleText } from '../../cluster/foreign-text.ts';
+import { inMarkdown, escapedLine, escapeControlCharacters } from '../../cluster/foreign-text.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
 import type { ClusterView } from '../../cluster/view.ts';
 import type { ClusterStatus, OperationProgress } from '../../workflows/contracts.ts';
@@ -129,7 +129,7 @@ describe('untrusted text is escaped on a terminal', () => {
           { paint, now },
         ),
     ],
-    ['why', () => storyText({ node: node!, blockers: [blocker], failed: report.failed }, paint)],
+    ['why', () => explanationText({ node: node!, blockers: [blocker], failed: report.failed }, paint)],
     [
       'plan',
       () => planText({ phase: 'components', steps: [], blockers: [blocker], waits: report.waits }, { paint, next: '' }),
@@ -253,9 +253,9 @@ describe('untrusted text in a notification', () => {
   });
 });
 
-test('visibleText keeps newlines and tabs; visibleLine returns one line of limited length', () => {
-  expect(visibleText('a\n\tb\r')).toBe('a\n\tb\\x0d');
-  expect(visibleLine(`a\n\tb ${'x'.repeat(300)}`)).toMatch(/^a b x{196}$/u);
+test('escapeControlCharacters keeps newlines and tabs; escapedLine returns one line of limited length', () => {
+  expect(escapeControlCharacters('a\n\tb\r')).toBe('a\n\tb\\x0d');
+  expect(escapedLine(`a\n\tb ${'x'.repeat(300)}`)).toMatch(/^a b x{196}$/u);
 });
 
 /** Returns the lines of all source files below these folders, except tests. */
@@ -302,6 +302,6 @@ describe('no output bypasses the escaping', () => {
     expect(
       found(/\bstatic(?:Summary|Details): (?!inMarkdown`|about\.|(?:definition\.)?details\b)/u, rooms, []),
     ).toEqual([]);
-    expect(found(/\{ summary: (?!'|visibleLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
+    expect(found(/\{ summary: (?!'|escapedLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
   });
 });

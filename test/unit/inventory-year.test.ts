@@ -1,6 +1,6 @@
 import { env } from 'node:process';
 import { expect, test } from 'vitest';
-import { judgeChange } from '../../cluster/declaration/changes.ts';
+import { validateChange } from '../../cluster/declaration/changes.ts';
 import { generatedText, parseTemplate } from '../../cluster/declaration/inventory-template.ts';
 import { nodeSchema } from '../../cluster/declaration/node-schema.ts';
 import { accepted } from '../../cluster/declaration/testing/minimal.ts';
@@ -115,7 +115,7 @@ test(`a year of ${size} machines, seed ${seed}: each change is valid, within its
     expect(next.nodes.flatMap(problemsOf)).toEqual([]);
     expect(new Set(next.nodes.map(({ address }) => address)).size).toBe(next.nodes.length);
     if (nodes.length > 0 && ((known.now.getTime() - begin) / dayMs) % judgedEvery === 0) {
-      expect(judgeChange(declarationOf(nodes), declarationOf(next.nodes))).toEqual([]);
+      expect(validateChange(declarationOf(nodes), declarationOf(next.nodes))).toEqual([]);
       seen.judged += 1;
     }
 

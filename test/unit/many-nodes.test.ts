@@ -10,7 +10,7 @@ import { decide } from '../../cluster/decide/decide.ts';
 import type { Facts, SetAside } from '../../cluster/decide/facts.ts';
 import { forecast } from '../../cluster/decide/forecast.ts';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
-import { dying, gone, outdated, unreachable } from '../../cluster/decide/testing/situations.ts';
+import { crashLooping, missingContainer, outdated, unreachable } from '../../cluster/decide/testing/situations.ts';
 import { departedNodes } from '../../cluster/declaration/enrolled.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 import { viewCluster } from '../../cluster/view.ts';
@@ -89,15 +89,20 @@ function halted(facts: Facts): Facts {
   const [canary = '', ...workers] = workersOf(facts);
   const others = ['cp-1', 'cp-2', 'cp-3', ...workers];
   const rolled = outdated('kube-proxy', ...others)(outdated('kubelet', ...others)(copyOf(facts)));
-  return dying('kube-proxy', canary)(dying('kubelet', canary)(rolled));
+  return crashLooping('kube-proxy', canary)(crashLooping('kubelet', canary)(rolled));
 }
 
 /** rivers, kube-proxy and kubelet are missing on every worker. */
 const bare = (facts: Facts): Facts =>
-  gone(
+  missingContainer(
     'rivers',
     ...workersOf(facts),
-  )(gone('kube-proxy', ...workersOf(facts))(gone('kubelet', ...workersOf(facts))(copyOf(facts))));
+  )(
+    missingContainer(
+      'kube-proxy',
+      ...workersOf(facts),
+    )(missingContainer('kubelet', ...workersOf(facts))(copyOf(facts))),
+  );
 
 describe('5,000 nodes in the worst case', () => {
   const key = { id: 'a', secret: Buffer.alloc(32, 'a') };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
-import { components, namingOf } from '../../cluster/components/component.ts';
+import { components, componentInfo } from '../../cluster/components/component.ts';
 import { accepted, document, withKms } from '../../cluster/declaration/testing/minimal.ts';
 import { defaultImages, imageNames } from '../../cluster/declaration/images.ts';
 import { defaultKubernetesVersion, minors } from '../../cluster/declaration/minors.ts';
@@ -30,7 +30,7 @@ test.each(components)('the command of %s resolves to the path of the binary in i
   if (node === undefined) throw new Error('no node');
   const membership = { start: 'settled', directory: 'm-1' } as const;
   const [binary = ''] = componentSpec({ declaration, node, component, membership }).container.command;
-  const { program, path = '/usr/local/bin:/usr/bin' } = facts[namingOf[component].image] ?? {};
+  const { program, path = '/usr/local/bin:/usr/bin' } = facts[componentInfo[component].image] ?? {};
   const places = binary.startsWith('/') ? [binary] : path.split(':').map((directory) => `${directory}/${binary}`);
   expect(places).toContain(program);
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { whyNoAnswer, type ApprovalRecord } from '../../activities/store/approvals.ts';
+import { whyNotAnswerable, type ApprovalRecord } from '../../activities/store/approvals.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import { judgeObservedChange } from '../../cluster/decide/change-rules.ts';
 import { resized } from '../../cluster/decide/testing/membership.ts';
-import { judgeChange } from '../../cluster/declaration/changes.ts';
-import { judgeEnrolment } from '../../cluster/declaration/enrolment.ts';
+import { validateChange } from '../../cluster/declaration/changes.ts';
+import { validateEnrolment } from '../../cluster/declaration/enrolment.ts';
 import type { Problem } from '../../cluster/declaration/problem.ts';
 import { accepted, document, fleet, nodes, options, refused } from '../../cluster/declaration/testing/minimal.ts';
 import { mayRestore } from '../../cluster/etcd/restore.ts';
@@ -16,7 +16,7 @@ const cp = (...last: number[]) => nodes(...last.map((n) => `address: 10.0.0.${n}
 const version = (text: string) => document({ x: `kubernetes_version: ${text}` });
 const domain = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, clusterDomain: b.org';
 
-const change = (from: string, to: string) => judgeChange(accepted(from), accepted(to));
+const change = (from: string, to: string) => validateChange(accepted(from), accepted(to));
 const seen = (synced: string): EtcdView => ({
   state: 'observed',
   members: [1, 2, 3].map((n) => ({
@@ -56,7 +56,7 @@ const rows: Row[] = [
   { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', found: () => observed(document({ ...cp(1), ...rolling }), '123') },
   { question: 'shrinks 3 → 1 with rolling_replace while one member is down', found: () => observed(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', says: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
   { question: 'demotes the only control plane that is in sync', found: () => observed(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
-  { question: 'a machine of another cluster', found: () => judgeEnrolment(accepted(document(fleet(1, 1))), elsewhere), at: 'enrolled-elsewhere /nodes/1/address', says: /w-7 of cluster other.*take it out/ },
+  { question: 'a machine of another cluster', found: () => validateEnrolment(accepted(document(fleet(1, 1))), elsewhere), at: 'enrolled-elsewhere /nodes/1/address', says: /w-7 of cluster other.*take it out/ },
   { question: 'encryption of Secrets disabled', found: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', says: /./ },
 ];
 
@@ -151,7 +151,7 @@ test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
   ['yes if the request is still open', question, undefined],
 ])('does an answer to an approval request count? %s', (_, value, says) => {
   const given = { fingerprint: 'f', answer: 'approved', by: 'alice' } as const;
-  const said = whyNoAnswer(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
+  const said = whyNotAnswerable(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
   if (says === undefined) expect(said).toBeUndefined();
   else expect(said).toMatch(says);
 });

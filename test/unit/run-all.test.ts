@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { count } from '../run-all/count.ts';
+import { countTestResults } from '../run-all/count.ts';
 import type { Ending } from '../run-all/count.ts';
 import { totalsOf, verdictText } from '../run-all/verdict.ts';
 
@@ -28,12 +28,12 @@ describe('counting passed and failed tests', () => {
     ['the runner hangs', { kind: 'out of time', code: 128, milliseconds: 180_000 } as const, undefined, 0, 1],
     ['a person cancels the run', { kind: 'cancelled', code: 128, milliseconds: 1000 } as const, undefined, 0, 1],
   ])('%s', (_case, ending, report, passed, failed) => {
-    expect(count({ suite: 'unit', ending, json: report })).toMatchObject({ passed, failed });
+    expect(countTestResults({ suite: 'unit', ending, json: report })).toMatchObject({ passed, failed });
   });
 
   test('failed tests and files are listed by name', () => {
     const report = json(file('failed', ['failed']), file('failed', [], 'SyntaxError: no\n  at x'));
-    expect(count({ suite: 'unit', ending: ended(1), json: report }).failures).toEqual([
+    expect(countTestResults({ suite: 'unit', ending: ended(1), json: report }).failures).toEqual([
       'test 0',
       'a.test.ts: SyntaxError: no',
     ]);
@@ -42,8 +42,8 @@ describe('counting passed and failed tests', () => {
 
 test('the last line shows the totals of all suites', () => {
   const parts = [
-    count({ suite: 'unit', ending: ended(0), json: json(file('passed', ['passed', 'passed'])) }),
-    count({ suite: 'e2e', ending: ended(1), json: json(file('failed', ['passed', 'failed'])) }),
+    countTestResults({ suite: 'unit', ending: ended(0), json: json(file('passed', ['passed', 'passed'])) }),
+    countTestResults({ suite: 'e2e', ending: ended(1), json: json(file('failed', ['passed', 'failed'])) }),
   ];
   expect(totalsOf(parts)).toEqual({ passed: 3, failed: 1 });
   expect(verdictText(parts).split('\n').at(-2)).toBe('3 passed, 1 failed');

@@ -5,8 +5,8 @@ import type { DrainNode } from '../../cluster/steps/node-steps.ts';
 import { complaintOf } from '../../client/failure.ts';
 import { approve, clusterWorkflowId, operationWorkflowId, reject } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { attributes, nothingToDo, perform, toDo } from './script.ts';
-import { onStage, until, type Stage } from './stage.ts';
+import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
+import { withTestCluster, until, type TestCluster } from './stage.ts';
 
 const question: PendingApproval = {
   kind: 'remove-node',
@@ -31,8 +31,8 @@ const removal: DrainNode = {
   approvals: [question.fingerprint],
 };
 
-const entity = ({ client, cluster }: Stage) => client.workflow.getHandle(clusterWorkflowId(cluster));
-const answerWith = (stage: Stage, update: typeof approve, fingerprint = question.fingerprint) =>
+const entity = ({ client, cluster }: TestCluster) => client.workflow.getHandle(clusterWorkflowId(cluster));
+const answerWith = (stage: TestCluster, update: typeof approve, fingerprint = question.fingerprint) =>
   entity(stage).executeUpdate(update, { args: [{ fingerprint, by: 'alice@bastion' }] });
 const refusal = (call: Promise<unknown>) =>
   call.then(
@@ -42,8 +42,8 @@ const refusal = (call: Promise<unknown>) =>
 
 describe('a step that waits for approval', () => {
   test('ends the operation as waiting: the lock is released, and the report lists the pending approval', async () => {
-    const performance = perform({ look: () => asking });
-    await onStage('asks', performance, async (stage) => {
+    const performance = scriptActivities({ look: () => asking });
+    await withTestCluster('asks', performance, async (stage) => {
       const began = Date.now();
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'waiting', pending: [question] });
@@ -56,10 +56,10 @@ describe('a step that waits for approval', () => {
   });
 
   test('does not hold up steps that need no approval', async () => {
-    const performance = perform({
-      look: (look) => ({ plan: { ...asking.plan, steps: look === 1 ? [attributes(['cp-1'])] : [] } }),
+    const performance = scriptActivities({
+      look: (look) => ({ plan: { ...asking.plan, steps: look === 1 ? [nodeAttributesStep(['cp-1'])] : [] } }),
     });
-    await onStage('goes-on', performance, async (stage) => {
+    await withTestCluster('goes-on', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'waiting', pending: [question] });
       expect(performance.calls).toEqual(['updateNodeAttributes cp-1']);
@@ -68,8 +68,8 @@ describe('a step that waits for approval', () => {
 
   test('runs as soon as a person approves it, and the approval is recorded first', async () => {
     const answers: object[] = [];
-    const performance = perform({
-      look: () => (answers.length === 0 ? asking : performance.calls.length === 0 ? toDo(removal) : {}),
+    const performance = scriptActivities({
+      look: () => (answers.length === 0 ? asking : performance.calls.length === 0 ? decisionWithSteps(removal) : {}),
       others: {
         answerApproval: async (given) => {
           answers.push(given);
@@ -77,7 +77,7 @@ describe('a step that waits for approval', () => {
         },
       },
     });
-    await onStage('approved', performance, async (stage) => {
+    await withTestCluster('approved', performance, async (stage) => {
       await stage.done(await stage.request());
       expect(await answerWith(stage, approve)).toEqual(question);
       const status = await until('it is done', async () => {
@@ -95,11 +95,11 @@ describe('a step that waits for approval', () => {
 
   test('can be rejected, and the rejection is recorded with its reason', async () => {
     const answers: object[] = [];
-    const performance = perform({
+    const performance = scriptActivities({
       look: () => asking,
       others: { answerApproval: async (given) => (answers.push(given), question) },
     });
-    await onStage('rejected', performance, async (stage) => {
+    await withTestCluster('rejected', performance, async (stage) => {
       await stage.done(await stage.request());
       const args = [{ fingerprint: question.fingerprint, by: 'bob', reason: 'not on Friday' }] as const;
       await entity(stage).executeUpdate(reject, { args: [...args] });
@@ -117,7 +117,7 @@ describe('an invalid answer to an approval request is refused, and the error nam
         message: `${question.fingerprint} can't be approved: bob has approved it already, at 10:00`,
         remedy: 'never',
       });
-    const performance = perform({
+    const performance = scriptActivities({
       look: () => ({ plan: { ...asking.plan, pending: [{ ...question, expiresAt: expiresAt ?? '' }] } }),
       others: {
         answerApproval: async () => {
@@ -125,7 +125,7 @@ describe('an invalid answer to an approval request is refused, and the error nam
         },
       },
     });
-    await onStage('refused', performance, async (stage) => {
+    await withTestCluster('refused', performance, async (stage) => {
       await stage.done(await stage.request());
       expect(await refusal(answerWith(stage, approve, '00000000000000000000'))).toBe(
         'ApprovalRefused: refused: 00000000000000000000 does not wait for an answer',
@@ -142,8 +142,8 @@ describe('an invalid answer to an approval request is refused, and the error nam
 describe('an approval that was used', () => {
   test('is reported to the next observation, so that it cannot be used twice', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
-    const performance = perform({ look: (look) => (look === 1 ? toDo(remove) : {}) });
-    await onStage('spent', performance, async (stage) => {
+    const performance = scriptActivities({ look: (look) => (look === 1 ? decisionWithSteps(remove) : {}) });
+    await withTestCluster('spent', performance, async (stage) => {
       await stage.done(await stage.request());
       expect(performance.looks.map(({ spent }) => spent)).toEqual([[], [question.fingerprint]]);
     });
@@ -151,13 +151,13 @@ describe('an approval that was used', () => {
 
   test('stays valid if its step failed', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
-    const performance = perform({
-      look: (look) => (look === 1 ? toDo(remove) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(remove) : {}),
       step: async () => {
         throw new CkeError({ code: 'NodeUnreachable', message: 'w-9 does not answer', remedy: 'never' });
       },
     });
-    await onStage('kept', performance, async (stage) => {
+    await withTestCluster('kept', performance, async (stage) => {
       await stage.done(await stage.request());
       expect(performance.looks[1]?.spent).toEqual([]);
     });
@@ -166,8 +166,10 @@ describe('an approval that was used', () => {
 
 test('a paused operation reports the step that it would have run next', async () => {
   const paused = { by: 'alice', because: 'a move' };
-  const performance = perform({ look: () => ({ ...toDo(attributes(['cp-1'])), paused }) });
-  await onStage('paused-next', performance, async (stage) => {
+  const performance = scriptActivities({
+    look: () => ({ ...decisionWithSteps(nodeAttributesStep(['cp-1'])), paused }),
+  });
+  await withTestCluster('paused-next', performance, async (stage) => {
     const { lastReport } = await stage.done(await stage.request());
     expect(lastReport?.nextStep).toBe('update attributes of cp-1: a label is missing');
   });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { backUpEtcd } from '../../workflows/index.ts';
-import { perform } from './script.ts';
-import { onStage } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { withTestCluster } from './stage.ts';
 
 const backup = { at: '2026-01-01T00:00:00.000Z', clusterId: 'c', revision: '10', bytes: 10, place: 'm:/a.db' };
 
 test('a failed copy to the bucket is retried with the same snapshot, and no new snapshot is taken', async () => {
   const calls: string[] = [];
-  const performance = perform({
+  const performance = scriptActivities({
     others: {
       backUpEtcd: async () => {
         calls.push('snapshot');
@@ -21,7 +21,7 @@ test('a failed copy to the bucket is retried with the same snapshot, and no new 
       },
     },
   });
-  await onStage('copies', performance, async ({ client, cluster, taskQueue }) => {
+  await withTestCluster('copies', performance, async ({ client, cluster, taskQueue }) => {
     const options = {
       workflowId: `cluster/${cluster}/backup`,
       taskQueue,

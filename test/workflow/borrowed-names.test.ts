@@ -26,8 +26,8 @@ import {
 import type { clusterWorkflow } from '../../workflows/index.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startGateway, type TestGateway } from './gateway.ts';
-import { nothingToDo, perform } from './script.ts';
-import { onStage } from './stage.ts';
+import { nothingToDo, scriptActivities } from './script.ts';
+import { withTestCluster } from './stage.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
 // The test worker polls a task queue with the cluster's name, so the cluster is named after the queue that cke-client uses.
@@ -81,7 +81,7 @@ test('an operator can’t have a change approved in the name of somebody else', 
   const declarations = acceptedDeclarations(store.declarations);
   const campaigns = campaignActivities({ store, declarations, observe: {} as never });
   const reboots: string[] = [];
-  const performance = perform({
+  const performance = scriptActivities({
     look: () => ({ plan: { ...nothingToDo, phase: 'waiting', pending: [question] } }),
     others: {
       ...approvalActivities({ store }),
@@ -91,7 +91,7 @@ test('an operator can’t have a change approved in the name of somebody else', 
       lookAtReboot: async () => ({ stage: 'done', because: 'it was rebooted', isNext: false }),
     },
   });
-  await onStage(cluster, performance, async () => {
+  await withTestCluster(cluster, performance, async () => {
     const otto = await login('otto', 'operator');
     const anna = await login('anna', 'approver');
     const text = document({ name: `name: ${cluster}` });
@@ -146,7 +146,7 @@ test('a scheduled inventory run is not attributed to the person who created the 
     orders.push(order);
     return { run, stories: [], webhooks: [] };
   };
-  await onStage(cluster, perform({ others: { applyInventory } }), async () => {
+  await withTestCluster(cluster, scriptActivities({ others: { applyInventory } }), async () => {
     const { client } = await login('ada', 'administrator');
     const schedule = client.schedule.getHandle(inventoryWorkflowId(cluster));
     await ensureInventorySchedule(client, { cluster, everyMinutes: 1440 });

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { DestroyCluster, DestructionProgress } from '../../workflows/contracts.ts';
 import { clusterWorkflowId, destroyWorkflowId, watchWorkflowId } from '../../workflows/contracts.ts';
-import { gate, onStage, until, type Stage } from './stage.ts';
-import { perform, type Performance, type Script } from './script.ts';
+import { gate, withTestCluster, until, type TestCluster } from './stage.ts';
+import { scriptActivities, type ScriptedActivities, type Script } from './script.ts';
 
 const order = { workers: ['w-1', 'w-2'], controlPlanes: ['cp-1'] };
 
@@ -13,9 +13,9 @@ interface Concluded {
 }
 
 /** Scripted activities for destroying a cluster. `step` is called for each activity that acts on a node. */
-function act({ step, others }: Pick<Script, 'step' | 'others'> = {}): Performance & { concluded: Concluded[] } {
+function act({ step, others }: Pick<Script, 'step' | 'others'> = {}): ScriptedActivities & { concluded: Concluded[] } {
   const concluded: Concluded[] = [];
-  const performance = perform({
+  const performance = scriptActivities({
     ...(step && { step }),
     others: {
       beginDestruction: async () => ({ epoch: 7, revision: 3, data: 'trash' as const, ...order }),
@@ -26,7 +26,7 @@ function act({ step, others }: Pick<Script, 'step' | 'others'> = {}): Performanc
   return { ...performance, concluded };
 }
 
-async function destroy({ client, cluster, taskQueue }: Stage) {
+async function destroy({ client, cluster, taskQueue }: TestCluster) {
   return client.workflow.start<(input: DestroyCluster) => Promise<DestructionProgress>>('destroyCluster', {
     workflowId: destroyWorkflowId(cluster),
     taskQueue,
@@ -34,12 +34,13 @@ async function destroy({ client, cluster, taskQueue }: Stage) {
   });
 }
 
-const stateOf = async ({ client }: Stage, id: string) => (await client.workflow.getHandle(id).describe()).status.name;
+const stateOf = async ({ client }: TestCluster, id: string) =>
+  (await client.workflow.getHandle(id).describe()).status.name;
 
 describe('destroying a cluster', () => {
   test('cancels the cluster workflow and the watch, and cleans the workers before the control planes', async () => {
     const performance = act();
-    await onStage('given-up', performance, async (stage) => {
+    await withTestCluster('given-up', performance, async (stage) => {
       await stage.done(await stage.request());
       const result = await (await destroy(stage)).result();
       expect(result).toMatchObject({ stage: 'done', waiting: [], left: [] });
@@ -64,7 +65,7 @@ describe('destroying a cluster', () => {
         throw new CkeError({ code: 'NodeUnreachable', message: 'w-1: no answer', node, remedy: 'never' });
       },
     });
-    await onStage('one-is-away', performance, async (stage) => {
+    await withTestCluster('one-is-away', performance, async (stage) => {
       const result = await (await destroy(stage)).result();
       expect(result).toMatchObject({ cleaned: ['w-2', 'cp-1'], left: [{ node: 'w-1', because: 'w-1: no answer' }] });
       expect(performance.concluded).toEqual([{ done: ['clean cp-1', 'clean w-2'], left: result.left }]);
@@ -77,7 +78,7 @@ describe('destroying a cluster', () => {
       throw new CkeError({ code: 'ClusterDestroyed', message: 'it is being destroyed', remedy: 'never' });
     };
     const performance = act({ step: async () => done.opened, others: { observeAndDecide } });
-    await onStage('asked-meanwhile', performance, async (stage) => {
+    await withTestCluster('asked-meanwhile', performance, async (stage) => {
       const handle = await destroy(stage);
       await until('it is under way', async () => performance.calls[0]);
       await stage.request();

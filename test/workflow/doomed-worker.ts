@@ -2,12 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { argv, stdout } from 'node:process';
 import { NativeConnection } from '@temporalio/worker';
 import { createWorker } from '../../worker/temporal.ts';
-import { attributes, perform, toDo } from './script.ts';
+import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 
 /** A worker that starts a step and never finishes it, so that the test can kill it mid-step. Arguments: address, task queue, bundle. */
 const [, , address = '', taskQueue = '', bundle = ''] = argv;
-const { activities } = perform({
-  look: () => toDo(attributes(['cp-1'])),
+const { activities } = scriptActivities({
+  look: () => decisionWithSteps(nodeAttributesStep(['cp-1'])),
   step: ({ node }) => {
     stdout.write(`updateNodeAttributes ${node}\n`);
     return new Promise(() => undefined);

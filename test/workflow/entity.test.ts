@@ -1,26 +1,26 @@
 import { Context } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
-import type { Performance } from './script.ts';
-import { attributes, perform, toDo } from './script.ts';
-import { gate, onStage, until, type Stage } from './stage.ts';
+import type { ScriptedActivities } from './script.ts';
+import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
+import { gate, withTestCluster, until, type TestCluster } from './stage.ts';
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 
 /** Waits until there have been `count` observations. Tests use this to wait for operations that the cluster workflow starts on its own. */
-const looked = (performance: Performance, count: number) =>
+const looked = (performance: ScriptedActivities, count: number) =>
   until(`${count} observations`, async () => (performance.looks.length >= count ? count : undefined));
 
 /** Waits long enough for an unexpected operation to show up. */
 const quiet = () => new Promise((resolve) => setTimeout(resolve, 700));
 
-const wakeUp = ({ client, cluster }: Stage, because: string) =>
+const wakeUp = ({ client, cluster }: TestCluster, because: string) =>
   client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because });
 
 describe('the long-running workflow of a cluster (the entity)', () => {
   test('runs one operation at a time, and merges requests that arrive meanwhile into one more operation', async () => {
     const [first, under] = [gate(), { way: 0, most: 0 }];
-    const performance = perform({
-      look: (look) => (look % 2 === 1 ? toDo(attributes([`cp-${look}`])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look % 2 === 1 ? decisionWithSteps(nodeAttributesStep([`cp-${look}`])) : {}),
       step: async ({ node }) => {
         under.way += 1;
         under.most = Math.max(under.most, under.way);
@@ -28,7 +28,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
         under.way -= 1;
       },
     });
-    await onStage('one-at-a-time', performance, async (stage) => {
+    await withTestCluster('one-at-a-time', performance, async (stage) => {
       const one = await stage.request();
       await until('the first runs', async () => performance.calls[0]);
       const [two, three] = [await stage.request('second'), await stage.request('third')];
@@ -50,11 +50,11 @@ describe('the long-running workflow of a cluster (the entity)', () => {
 
   test('a wake signal after an operation’s last observation starts another operation', async () => {
     const woken = gate();
-    const performance = perform({
-      look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       others: { finishOperation: async () => woken.opened },
     });
-    await onStage('wake-not-covered', performance, async (stage) => {
+    await withTestCluster('wake-not-covered', performance, async (stage) => {
       const ticket = await stage.request();
       await looked(performance, 2);
       await wakeUp(stage, 'etcd on cp-2 died');
@@ -69,11 +69,11 @@ describe('the long-running workflow of a cluster (the entity)', () => {
 
   test('a wake signal before an operation’s last observation starts no further operation', async () => {
     const woken = gate();
-    const performance = perform({
-      look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => woken.opened,
     });
-    await onStage('wake-covered', performance, async (stage) => {
+    await withTestCluster('wake-covered', performance, async (stage) => {
       const ticket = await stage.request();
       await until('the step runs', async () => performance.calls[0]);
       await wakeUp(stage, 'kubelet on worker-1 died');
@@ -85,8 +85,8 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   });
 
   test('a wake signal while idle starts an operation, and the status shows the reason', async () => {
-    const performance = perform({});
-    await onStage('wake-at-rest', performance, async (stage) => {
+    const performance = scriptActivities({});
+    await withTestCluster('wake-at-rest', performance, async (stage) => {
       await stage.done(await stage.request());
       await wakeUp(stage, 'kube-scheduler on cp-3 died');
       await looked(performance, 2);
@@ -95,8 +95,8 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   });
 
   test('observes the cluster automatically when the declared interval has passed', async () => {
-    const performance = perform({ look: () => ({ intervalSeconds: 1 }) });
-    await onStage('interval', performance, async (stage) => {
+    const performance = scriptActivities({ look: () => ({ intervalSeconds: 1 }) });
+    await withTestCluster('interval', performance, async (stage) => {
       const began = Date.now();
       await stage.done(await stage.request());
       await looked(performance, 3);
@@ -107,11 +107,11 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   });
 
   test('a cancelled operation ends, and the cluster’s workflow continues', async () => {
-    const performance = perform({
-      look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => Context.current().cancelled,
     });
-    await onStage('cancelled', performance, async (stage) => {
+    await withTestCluster('cancelled', performance, async (stage) => {
       const ticket = await stage.request();
       await until('the step runs', async () => performance.calls[0]);
       await stage.client.workflow.getHandle(operationWorkflowId(stage.cluster)).cancel();
@@ -130,8 +130,8 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   test('an operation that did not converge is retried soon, without waiting for the next interval', async () => {
     const blocker = { gate: 'I-01', code: 'QuorumAtRisk' as const, because: 'one more failure would stop writes' };
     const blocked = { plan: { phase: 'waiting' as const, steps: [], blockers: [blocker], waits: [] } };
-    const performance = perform({ look: (look) => (look === 1 ? blocked : {}) });
-    await onStage('blocked', performance, async (stage) => {
+    const performance = scriptActivities({ look: (look) => (look === 1 ? blocked : {}) });
+    await withTestCluster('blocked', performance, async (stage) => {
       const first = await stage.done(await stage.request());
       expect(first.lastReport).toMatchObject({ outcome: 'blocked', blockers: [blocker] });
       await looked(performance, 2);
@@ -142,8 +142,8 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   });
 
   test('continues as new when its history is long, and keeps its ticket numbers', async () => {
-    const performance = perform({});
-    await onStage('long-lived', performance, async (stage) => {
+    const performance = scriptActivities({});
+    await withTestCluster('long-lived', performance, async (stage) => {
       const handle = stage.client.workflow.getHandle(clusterWorkflowId(stage.cluster));
       let ticket = await stage.request();
       const { runId } = await handle.describe();

@@ -1,16 +1,16 @@
 import { expect, test, vi } from 'vitest';
 import { follow } from '../../client/follow.ts';
 import { clusterWorkflowId, operationWorkflowId } from '../../workflows/contracts.ts';
-import { attributes, perform, toDo } from './script.ts';
-import { gate, onStage, until } from './stage.ts';
+import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
+import { gate, withTestCluster, until } from './stage.ts';
 
 test('following a request reports the steps of every operation, and does not keep querying the cluster workflow', async () => {
   const gates = { 'cp-1': gate(), 'cp-2': gate() };
-  const performance = perform({
-    look: (look) => (look % 2 === 1 ? toDo(attributes([look === 1 ? 'cp-1' : 'cp-2'])) : {}),
+  const performance = scriptActivities({
+    look: (look) => (look % 2 === 1 ? decisionWithSteps(nodeAttributesStep([look === 1 ? 'cp-1' : 'cp-2'])) : {}),
     step: ({ node }) => gates[node as keyof typeof gates].opened,
   });
-  await onStage('followed', performance, async (stage) => {
+  await withTestCluster('followed', performance, async (stage) => {
     const { client, cluster } = stage;
     await stage.request('an event');
     await until('the first operation runs', async () => performance.calls[0]);

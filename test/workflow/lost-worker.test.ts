@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, inject, test } from 'vitest';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { perform } from './script.ts';
-import { connectStage, onStage, until } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { connectTestCluster, withTestCluster, until } from './stage.ts';
 
 const doomed = fileURLToPath(new URL('doomed-worker.ts', import.meta.url));
 
@@ -17,13 +17,13 @@ test('a worker that is killed in the middle of a step is replaced by another, an
   });
   const said: string[] = [];
   first.stdout.on('data', (chunk: Buffer) => said.push(chunk.toString()));
-  const stage = await connectStage(cluster);
+  const stage = await connectTestCluster(cluster);
   const ticket = await stage.request();
   await until('the step runs', async () => said.find((line) => line.includes('updateNodeAttributes cp-1')));
   first.kill('SIGKILL');
   await stage.close();
-  const performance = perform({});
-  await onStage(cluster, performance, async (other) => {
+  const performance = scriptActivities({});
+  await withTestCluster(cluster, performance, async (other) => {
     const { lastReport } = await other.done(ticket);
     expect(lastReport).toMatchObject({ outcome: 'converged', epoch: 1, failed: [] });
     expect(performance.calls).toEqual(['updateNodeAttributes cp-1']);

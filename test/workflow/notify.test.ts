@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { TellWebhook } from '../../activities/contracts/operations.ts';
+import type { WebhookNotification } from '../../activities/contracts/operations.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { clusterWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { nothingToDo, perform } from './script.ts';
-import { onStage, until } from './stage.ts';
+import { nothingToDo, scriptActivities } from './script.ts';
+import { withTestCluster, until } from './stage.ts';
 
 const webhooks = [
   { name: 'chat', events: ['blocked', 'converged'] },
@@ -19,9 +19,9 @@ const blocked: Plan = {
 const listeners = webhooks.map(({ name, events }) => ({ name, events: [...events] }));
 
 test('a blocker and its end are each notified once, and a failing webhook does not hold up the cluster', async () => {
-  const told: TellWebhook[] = [];
+  const told: WebhookNotification[] = [];
   let attempts = 0;
-  const performance = perform({
+  const performance = scriptActivities({
     look: (look) => ({ plan: look <= 2 ? blocked : nothingToDo, webhooks: listeners }),
     others: {
       tellWebhook: async (call) => {
@@ -32,7 +32,7 @@ test('a blocker and its end are each notified once, and a failing webhook does n
       },
     },
   });
-  await onStage('tells', performance, async (stage) => {
+  await withTestCluster('tells', performance, async (stage) => {
     const first = await stage.done(await stage.request());
     expect(first.lastReport?.outcome).toBe('blocked');
     expect(told).toEqual([]);
@@ -51,8 +51,8 @@ test('a blocker and its end are each notified once, and a failing webhook does n
 });
 
 test('without webhooks, no notification workflow is started', async () => {
-  const performance = perform({ look: () => ({ plan: blocked }) });
-  await onStage('tells-nobody', performance, async (stage) => {
+  const performance = scriptActivities({ look: () => ({ plan: blocked }) });
+  await withTestCluster('tells-nobody', performance, async (stage) => {
     await stage.done(await stage.request());
     const history = await stage.client.workflow.getHandle(clusterWorkflowId(stage.cluster)).fetchHistory();
     const started = (history.events ?? []).flatMap((event) => {

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { attributes, nothingToDo, perform, toDo } from './script.ts';
-import { onStage, until } from './stage.ts';
+import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
+import { withTestCluster, until } from './stage.ts';
 
 const sealed = () =>
   new CkeError({ code: 'VaultSealed', message: 'Vault is sealed', fix: 'vault operator unseal', remedy: 'retry' });
@@ -16,8 +16,10 @@ const nodes = (count: number) => Array.from({ length: count }, (_, index) => `no
 describe('an operation', () => {
   test('on a paused cluster does nothing and reports the pause', async () => {
     const paused = { by: 'alice', because: 'a move of the data centre' };
-    const performance = perform({ look: () => ({ ...toDo(attributes(['cp-1'])), paused }) });
-    await onStage('paused', performance, async (stage) => {
+    const performance = scriptActivities({
+      look: () => ({ ...decisionWithSteps(nodeAttributesStep(['cp-1'])), paused }),
+    });
+    await withTestCluster('paused', performance, async (stage) => {
       const status = await stage.done(await stage.request());
       expect(status.lastReport).toMatchObject({ outcome: 'paused', done: [] });
       expect(performance.calls).toEqual([]);
@@ -26,13 +28,13 @@ describe('an operation', () => {
   });
 
   test('sets aside only the node on which a step failed', async () => {
-    const performance = perform({
-      look: (look) => (look === 1 ? toDo(attributes(['cp-1', 'cp-2', 'cp-3'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1', 'cp-2', 'cp-3'])) : {}),
       step: async ({ node }) => {
         if (node === 'cp-2') throw broken(node);
       },
     });
-    await onStage('set-aside', performance, async (stage) => {
+    await withTestCluster('set-aside', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       const titles = ['cp-1', 'cp-3'].map((node) => `update attributes of ${node}: a label is missing`);
       expect(lastReport).toMatchObject({ outcome: 'failed', done: titles, failed: [{ code: 'CrashLoop' }] });
@@ -43,13 +45,13 @@ describe('an operation', () => {
   });
 
   test('that finds Vault sealed retries, fails with VaultSealed, and is repeated by the cluster workflow', async () => {
-    const performance = perform({
-      look: (look) => (look === 1 || look === 3 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => {
         if (performance.looks.length < 3) throw sealed();
       },
     });
-    await onStage('sealed', performance, async (stage) => {
+    await withTestCluster('sealed', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport?.outcome).toBe('failed');
       expect(lastReport?.failed).toEqual([
@@ -65,10 +67,10 @@ describe('an operation', () => {
   });
 
   test('gives up on a step that repeatedly has no effect on its node', async () => {
-    const performance = perform({
-      look: (_look, { setAside }) => (setAside.length === 0 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (_look, { setAside }) => (setAside.length === 0 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
     });
-    await onStage('fruitless', performance, async (stage) => {
+    await withTestCluster('fruitless', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport?.outcome).toBe('failed');
       expect(lastReport?.failed[0]?.message).toContain('but still needed');
@@ -78,8 +80,8 @@ describe('an operation', () => {
 
   test('keeps observing for a while when it only has to wait', async () => {
     const waits = [{ on: 'kubelet on cp-1', because: 'it has just started' }];
-    const performance = perform({ look: (look) => (look < 4 ? { plan: { ...nothingToDo, waits } } : {}) });
-    await onStage('waiting', performance, async (stage) => {
+    const performance = scriptActivities({ look: (look) => (look < 4 ? { plan: { ...nothingToDo, waits } } : {}) });
+    await withTestCluster('waiting', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 4 });
       await record({ type: 'reconcile', name: 'waiting', workflowId: operationWorkflowId(stage.cluster) });
@@ -87,8 +89,10 @@ describe('an operation', () => {
   });
 
   test('continues as new after a few rounds when its history is long', async () => {
-    const performance = perform({ look: (look) => (look <= 5 ? toDo(attributes(nodes(12), `reason ${look}`)) : {}) });
-    await onStage('long-rounds', performance, async (stage) => {
+    const performance = scriptActivities({
+      look: (look) => (look <= 5 ? decisionWithSteps(nodeAttributesStep(nodes(12), `reason ${look}`)) : {}),
+    });
+    await withTestCluster('long-rounds', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 6 });
       const { historyLength } = await stage.client.workflow.getHandle(operationWorkflowId(stage.cluster)).describe();
@@ -98,8 +102,10 @@ describe('an operation', () => {
   });
 
   test('that has nothing to do leaves the previous operation’s work in the status', async () => {
-    const performance = perform({ look: (look) => (look === 1 ? toDo(attributes(['cp-1'])) : {}) });
-    await onStage('last-work', performance, async (stage) => {
+    const performance = scriptActivities({
+      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
+    });
+    await withTestCluster('last-work', performance, async (stage) => {
       await stage.done(await stage.request());
       const { lastReport, lastWork } = await stage.done(await stage.request());
       expect([lastReport?.done, lastWork?.done]).toEqual([[], ['update attributes of cp-1: a label is missing']]);
@@ -107,13 +113,16 @@ describe('an operation', () => {
   });
 
   test('keeps all its state across continue-as-new', async () => {
-    const performance = perform({
-      look: (look) => (look <= 45 ? toDo(attributes(look === 1 ? ['cp-1', 'cp-2'] : ['cp-1'], `reason ${look}`)) : {}),
+    const performance = scriptActivities({
+      look: (look) =>
+        look <= 45
+          ? decisionWithSteps(nodeAttributesStep(look === 1 ? ['cp-1', 'cp-2'] : ['cp-1'], `reason ${look}`))
+          : {},
       step: async ({ node }) => {
         if (node === 'cp-2') throw broken(node);
       },
     });
-    await onStage('many-rounds', performance, async (stage) => {
+    await withTestCluster('many-rounds', performance, async (stage) => {
       const ticket = await stage.request();
       const operation = stage.client.workflow.getHandle(operationWorkflowId(stage.cluster));
       const { runId } = await until('it has begun', () => operation.describe().catch(() => undefined));
@@ -139,10 +148,10 @@ describe('a step on many nodes', () => {
     [51, 2],
     [1000, 20],
   ])('%i nodes: %i child workflows', async (count, children) => {
-    const performance = perform({
-      look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(count)))) }),
+    const performance = scriptActivities({
+      look: (look) => ({ lanes: 200, ...(look === 1 && decisionWithSteps(nodeAttributesStep(nodes(count)))) }),
     });
-    await onStage(`fleet-${count}`, performance, async (stage) => {
+    await withTestCluster(`fleet-${count}`, performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'converged', failed: [] });
       expect(new Set(performance.calls).size).toBe(count);
@@ -164,8 +173,8 @@ describe('a step on many nodes', () => {
 
   test('all batches together stay within the operation’s concurrency limit (lanes)', async () => {
     let [running, most] = [0, 0];
-    const performance = perform({
-      look: (look) => ({ lanes: 2, ...(look === 1 && toDo(attributes(nodes(160)))) }),
+    const performance = scriptActivities({
+      look: (look) => ({ lanes: 2, ...(look === 1 && decisionWithSteps(nodeAttributesStep(nodes(160)))) }),
       step: async () => {
         running += 1;
         most = Math.max(most, running);
@@ -173,7 +182,7 @@ describe('a step on many nodes', () => {
         running -= 1;
       },
     });
-    await onStage('fleet-on-two-lanes', performance, async (stage) => {
+    await withTestCluster('fleet-on-two-lanes', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport).toMatchObject({ outcome: 'converged', failed: [] });
       expect(performance.calls).toHaveLength(160);
@@ -183,13 +192,13 @@ describe('a step on many nodes', () => {
 
   test('when a whole batch is terminated, only the nodes of that batch are set aside', async () => {
     let cancel = async (): Promise<unknown> => undefined;
-    const performance = perform({
-      look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(120)))) }),
+    const performance = scriptActivities({
+      look: (look) => ({ lanes: 200, ...(look === 1 && decisionWithSteps(nodeAttributesStep(nodes(120)))) }),
       step: async ({ node }) => {
         if (node === 'node-77') await cancel();
       },
     });
-    await onStage('fleet-without-a-batch', performance, async (stage) => {
+    await withTestCluster('fleet-without-a-batch', performance, async (stage) => {
       const batch = `${operationWorkflowId(stage.cluster)}/1/round-1/step-0/batch-1`;
       cancel = () => stage.client.workflow.getHandle(batch).terminate('somebody ended it');
       await stage.done(await stage.request());
@@ -201,13 +210,13 @@ describe('a step on many nodes', () => {
   });
 
   test('a failure on one node of a batch sets aside only that node', async () => {
-    const performance = perform({
-      look: (look) => ({ lanes: 200, ...(look === 1 && toDo(attributes(nodes(120)))) }),
+    const performance = scriptActivities({
+      look: (look) => ({ lanes: 200, ...(look === 1 && decisionWithSteps(nodeAttributesStep(nodes(120)))) }),
       step: async ({ node }) => {
         if (node === 'node-77') throw broken(node);
       },
     });
-    await onStage('fleet-with-a-failure', performance, async (stage) => {
+    await withTestCluster('fleet-with-a-failure', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request());
       expect(lastReport?.failed).toMatchObject([{ code: 'CrashLoop', message: 'kubelet on node-77 keeps dying' }]);
       expect(performance.looks[1]?.setAside).toMatchObject([{ node: 'node-77' }]);

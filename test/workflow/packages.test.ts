@@ -7,7 +7,7 @@ import { env, execPath } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { stringify } from 'yaml';
-import { attempt, run } from '../../lab/command.ts';
+import { tryRun, run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
 import program from '../../package.json' with { type: 'json' };
 import { createAuthority } from '../fixtures/etcd-certificates.ts';
@@ -39,7 +39,7 @@ async function unpack(name: string): Promise<void> {
   }
 }
 
-const client = (name: string, ...words: string[]) => attempt(execPath, [commandOf(name, 'cke-client'), ...words]);
+const client = (name: string, ...words: string[]) => tryRun(execPath, [commandOf(name, 'cke-client'), ...words]);
 
 test.each(['cke-client', 'cke-temporal'])('%s: cke-client runs', async (name) => {
   const judged = await client(name, 'validate', join(repository, 'examples', 'production.yaml'));

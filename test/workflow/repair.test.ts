@@ -1,9 +1,9 @@
 import { WorkflowFailedError } from '@temporalio/client';
 import { expect, test } from 'vitest';
-import { sayWhoCancelled, stateOfCampaign } from '../../client/campaign.ts';
+import { cancelledByText, stateOfCampaign } from '../../client/campaign.ts';
 import { startReboot } from '../../client/commands/reboot.ts';
 import { startRepair } from '../../client/commands/repair.ts';
-import type { RepairLook, RepairOrder } from '../../activities/contracts/campaigns.ts';
+import type { RepairCheckResult, RepairOrder } from '../../activities/contracts/campaigns.ts';
 import {
   rebootWorkflowId,
   repairProgress,
@@ -11,11 +11,11 @@ import {
   taskQueue as queueOfClients,
 } from '../../workflows/contracts.ts';
 import type { repairNode } from '../../workflows/index.ts';
-import { perform } from './script.ts';
-import { onStage, until, type Stage } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { withTestCluster, until, type TestCluster } from './stage.ts';
 
 /** Starts the workflow the way `cke-client repair add worker-1 …` does. */
-const repair = ({ client, cluster, taskQueue }: Stage) =>
+const repair = ({ client, cluster, taskQueue }: TestCluster) =>
   client.workflow.start<(input: RepairOrder) => ReturnType<typeof repairNode>>('repairNode', {
     workflowId: repairWorkflowId(cluster, 'worker-1'),
     taskQueue,
@@ -24,14 +24,14 @@ const repair = ({ client, cluster, taskQueue }: Stage) =>
 
 test('a repair is recorded once, triggers a reconcile, and is polled until it is over', async () => {
   const asked: string[] = [];
-  const stages: RepairLook['stage'][] = ['repairing', 'failed'];
-  const performance = perform({
+  const stages: RepairCheckResult['stage'][] = ['repairing', 'failed'];
+  const performance = scriptActivities({
     others: {
       askForRepair: async ({ machine }) => void asked.push(machine),
       lookAtRepair: async () => ({ stage: stages.shift() ?? 'deleted', because: 'no power', isNext: false }),
     },
   });
-  await onStage('repaired', performance, async (stage) => {
+  await withTestCluster('repaired', performance, async (stage) => {
     await stage.done(await stage.request());
     const handle = await repair(stage);
     expect(await handle.result()).toEqual({ stage: 'failed', because: 'no power' });
@@ -42,14 +42,14 @@ test('a repair is recorded once, triggers a reconcile, and is polled until it is
 
 test('a person who cancels the workflow cancels the repair', async () => {
   const cancelled: string[] = [];
-  const performance = perform({
+  const performance = scriptActivities({
     others: {
       askForRepair: async () => undefined,
       lookAtRepair: async () => ({ stage: 'queued', because: 'its turn has not come', isNext: false }),
       cancelRepair: async ({ machine }) => void cancelled.push(machine),
     },
   });
-  await onStage('repair-cancelled', performance, async (stage) => {
+  await withTestCluster('repair-cancelled', performance, async (stage) => {
     await stage.done(await stage.request());
     const handle = await repair(stage);
     await until('the repair is queued', async () =>
@@ -64,7 +64,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
 test('a reboot or repair that is requested again while its previous workflow still runs is recorded again', async () => {
   const asked: string[] = [];
   const waits = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
-  const performance = perform({
+  const performance = scriptActivities({
     others: {
       askForReboot: async ({ node }) => void asked.push(`reboot ${node}`),
       askForRepair: async ({ machine }) => void asked.push(`repair ${machine}`),
@@ -73,7 +73,7 @@ test('a reboot or repair that is requested again while its previous workflow sti
       cancelReboot: async () => undefined,
     },
   });
-  await onStage(queueOfClients, performance, async ({ client, cluster, ...stage }) => {
+  await withTestCluster(queueOfClients, performance, async ({ client, cluster, ...stage }) => {
     await stage.done(await stage.request());
     const workflowId = rebootWorkflowId(cluster, 'w-1');
     expect(await stateOfCampaign(client, workflowId), 'before anybody has asked').toBe('over');
@@ -87,7 +87,7 @@ test('a reboot or repair that is requested again while its previous workflow sti
     await client.workflow.getHandle(workflowId).cancel();
     expect(await stateOfCampaign(client, workflowId)).toBe('cancelled');
     await client.workflow.getHandle(workflowId).result().catch(String);
-    expect(await sayWhoCancelled(client, workflowId)).toBe(`cancelled by ${client.options.identity}`);
+    expect(await cancelledByText(client, workflowId)).toBe(`cancelled by ${client.options.identity}`);
     expect(await stateOfCampaign(client, workflowId)).toBe('cancelled');
     await client.workflow.getHandle(repairWorkflowId(cluster, 'w-2')).terminate();
   });

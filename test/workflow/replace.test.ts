@@ -4,13 +4,13 @@ import { CkeError } from '../../cluster/errors.ts';
 import { replaceWorkflowId, replacementProgress, type ReplaceNode } from '../../workflows/contracts.ts';
 import type { replaceNode } from '../../workflows/index.ts';
 import { record } from './record.ts';
-import { perform } from './script.ts';
-import { onStage, until, type Stage } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { withTestCluster, until, type TestCluster } from './stage.ts';
 
 const goingOn = async () => ({ state: 'going on' as const, because: 'cp-2 is a member yet' });
 
 /** Starts the workflow the way `cke-client replace cp-2 --with …` does. */
-async function replace({ client, cluster, taskQueue }: Stage) {
+async function replace({ client, cluster, taskQueue }: TestCluster) {
   return client.workflow.start<(input: ReplaceNode) => ReturnType<typeof replaceNode>>('replaceNode', {
     workflowId: replaceWorkflowId(cluster, 'cp-2'),
     workflowIdConflictPolicy: 'TERMINATE_EXISTING',
@@ -33,8 +33,8 @@ describe('a replacement that a person cancels', () => {
       asked += 1;
       throw new CkeError({ code: 'StoreUnavailable', message: 'the management etcd is away', remedy: 'retry' });
     };
-    const performance = perform({ others: { acceptDeclaration, lookAtReplacement: goingOn } });
-    await onStage('cancelled-early', performance, async (stage) => {
+    const performance = scriptActivities({ others: { acceptDeclaration, lookAtReplacement: goingOn } });
+    await withTestCluster('cancelled-early', performance, async (stage) => {
       const handle = await replace(stage);
       await until('an attempt', async () => (asked > 0 ? true : undefined));
       expect(await handle.query(replacementProgress)).toMatchObject({ stage: 'checking' });
@@ -48,8 +48,8 @@ describe('a replacement that a person cancels', () => {
 
   test('after the declaration is accepted: the workflow stops waiting, but the change is still carried out', async () => {
     const acceptDeclaration = async () => ({ revision: 2 });
-    const performance = perform({ others: { acceptDeclaration, lookAtReplacement: goingOn } });
-    await onStage('cancelled-late', performance, async (stage) => {
+    const performance = scriptActivities({ others: { acceptDeclaration, lookAtReplacement: goingOn } });
+    await withTestCluster('cancelled-late', performance, async (stage) => {
       await stage.done(await stage.request());
       const handle = await replace(stage);
       await until('the replacement triggers an operation', async () => performance.looks[1]);
@@ -72,8 +72,10 @@ test('a replacement polls its progress until it is done', async () => {
     looks += 1;
     return looks < 3 ? goingOn() : { state: 'done' as const, because: 'cp-2 is gone' };
   };
-  const performance = perform({ others: { acceptDeclaration: async () => ({ revision: 2 }), lookAtReplacement } });
-  await onStage('replaced', performance, async (stage) => {
+  const performance = scriptActivities({
+    others: { acceptDeclaration: async () => ({ revision: 2 }), lookAtReplacement },
+  });
+  await withTestCluster('replaced', performance, async (stage) => {
     await stage.done(await stage.request());
     const handle = await replace(stage);
     expect(await handle.result()).toMatchObject({ revision: 2 });

@@ -2,18 +2,18 @@ import { describe, expect, test } from 'vitest';
 import { WorkflowUpdateFailedError } from '@temporalio/client';
 import {
   trustAfterStage,
-  turnedBack,
+  rolledBackRotation,
   type AuthorityTrust,
   type Rotatable,
   type Rotation,
 } from '../../cluster/certificates/trust.ts';
-import type { RotationActivities, RotationLook } from '../../activities/contracts/campaigns.ts';
+import type { RotationActivities, RotationCheckResult } from '../../activities/contracts/campaigns.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { directRotation, rotationProgress, rotationWorkflowId } from '../../workflows/contracts.ts';
 import type { RotationProgress } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { perform } from './script.ts';
-import { onStage, until, type Stage } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { withTestCluster, until, type TestCluster } from './stage.ts';
 
 const at = '2026-01-01T00:00:00Z';
 const peers = 'etcd-peer';
@@ -38,13 +38,13 @@ function campaign(missing: (stage: string, look: number) => string[]) {
     },
     directRotation: async ({ turn }) => {
       const known = open();
-      const next = known && turn ? turnedBack(known, at) : known;
+      const next = known && turn ? rolledBackRotation(known, at) : known;
       if (next === undefined)
         throw new CkeError({ code: 'RotationRefused', message: 'it can’t be rolled back any more', remedy: 'never' });
       trust = next;
       return next;
     },
-    lookAtRotation: async (): Promise<RotationLook> => {
+    lookAtRotation: async (): Promise<RotationCheckResult> => {
       const rotation = open();
       if (rotation === undefined) return { state: 'over', missing: [], more: 0 };
       const gaps = missing(rotation.stage, (looks += 1));
@@ -58,10 +58,10 @@ function campaign(missing: (stage: string, look: number) => string[]) {
     },
     settleHolders: async () => void told.push(open()?.stage ?? ''),
   };
-  return { performance: perform({ others: activities }), stages, told };
+  return { performance: scriptActivities({ others: activities }), stages, told };
 }
 
-async function begin({ client, cluster, taskQueue }: Stage, of: Rotatable = peers) {
+async function begin({ client, cluster, taskQueue }: TestCluster, of: Rotatable = peers) {
   const wish = { by: 'alice@bastion', without: [] };
   return client.workflow.start<(input: object) => Promise<RotationProgress>>('rotateAuthority', {
     workflowId: rotationWorkflowId(cluster, of),
@@ -73,7 +73,7 @@ async function begin({ client, cluster, taskQueue }: Stage, of: Rotatable = peer
 describe('the rotation of a CA', () => {
   test('enters each stage only when the previous stage is complete', async () => {
     const { performance, stages } = campaign((stage, look) => (stage === 'trust-both' && look === 1 ? ['cp-2'] : []));
-    await onStage('rotation-stages', performance, async (stage) => {
+    await withTestCluster('rotation-stages', performance, async (stage) => {
       const handle = await begin(stage);
       await until('it waits', async () => (await handle.query(rotationProgress)).missing.includes('cp-2') || undefined);
       expect(stages).toEqual(['trust-both']);
@@ -88,7 +88,7 @@ describe('the rotation of a CA', () => {
     const asked: object[] = [];
     const { performance, stages } = campaign(() => []);
     const missingForRotation = async (input: object) => (asked.push(input), missing);
-    await onStage(
+    await withTestCluster(
       'rotation-asks',
       { ...performance, activities: { ...performance.activities, missingForRotation } },
       async (stage) => {
@@ -113,7 +113,7 @@ describe('the rotation of a CA', () => {
         throw new CkeError({ code: 'VaultSealed', message: 'Vault is sealed', remedy: 'retry' });
       return [];
     });
-    await onStage('rotation-sealed', performance, async (stage) => {
+    await withTestCluster('rotation-sealed', performance, async (stage) => {
       const handle = await begin(stage);
       const says = async () => (await handle.query(rotationProgress)).missing.includes('Vault is sealed') || undefined;
       await until('it says that Vault is sealed', says);
@@ -131,7 +131,7 @@ describe('the rotation of a CA', () => {
     ] as const) {
       let held = 'trust-both';
       const { performance, told } = campaign((stage) => (stage === held ? ['Vault does not believe it yet'] : []));
-      await onStage(`rotation-${name}`, performance, async (stage) => {
+      await withTestCluster(`rotation-${name}`, performance, async (stage) => {
         const handle = await begin(stage, of);
         const waits = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
         await until('it waits', waits);
@@ -149,7 +149,7 @@ describe('the rotation of a CA', () => {
   test('ends with the original CA when it is rolled back', async () => {
     let held = 'reissue';
     const { performance, stages } = campaign((stage) => (stage === held ? ['worker-1'] : []));
-    await onStage('rotation-back', performance, async (stage) => {
+    await withTestCluster('rotation-back', performance, async (stage) => {
       const handle = await begin(stage);
       await until('it waits', async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined);
       const said = { by: 'bob@bastion', without: [], turn: 'back' as const };
@@ -172,7 +172,7 @@ describe('the rotation of a CA', () => {
   test('refuses a rollback that comes too late, and continues', async () => {
     let held = 'drop-old';
     const { performance } = campaign((stage) => (stage === held ? ['worker-1'] : []));
-    await onStage('rotation-late', performance, async (stage) => {
+    await withTestCluster('rotation-late', performance, async (stage) => {
       const handle = await begin(stage);
       await until('drop-old', async () => (await handle.query(rotationProgress)).stage === 'drop-old' || undefined);
       const said = { by: 'bob@bastion', without: [], turn: 'back' as const };

@@ -2,8 +2,8 @@ import { WorkflowUpdateFailedError } from '@temporalio/client';
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { PlannedChange } from '../../cluster/saved-plan.ts';
-import { attributes, perform, toDo } from './script.ts';
-import { gate, onStage, until } from './stage.ts';
+import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
+import { gate, withTestCluster, until } from './stage.ts';
 
 const planned = (cluster: string): PlannedChange => ({
   version: 1,
@@ -18,11 +18,11 @@ const planned = (cluster: string): PlannedChange => ({
 describe('a saved plan', () => {
   test('applies to the first observation of the next operation; a second plan is refused while the first is queued', async () => {
     const first = gate();
-    const performance = perform({
-      look: (look) => (look === 1 || look === 3 ? toDo(attributes(['cp-1'])) : {}),
+    const performance = scriptActivities({
+      look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => first.opened,
     });
-    await onStage('saved-plan', performance, async (stage) => {
+    await withTestCluster('saved-plan', performance, async (stage) => {
       await stage.request();
       await until('an operation runs', async () => performance.calls[0]);
       const plan = planned(stage.cluster);
@@ -37,13 +37,13 @@ describe('a saved plan', () => {
 
   test('that has become stale fails its operation; the next operation runs without the plan', async () => {
     const stale = () => new CkeError({ code: 'StalePlan', message: 'cp-1 is not as it was', remedy: 'never' });
-    const performance = perform({
+    const performance = scriptActivities({
       look: (_look, round) => {
         if (round.planned) throw stale();
         return {};
       },
     });
-    await onStage('stale-plan', performance, async (stage) => {
+    await withTestCluster('stale-plan', performance, async (stage) => {
       const { lastReport } = await stage.done(await stage.request('alice', { planned: planned(stage.cluster) }));
       expect(lastReport).toMatchObject({ outcome: 'failed', done: [], failed: [{ code: 'StalePlan' }] });
       expect((await stage.done(await stage.request('bob'))).lastReport?.outcome).toBe('converged');

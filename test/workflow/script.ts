@@ -15,7 +15,7 @@ export interface Script {
 }
 
 /** Activities that follow a script, and a record of their calls. */
-export interface Performance {
+export interface ScriptedActivities {
   activities: Partial<Activities>;
   looks: Round[];
   /** Each call's activity name and node (if any), e.g. `updateNodeAttributes cp-1`, in the order in which the calls began. */
@@ -28,12 +28,12 @@ export interface Performance {
 export const nothingToDo: Plan = { phase: 'converged', steps: [], blockers: [], waits: [] };
 
 /** Builds a step that runs one activity per node. */
-export function attributes(nodes: string[], because = 'a label is missing'): UpdateNodeAttributes {
+export function nodeAttributesStep(nodes: string[], because = 'a label is missing'): UpdateNodeAttributes {
   return { kind: 'update-node-attributes', disruption: 'none', targets: nodes.map((node) => ({ node, because })) };
 }
 
 /** Builds an observation result whose plan has the given steps. */
-export function toDo(...steps: Plan['steps']): Partial<Decision> {
+export function decisionWithSteps(...steps: Plan['steps']): Partial<Decision> {
   return { plan: { ...nothingToDo, phase: 'node-attributes', steps } };
 }
 
@@ -41,8 +41,8 @@ export function toDo(...steps: Plan['steps']): Partial<Decision> {
  * Builds fake activities. Only the workflow tests use fakes, because these tests check the timing of activity calls. The
  * fakes send heartbeats and report failures like the real activities.
  */
-export function perform({ look, step, others }: Script): Performance {
-  const shown: Pick<Performance, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };
+export function scriptActivities({ look, step, others }: Script): ScriptedActivities {
+  const shown: Pick<ScriptedActivities, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };
   const over = Promise.withResolvers<void>();
   let epoch = 0;
   const activities = asActivities({

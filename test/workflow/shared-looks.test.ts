@@ -4,13 +4,13 @@ import { expect, inject, test } from 'vitest';
 import { serveQueue } from '../../worker/temporal.ts';
 import { clusterWorkflowId, operationWorkflowId, wake, watchQueue } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
-import { perform } from './script.ts';
-import { onStage, until } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { withTestCluster, until } from './stage.ts';
 
 /** A cluster whose nodes are split into three shares for observation. Observing the second share fails. */
 function largeCluster() {
   const queues: string[] = [];
-  const performance = perform({
+  const performance = scriptActivities({
     look: () => {
       queues.push(Context.current().info.taskQueue);
       return { shares: 3 };
@@ -24,7 +24,7 @@ function largeCluster() {
 
 test('observing a large cluster is split among Temporal workers; the worker that watches the cluster makes the plan', async () => {
   const { performance, queues } = largeCluster();
-  await onStage('shared', performance, async (stage) => {
+  await withTestCluster('shared', performance, async (stage) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });
     const watch = new AbortController();
     const taskQueue = watchQueue('shared');
@@ -51,7 +51,7 @@ test('observing a large cluster is split among Temporal workers; the worker that
 
 test('any Temporal worker may decide for a large cluster that no worker watches', async () => {
   const { performance, queues } = largeCluster();
-  await onStage('unwatched', performance, async (stage) => {
+  await withTestCluster('unwatched', performance, async (stage) => {
     await stage.done(await stage.request());
     const { lastReport } = await stage.done(await stage.request());
     expect(lastReport?.outcome).toBe('converged');

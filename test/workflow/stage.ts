@@ -17,10 +17,10 @@ import {
 import type { clusterWorkflow } from '../../workflows/index.ts';
 import { createWorker } from '../../worker/temporal.ts';
 import { markUnencrypted } from '../../worker/unencrypted.ts';
-import type { Performance } from './script.ts';
+import type { ScriptedActivities } from './script.ts';
 
 /** A test's handle on one cluster, which has a dedicated worker with the real workflow code and the given activities. */
-export interface Stage {
+export interface TestCluster {
   cluster: string;
   client: Client;
   taskQueue: string;
@@ -32,26 +32,29 @@ export interface Stage {
 }
 
 /** Connects to the test's Temporal server, for a cluster whose worker runs elsewhere. */
-export async function connectStage(cluster: string, codec?: PayloadCodec): Promise<Stage & { close(): Promise<void> }> {
+export async function connectTestCluster(
+  cluster: string,
+  codec?: PayloadCodec,
+): Promise<TestCluster & { close(): Promise<void> }> {
   const connection = await Connection.connect({ address: inject('temporalAddress') });
   const client = new Client({ connection, ...(codec && { dataConverter: { payloadCodecs: [codec] } }) });
-  return { ...stageOf(client, cluster), close: () => connection.close() };
+  return { ...testClusterOf(client, cluster), close: () => connection.close() };
 }
 
 /**
  * Runs `play` while a worker polls, then terminates the cluster's workflows. With a codec, client and worker both encrypt payloads,
  * as in production.
  */
-export async function onStage(
+export async function withTestCluster(
   cluster: string,
-  { activities, end }: Performance,
-  play: (stage: Stage) => Promise<void>,
+  { activities, end }: ScriptedActivities,
+  play: (stage: TestCluster) => Promise<void>,
   codec?: PayloadCodec,
 ): Promise<void> {
   installRuntime();
   const address = inject('temporalAddress');
   const connection = await NativeConnection.connect({ address });
-  const stage = await connectStage(cluster, codec);
+  const stage = await connectTestCluster(cluster, codec);
   const worker = await createWorker({
     connection,
     namespace: 'default',
@@ -84,7 +87,7 @@ function installRuntime(): void {
   }
 }
 
-function stageOf(client: Client, cluster: string): Stage {
+function testClusterOf(client: Client, cluster: string): TestCluster {
   const ask = () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status);
   return {
     cluster,

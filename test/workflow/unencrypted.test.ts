@@ -6,8 +6,8 @@ import { explainFailure } from '../../client/failure.ts';
 import { markUnencrypted } from '../../worker/unencrypted.ts';
 import { clusterWorkflowId, replaceWorkflowId, requestReconcile, wake } from '../../workflows/contracts.ts';
 import { historiesDirectory } from './record.ts';
-import { perform } from './script.ts';
-import { connectStage, onStage } from './stage.ts';
+import { scriptActivities } from './script.ts';
+import { connectTestCluster, withTestCluster } from './stage.ts';
 
 const key = { id: 'a', secret: Buffer.alloc(32, 'a') };
 const codec = createPayloadCodec({ current: async () => key, named: async () => key });
@@ -17,11 +17,11 @@ const message = /is not encrypted with a key of this manager: nothing was done.*
 test('a client without the encryption key can neither start work nor affect a running workflow', async () => {
   const accepted: string[] = [];
   const acceptDeclaration = async () => ({ revision: accepted.push('accepted') });
-  const performance = perform({ others: { acceptDeclaration } });
-  const play = async (stage: Parameters<Parameters<typeof onStage>[2]>[0]) => {
+  const performance = scriptActivities({ others: { acceptDeclaration } });
+  const play = async (stage: Parameters<Parameters<typeof withTestCluster>[2]>[0]) => {
     const { cluster, taskQueue } = stage;
     await stage.done(await stage.request());
-    const stranger = await connectStage(cluster);
+    const stranger = await connectTestCluster(cluster);
     const { workflow } = stranger.client;
     const input = { cluster, old: 'cp-2', replacement: 'cp-7', text: 'evil', baseRevision: 1, by: 'alice' };
     const start = { workflowId: replaceWorkflowId(cluster, 'cp-2'), taskQueue };
@@ -41,7 +41,7 @@ test('a client without the encryption key can neither start work nor affect a ru
     expect(performance.looks, 'only the manager’s requests cause observations').toHaveLength(2);
     expect(accepted).toEqual([]);
   };
-  await onStage('strangers', performance, play, codec);
+  await withTestCluster('strangers', performance, play, codec);
 });
 
 test.each([

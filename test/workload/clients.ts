@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Doors } from './doors.ts';
-import type { Held, Store } from './etcd-store.ts';
+import type { ServerPicker } from './doors.ts';
+import type { VersionedValue, Store } from './etcd-store.ts';
 import { firstValue, type Operation, type Outcome } from './history.ts';
 
 /** A client that runs until it is stopped. It repeatedly reads an object, then changes the object based on the value read. */
@@ -9,7 +9,7 @@ export interface Client {
   /** The client picks one of these objects at random for each iteration. */
   readonly objects: readonly string[];
   readonly kind: 'register' | 'log';
-  readonly doors: Doors<Store>;
+  readonly doors: ServerPicker<Store>;
   readonly pauseMilliseconds: number;
 }
 
@@ -19,7 +19,7 @@ const now = (): number => performance.now();
  * Runs the client until `stop` is aborted, and records each operation in `history`. A server that does not answer is avoided for a
  * while.
  */
-export async function work(client: Client, history: Operation[], stop: AbortSignal): Promise<void> {
+export async function runWorkloadClient(client: Client, history: Operation[], stop: AbortSignal): Promise<void> {
   const { name, objects, doors, pauseMilliseconds } = client;
   for (let count = 1; !stop.aborted; count++) {
     const object = objects[Math.floor(Math.random() * objects.length)] ?? '';
@@ -41,7 +41,7 @@ interface Turn {
 }
 
 /** Reads an object and records the answer. Throws if there is no answer. */
-export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Promise<Held | undefined> {
+export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Promise<VersionedValue | undefined> {
   const { object, store, history } = turn;
   const begin = now();
   const held = await store.read(object);
@@ -51,10 +51,11 @@ export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Prom
   return held;
 }
 
-const entriesOf = (held: Held | undefined): string[] => (held?.value ?? '').split(' ').filter((entry) => entry !== '');
+const entriesOf = (held: VersionedValue | undefined): string[] =>
+  (held?.value ?? '').split(' ').filter((entry) => entry !== '');
 
 /** Attempts one change and records its outcome. Throws if there is no answer. */
-async function changeOnce({ kind }: Client, turn: Turn & { held: Held; mark: string }): Promise<void> {
+async function changeOnce({ kind }: Client, turn: Turn & { held: VersionedValue; mark: string }): Promise<void> {
   const { object, store, history, held, mark } = turn;
   const begin = now();
   const note = (outcome: Outcome) => {
@@ -71,4 +72,4 @@ async function changeOnce({ kind }: Client, turn: Turn & { held: Held; mark: str
 }
 
 /** The initial value of an object of the given kind. */
-export const beginning = (kind: Client['kind']): string => (kind === 'log' ? '' : firstValue);
+export const initialValueOf = (kind: Client['kind']): string => (kind === 'log' ? '' : firstValue);

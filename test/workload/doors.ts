@@ -1,5 +1,5 @@
 /** The servers ("doors") that clients can use, some of which may be down. A server that did not answer is avoided for a while. */
-export interface Doors<T> {
+export interface ServerPicker<T> {
   /** Picks a random server, preferring servers that have not failed recently. */
   pick(): T;
   shun(door: T): void;
@@ -7,7 +7,7 @@ export interface Doors<T> {
 
 const shunMilliseconds = 3_000;
 
-export function createDoors<T>(all: readonly T[]): Doors<T> {
+export function createServerPicker<T>(all: readonly T[]): ServerPicker<T> {
   const shunned = new Map<T, number>();
   return {
     pick() {

@@ -2,7 +2,7 @@ import type { Etcd3 } from 'etcd3';
 import type { Outcome } from './history.ts';
 
 /** A value, and the version that guards a change to it. */
-export interface Held {
+export interface VersionedValue {
   readonly value: string;
   readonly version: string;
 }
@@ -10,9 +10,9 @@ export interface Held {
 /** A key-value store, accessed through one server. A call that throws counts as unanswered. */
 export interface Store {
   /** A linearizable read. Returns undefined if the object does not exist. */
-  read(object: string): Promise<Held | undefined>;
+  read(object: string): Promise<VersionedValue | undefined>;
   /** Fails if the object has changed since `held` was read. Creates the object if `held` is undefined. */
-  write(object: string, held: Held | undefined, value: string): Promise<Exclude<Outcome, 'unknown'>>;
+  write(object: string, held: VersionedValue | undefined, value: string): Promise<Exclude<Outcome, 'unknown'>>;
 }
 
 /** A store of etcd keys. Each write is a transaction that compares the key's revision. */

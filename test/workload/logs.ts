@@ -1,5 +1,5 @@
 import type { Append, LogRead, Operation, Violation } from './history.ts';
-import { againstRealTime, type Placed } from './real-time.ts';
+import { checkRealTimeOrder, type OrderedOperation } from './real-time.ts';
 
 /** Checks one append-only log. The last read must come after all other operations. */
 export function checkLog(object: string, history: readonly Operation[]): Violation[] {
@@ -16,7 +16,7 @@ export function checkLog(object: string, history: readonly Operation[]): Violati
         : [],
     ),
     ...reads.flatMap((read) => judgeRead(read, last.entries)),
-    ...againstRealTime([...appends, ...reads].flatMap((one) => placed(one, places))),
+    ...checkRealTimeOrder([...appends, ...reads].flatMap((one) => placed(one, places))),
   ];
 }
 
@@ -40,7 +40,7 @@ function judgeRead({ object, entries }: LogRead, last: readonly string[]): Viola
   ];
 }
 
-function placed(operation: Append | LogRead, places: Map<string, number>): Placed[] {
+function placed(operation: Append | LogRead, places: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   if (operation.kind === 'log-read') {
     const place = operation.entries.length;

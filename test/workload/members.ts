@@ -16,7 +16,7 @@ export interface MemberSample {
  * A running member counts as out of service after this many consecutive samples without an answer. Several are needed because any
  * member on a busy machine can be briefly unresponsive.
  */
-const silentLooks = 8;
+const maxSilentSamples = 8;
 
 /**
  * Checks that CKE never takes more than one voter out of service, that CKE never costs etcd its quorum, and that no machine has two
@@ -32,7 +32,7 @@ export function checkMembers(samples: readonly MemberSample[]): string[] {
       silent.set(address, answering.includes(address) ? 0 : (silent.get(address) ?? 0) + 1);
     const isIn = (address: string) => {
       const since = runningSince[address];
-      return since !== undefined && heard.get(address) === since && (silent.get(address) ?? 0) < silentLooks;
+      return since !== undefined && heard.get(address) === since && (silent.get(address) ?? 0) < maxSilentSamples;
     };
     const voters = members.filter(({ role }) => role === 'voter').map(({ address }) => address);
     const ours = voters.filter((address) => !isIn(address) && !excused.includes(address));

@@ -1,7 +1,7 @@
 import type { Violation } from './history.ts';
 
 /** An operation and its position in the total order that the store's final contents imply. */
-export interface Placed {
+export interface OrderedOperation {
   readonly object: string;
   readonly begin: number;
   /** Infinity for an unanswered operation, which may take effect at any later time. */
@@ -16,11 +16,11 @@ export interface Placed {
  * Checks linearizability: an operation that ended before another began must come first in the order. A read may share its position
  * with the write that it saw.
  */
-export function againstRealTime(operations: readonly Placed[]): Violation[] {
+export function checkRealTimeOrder(operations: readonly OrderedOperation[]): Violation[] {
   const byEnd = operations.toSorted((a, b) => a.end - b.end);
   const violations: Violation[] = [];
   let ended = 0;
-  let latest: Placed | undefined;
+  let latest: OrderedOperation | undefined;
   for (const operation of operations.toSorted((a, b) => a.begin - b.begin)) {
     for (let next = byEnd[ended]; next && next.end < operation.begin; next = byEnd[++ended])
       if (latest === undefined || next.place > latest.place) latest = next;

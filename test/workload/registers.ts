@@ -1,5 +1,5 @@
 import { firstValue, type Operation, type Read, type Violation, type Write } from './history.ts';
-import { againstRealTime, type Placed } from './real-time.ts';
+import { checkRealTimeOrder, type OrderedOperation } from './real-time.ts';
 
 /**
  * Checks one register. Each value is written at most once, and only over the value that was read before. So following the writes
@@ -16,7 +16,7 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
   return [
     ...writes.flatMap((write) => judgeWrite(write, places)),
     ...reads.flatMap((read) => judgeRead(read, places, writes)),
-    ...againstRealTime([...writes, ...reads].flatMap((one) => placed(one, places))),
+    ...checkRealTimeOrder([...writes, ...reads].flatMap((one) => placed(one, places))),
   ];
 }
 
@@ -52,7 +52,7 @@ function judgeRead({ object, value }: Read, places: Map<string, number>, writes:
     : [{ kind: 'thin-air', object, because: `${value} was read, and nobody wrote it` }];
 }
 
-function placed(operation: Write | Read, places: Map<string, number>): Placed[] {
+function placed(operation: Write | Read, places: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   const value = operation.kind === 'write' ? operation.to : operation.value;
   const place = places.get(value);

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientCredentials } from '../../activities/credentials.ts';
 import { fromJson } from '../e2e/json.ts';
-import type { Asked } from './rivers-clients.ts';
+import type { RiversRequest } from './rivers-clients.ts';
 
 /**
  * A standalone program that runs in a node's network namespace. It repeatedly changes a ConfigMap through rivers and reads it back.
@@ -44,7 +44,7 @@ function call({ method, path: where, body }: Call): Promise<Answer> {
 }
 
 /** Sends a request until `proper` accepts the answer, at most `mostAttempts` times, and prints the outcome. */
-async function ask(kind: Asked['kind'], one: Call, proper: (answer: Answer) => boolean): Promise<void> {
+async function ask(kind: RiversRequest['kind'], one: Call, proper: (answer: Answer) => boolean): Promise<void> {
   const at = Date.now();
   const failures: string[] = [];
   for (let attempt = 1; attempt <= mostAttempts; attempt += 1) {
@@ -57,7 +57,7 @@ async function ask(kind: Asked['kind'], one: Call, proper: (answer: Answer) => b
     await sleep(200);
   }
   const outcome = failures.length === mostAttempts ? 'failed' : 'ok';
-  const line: Asked = { kind, at, milliseconds: Date.now() - at, outcome, failures };
+  const line: RiversRequest = { kind, at, milliseconds: Date.now() - at, outcome, failures };
   stdout.write(`${JSON.stringify(line)}\n`);
 }
 

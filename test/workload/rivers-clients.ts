@@ -6,7 +6,7 @@ import { fromJson } from '../e2e/json.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 
 /** One request by a client that retries if its connection breaks. */
-export interface Asked {
+export interface RiversRequest {
   readonly kind: 'write' | 'read';
   /** Milliseconds since 1970. */
   readonly at: number;
@@ -19,7 +19,7 @@ export interface Asked {
 
 export interface RiversClients {
   /** Kills the clients and returns all their requests. */
-  stop(): Asked[];
+  stop(): RiversRequest[];
 }
 
 /** Starts one client on each of `nodes`. Each client writes and reads through its node's rivers, the local TCP proxy. */
@@ -40,7 +40,7 @@ export function startRiversClients(nodes: readonly LabNode[], credentials: Clien
         child.kill('SIGKILL');
         lines.push(...chunks.join('').split('\n').slice(0, -1));
       }
-      return lines.map((line) => fromJson<Asked>(line));
+      return lines.map((line) => fromJson<RiversRequest>(line));
     },
   };
 }

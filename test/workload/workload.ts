@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientCredentials } from '../../activities/credentials.ts';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
-import { requestsTo } from '../../activities/kubernetes/request.ts';
-import { beginning, readOnce, work, type Client } from './clients.ts';
+import { createRequestSender } from '../../activities/kubernetes/request.ts';
+import { initialValueOf, readOnce, runWorkloadClient, type Client } from './clients.ts';
 import { configMapStore } from './config-map-store.ts';
-import { createDoors } from './doors.ts';
+import { createServerPicker } from './doors.ts';
 import { etcdStore, type Store } from './etcd-store.ts';
 import type { Operation } from './history.ts';
 
-export interface WorkloadPlace {
+export interface WorkloadOptions {
   /** Addresses of all machines that are, were or become control planes. */
   readonly addresses: readonly string[];
   readonly etcd: ClientCredentials;
@@ -29,7 +29,13 @@ const timeoutMs = 3_000;
 const patienceMilliseconds = 60_000;
 
 /** Starts several clients that concurrently change registers and logs in etcd, and counters in ConfigMaps. */
-export async function startWorkload({ addresses, etcd, kubernetes, name, pace = 1 }: WorkloadPlace): Promise<Workload> {
+export async function startWorkload({
+  addresses,
+  etcd,
+  kubernetes,
+  name,
+  pace = 1,
+}: WorkloadOptions): Promise<Workload> {
   const etcds = addresses.map((address) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials: etcd, timeoutMs }),
   );
@@ -42,7 +48,7 @@ export async function startWorkload({ addresses, etcd, kubernetes, name, pace = 
   const stopped = new AbortController();
   for (const part of parts) for (const object of part.objects) await create(object, part);
   const clients = parts.flatMap((part, index) => {
-    const doors = createDoors<Store>(part.stores);
+    const doors = createServerPicker<Store>(part.stores);
     return [1, 2].map((number): Client => ({
       ...part,
       name: `c${index}${number}`,
@@ -50,7 +56,7 @@ export async function startWorkload({ addresses, etcd, kubernetes, name, pace = 
       pauseMilliseconds: pace * (index === 1 ? 150 : 60),
     }));
   });
-  const working = clients.map((client) => work(client, history, stopped.signal));
+  const working = clients.map((client) => runWorkloadClient(client, history, stopped.signal));
   return {
     async stop() {
       stopped.abort();
@@ -75,23 +81,23 @@ const numbered = (name: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
 
 function configMapsAt(address: string, credentials: ClientCredentials): Store {
-  return configMapStore(requestsTo(`https://${address}:6443`, credentials));
+  return configMapStore(createRequestSender(`https://${address}:6443`, credentials));
 }
 
 /** Creates an object through the first server that answers. If the object already exists, an earlier unanswered attempt created it. */
 async function create(object: string, { kind, stores }: Part): Promise<void> {
-  await anyOf(stores, async (store) => {
-    if ((await store.read(object)) === undefined) await store.write(object, undefined, beginning(kind));
+  await retryOnAnyStore(stores, async (store) => {
+    if ((await store.read(object)) === undefined) await store.write(object, undefined, initialValueOf(kind));
   });
 }
 
 /** The final read: reads the object from every server that answers. */
 async function readEverywhere(object: string, { kind, stores }: Part, history: Operation[]): Promise<void> {
-  await anyOf(stores, (store) => readOnce({ kind }, { object, store, history }));
+  await retryOnAnyStore(stores, (store) => readOnce({ kind }, { object, store, history }));
   await Promise.allSettled(stores.map((store) => readOnce({ kind }, { object, store, history })));
 }
 
-async function anyOf(stores: readonly Store[], call: (store: Store) => Promise<unknown>): Promise<void> {
+async function retryOnAnyStore(stores: readonly Store[], call: (store: Store) => Promise<unknown>): Promise<void> {
   const end = Date.now() + patienceMilliseconds;
   for (let failure: unknown; Date.now() < end; await sleep(500)) {
     for (const store of stores) {

@@ -1,4 +1,4 @@
-import type { EncryptionActivities, KeyChangeLook } from '../../activities/contracts/campaigns.ts';
+import type { EncryptionActivities, KeyChangeCheckResult } from '../../activities/contracts/campaigns.ts';
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 
 /** The external calls of the workflow that changes the encryption key for Secrets. The simulator replaces these calls. */
@@ -17,7 +17,7 @@ export interface KeyChangeCampaign {
 export type Pace = 'busy' | 'idle';
 
 /** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while servers are down. */
-export async function lookAtKeyChange(cluster: string, campaign: KeyChangeCampaign): Promise<Pace> {
+export async function checkKeyChange(cluster: string, campaign: KeyChangeCampaign): Promise<Pace> {
   const { activities, tell, wake } = campaign;
   const seen = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
   tell({ ...(seen.stage && { stage: seen.stage }), because: seen.because });
@@ -29,7 +29,7 @@ export async function lookAtKeyChange(cluster: string, campaign: KeyChangeCampai
 interface RewritePassInput {
   cluster: string;
   /** Result of the check that ran right before the rewrite. */
-  look: KeyChangeLook;
+  look: KeyChangeCheckResult;
 }
 
 /**

@@ -1,6 +1,6 @@
-import { pluginAuthority } from '../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable, Rotation } from '../../cluster/certificates/trust.ts';
-import type { RotationActivities, RotationLook, RotationPlace } from '../../activities/contracts/campaigns.ts';
+import type { RotationActivities, RotationCheckResult, RotationRef } from '../../activities/contracts/campaigns.ts';
 
 /** The external calls that a CA rotation makes. The simulator replaces these calls. */
 export interface RotationCampaign {
@@ -11,9 +11,9 @@ export interface RotationCampaign {
 
 /** Checks the rotation's current stage. If that stage is complete, advances to the next one. */
 export async function lookAtRotation(
-  place: RotationPlace,
+  place: RotationRef,
   { activities, wake }: RotationCampaign,
-): Promise<RotationLook> {
+): Promise<RotationCheckResult> {
   const seen = await activities.lookAtRotation(place);
   const { rotation, state } = seen;
   if (rotation === undefined || state === 'over') return seen;
@@ -32,4 +32,4 @@ export async function lookAtRotation(
  * login settings. So `settleHolders` must run first if pods must be restarted, or if Vault must trust other CAs when KMS plugins log in.
  */
 const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
-  of === pluginAuthority || (pods === 'restart' && stage === 'trust-both');
+  of === kmsPluginAuthority || (pods === 'restart' && stage === 'trust-both');

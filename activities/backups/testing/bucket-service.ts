@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 /** Ways in which S3-compatible services differ. */
-export interface Habits {
+export interface BucketQuirks {
   /** How the service treats checksum headers. Backblaze B2 refuses them; a bucket with Object Lock requires them. */
   checksums?: 'refused' | 'required';
   /** Set these to `no` to deny the permission. */
@@ -23,7 +23,7 @@ interface Refusal {
 type Answer = Refusal | { status: number; body?: string | Buffer; length?: number };
 
 /** Starts an in-memory S3 service with one bucket on loopback. It supports only single-part uploads and path-style URLs. */
-export async function startBucketService(habits: Habits = {}) {
+export async function startBucketService(habits: BucketQuirks = {}) {
   const objects = new Map<string, Buffer>();
   const server = createServer((request, response) => {
     void buffer(request).then((content) => {

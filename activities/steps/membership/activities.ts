@@ -1,8 +1,8 @@
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import type { EtcdActivities } from '../../contracts/steps.ts';
-import { staleBootstrap } from '../etcd-bootstrap.ts';
+import { staleMembershipError } from '../etcd-bootstrap.ts';
 import { addLearner, promoteLearner, startLearner } from './add.ts';
-import { changeRecord, recordMembership } from './record.ts';
+import { updateMembership, recordMembership } from './record.ts';
 import { removeMember } from './remove.ts';
 import { recordRemoval, stopRemovedMember, trashDirectory } from './retire.ts';
 import type { EtcdPorts } from '../etcd-access.ts';
@@ -41,8 +41,9 @@ export function membershipActivities(ports: MembershipPorts): MembershipActiviti
     addLearner: (mandate) => addLearner(ports, mandate),
     startLearner: (mandate) => startLearner(ports, mandate),
     recordSettled: (mandate) =>
-      changeRecord(ports, mandate, (membership) => {
-        if (membership?.memberId === undefined || membership.state === 'removed') throw staleBootstrap(mandate.node);
+      updateMembership(ports, mandate, (membership) => {
+        if (membership?.memberId === undefined || membership.state === 'removed')
+          throw staleMembershipError(mandate.node);
         return { ...membership, state: 'settled' };
       }),
     promoteLearner: (mandate) => promoteLearner(ports, mandate),
@@ -51,8 +52,8 @@ export function membershipActivities(ports: MembershipPorts): MembershipActiviti
     stopRemovedMember: (mandate) => stopRemovedMember(ports, mandate),
     trashDirectory: (mandate) => trashDirectory(ports, mandate),
     dropMembership: (mandate) =>
-      changeRecord(ports, mandate, (membership) => {
-        if (membership !== undefined && membership.state !== 'removed') throw staleBootstrap(mandate.node);
+      updateMembership(ports, mandate, (membership) => {
+        if (membership !== undefined && membership.state !== 'removed') throw staleMembershipError(mandate.node);
         return undefined;
       }),
   };

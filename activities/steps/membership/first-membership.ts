@@ -4,14 +4,14 @@ import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 
 /** A new membership with a new, empty data directory. */
-export function firstMembership(): Membership {
+export function newMembership(): Membership {
   return { directory: `m-${randomBytes(6).toString('hex')}`, state: 'first-start' };
 }
 
 /** The record for a new cluster: a new token (W-04), and a membership for each control plane. */
-export function founding(declaration: Pick<Declaration, 'nodes'>) {
+export function newBootstrapRecord(declaration: Pick<Declaration, 'nodes'>) {
   return {
     token: `cke-${randomBytes(16).toString('hex')}`,
-    memberships: Object.fromEntries(controlPlanes(declaration).map(({ name }) => [name, firstMembership()])),
+    memberships: Object.fromEntries(controlPlanes(declaration).map(({ name }) => [name, newMembership()])),
   };
 }

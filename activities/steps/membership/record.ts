@@ -1,20 +1,20 @@
 import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdRecord, Membership } from '../../../cluster/observation.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
-import { staleBootstrap } from '../etcd-bootstrap.ts';
+import { staleMembershipError } from '../etcd-bootstrap.ts';
 import type { EtcdPorts } from '../etcd-access.ts';
-import { firstMembership } from './first-membership.ts';
+import { newMembership } from './first-membership.ts';
 
 type MembershipUpdate = (membership: Membership | undefined) => Membership | undefined;
 
 /** Updates one node's membership in the etcd record by compare-and-swap (E-03). */
-export async function changeRecord(
+export async function updateMembership(
   { store, fence }: EtcdPorts,
   mandate: NodeMandate,
   change: MembershipUpdate,
 ): Promise<void> {
   const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
-  if (record.state !== 'done') throw staleBootstrap(mandate.node);
+  if (record.state !== 'done') throw staleMembershipError(mandate.node);
   const { [mandate.node]: before, ...others } = record.memberships;
   const after = change(before);
   if (JSON.stringify(after) === JSON.stringify(before)) return;
@@ -35,7 +35,7 @@ export async function recordedMembership(
 /** A node's recorded membership. @throws CkeError StalePlan when there is none, because the plan is outdated */
 export async function membershipOf(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership> {
   const membership = await recordedMembership(ports, mandate);
-  if (membership === undefined) throw staleBootstrap(mandate.node);
+  if (membership === undefined) throw staleMembershipError(mandate.node);
   return membership;
 }
 
@@ -44,10 +44,10 @@ export async function membershipOf(ports: EtcdPorts, mandate: NodeMandate): Prom
  * same directory, and no other membership ever uses it.
  */
 export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  return changeRecord(ports, mandate, (membership) => {
+  return updateMembership(ports, mandate, (membership) => {
     if (membership?.state === 'first-start') return membership;
-    if (membership !== undefined) throw staleBootstrap(mandate.node);
-    return firstMembership();
+    if (membership !== undefined) throw staleMembershipError(mandate.node);
+    return newMembership();
   });
 }
 
@@ -55,11 +55,11 @@ export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promis
 export async function removedMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership | undefined> {
   const membership = await recordedMembership(ports, mandate);
   if (membership === undefined || membership.state === 'removed') return membership;
-  throw atRisk(mandate.node, 'W-08', 'its member is not on record as removed');
+  throw memberDataAtRiskError(mandate.node, 'W-08', 'its member is not on record as removed');
 }
 
 /** The error for an action that is refused to protect a member's data. An operator has to investigate. */
-export function atRisk(node: string, rule: string, because: string): CkeError {
+export function memberDataAtRiskError(node: string, rule: string, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
     message: `etcd on ${node} is left alone: ${because}`,

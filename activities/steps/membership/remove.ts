@@ -2,8 +2,8 @@ import { etcdDataDirectory } from '../../../cluster/components/etcd.ts';
 import { departedGraceSeconds } from '../../../cluster/decide/membership-failed.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { controlPlanes, isControlPlane, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
-import { demand } from '../../../cluster/etcd/demand.ts';
-import { memberById, stableSeconds, steadyFor, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
+import { requireAllowed } from '../../../cluster/etcd/demand.ts';
+import { memberById, stableSeconds, secondsInSyncState, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import {
   failureCause,
   mayRemoveFailedVoter,
@@ -14,8 +14,8 @@ import { refused, type Verdict } from '../../../cluster/etcd/verdict.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import type { EtcdActivities } from '../../contracts/steps.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
-import { atRisk, membershipOf, recordedMembership } from './record.ts';
-import { access, steadyEtcd, type EtcdPorts } from '../etcd-access.ts';
+import { memberDataAtRiskError, membershipOf, recordedMembership } from './record.ts';
+import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from '../etcd-access.ts';
 
 type Removal = Parameters<EtcdActivities['removeMember']>[0];
 
@@ -26,22 +26,22 @@ type Removal = Parameters<EtcdActivities['removeMember']>[0];
 export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<void> {
   const { memberId, manner, node } = mandate;
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await access(ports, declaration);
+  const reach = await etcdAccessOf(ports, declaration);
   const recorded = await recordedMembership(ports, mandate);
   const facts = { declaration, recorded };
-  const etcd = await steadyEtcd({ ports, declaration, may: (seen) => mayRemove(mandate, facts, seen) });
+  const etcd = await observeEtcdUntilAllowed({ ports, declaration, may: (seen) => mayRemove(mandate, facts, seen) });
   const member = memberById(etcd, memberId);
   if (member === undefined) return;
   const act = `remove the etcd member of ${node}`;
-  if (member.node !== node) demand(refused('I-11', `member ${memberId} does not belong to ${node}`), act);
+  if (member.node !== node) requireAllowed(refused('I-11', `member ${memberId} does not belong to ${node}`), act);
   if (manner !== 'learner' && manner !== 'lost-data' && isControlPlane(declaration, node))
-    demand(refused('I-09', `${node} is declared as a control plane`), act);
-  if (manner === 'lost-data') await demandNoData(ports, mandate);
+    requireAllowed(refused('I-09', `${node} is declared as a control plane`), act);
+  if (manner === 'lost-data') await requireNoData(ports, mandate);
   await ports.fence.mayAct(mandate);
   if (manner === 'learner') return ports.etcd.removeLearner({ ...reach, memberId, recorded });
   if (manner === 'healthy-voter')
-    return ports.etcd.removeHealthyVoter({ ...reach, ...healthyVoter(mandate, declaration, etcd) });
-  await ports.etcd.removeFailedVoter({ ...reach, ...failedVoter(mandate, etcd) });
+    return ports.etcd.removeHealthyVoter({ ...reach, ...healthyVoterFacts(mandate, declaration, etcd) });
+  await ports.etcd.removeFailedVoter({ ...reach, ...failedVoterFacts(mandate, etcd) });
 }
 
 interface RemovalFacts {
@@ -52,21 +52,22 @@ interface RemovalFacts {
 function mayRemove(removal: Removal, { declaration, recorded }: RemovalFacts, etcd: ObservedEtcd): Verdict {
   const { manner, memberId } = removal;
   if (manner === 'learner') return mayRemoveLearner({ etcd, memberId, recorded });
-  if (manner === 'healthy-voter') return mayRemoveHealthyVoter({ ...healthyVoter(removal, declaration, etcd), etcd });
-  return mayRemoveFailedVoter({ ...failedVoter(removal, etcd), etcd });
+  if (manner === 'healthy-voter')
+    return mayRemoveHealthyVoter({ ...healthyVoterFacts(removal, declaration, etcd), etcd });
+  return mayRemoveFailedVoter({ ...failedVoterFacts(removal, etcd), etcd });
 }
 
-const healthyVoter = ({ memberId }: Removal, declaration: Declaration, etcd: ObservedEtcd) => ({
+const healthyVoterFacts = ({ memberId }: Removal, declaration: Declaration, etcd: ObservedEtcd) => ({
   memberId,
   wantedSize: controlPlanes(declaration).length,
   staying: controlPlaneNames(declaration),
   stableSeconds: stableSeconds(etcd),
 });
 
-const failedVoter = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => ({
+const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => ({
   memberId,
   cause: failureCause(memberById(etcd, memberId), manner === 'lost-data' ? 'directory-lost' : 'not-declared'),
-  failedSeconds: steadyFor(etcd, memberId, 'not'),
+  failedSeconds: secondsInSyncState(etcd, memberId, 'not'),
   graceSeconds: departedGraceSeconds,
 });
 
@@ -74,13 +75,13 @@ const failedVoter = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => ({
  * Confirms, right before the removal, that the member's data is still lost (W-05). If the data is back, the removal is refused, so that
  * the member can be started again.
  */
-async function demandNoData(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
+async function requireNoData(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
   const membership = await membershipOf(ports, mandate);
   const container = await place.docker.inspect('etcd');
   const state = await place.files.directoryState(etcdDataDirectory(place.declaration, membership.directory));
   if (container?.state !== 'running' && state !== 'intact') return;
-  throw atRisk(
+  throw memberDataAtRiskError(
     mandate.node,
     'W-05',
     container?.state === 'running' ? 'the member is running' : 'its data directory is intact',

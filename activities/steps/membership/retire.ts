@@ -1,5 +1,5 @@
 import { etcdDataDirectory, peerUrl } from '../../../cluster/components/etcd.ts';
-import { demand } from '../../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../../cluster/etcd/demand.ts';
 import { mayWipe, trashName } from '../../../cluster/etcd/directory.ts';
 import type { ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import { allowed, refused, type Verdict } from '../../../cluster/etcd/verdict.ts';
@@ -7,16 +7,16 @@ import type { Membership } from '../../../cluster/observation.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
 import { readLabels } from '../../labels.ts';
 import { stopAndRemove } from '../stop-and-remove.ts';
-import { changeRecord, removedMembership } from './record.ts';
-import { observedEtcd, type EtcdPorts } from '../etcd-access.ts';
+import { updateMembership, removedMembership } from './record.ts';
+import { observeEtcdOrThrow, type EtcdPorts } from '../etcd-access.ts';
 
 /** Records a member as removed, but only after a quorum read of the member list confirms that the member is gone (W-08). */
 export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const etcd = await observedEtcd(ports, declaration);
-  await changeRecord(ports, mandate, (membership) => {
+  const etcd = await observeEtcdOrThrow(ports, declaration);
+  await updateMembership(ports, mandate, (membership) => {
     if (membership === undefined || membership.state === 'removed') return membership;
-    demand(isNoMember(etcd, mandate.node, membership), `give up the etcd member of ${mandate.node}`);
+    requireAllowed(checkMemberRemoved(etcd, mandate.node, membership), `give up the etcd member of ${mandate.node}`);
     return { ...membership, state: 'removed' };
   });
 }
@@ -25,7 +25,7 @@ export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Pro
  * Checks that etcd lists neither the recorded member nor any other member on the node. The id alone is not enough, because the record may
  * hold the id of a former member.
  */
-function isNoMember(etcd: ObservedEtcd, node: string, { memberId }: Membership): Verdict {
+function checkMemberRemoved(etcd: ObservedEtcd, node: string, { memberId }: Membership): Verdict {
   const member = etcd.members.find(({ id, node: on }) => on === node || id === memberId);
   return member ? refused('W-08', `member ${member.id} is still in the member list`) : allowed;
 }
@@ -35,8 +35,8 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
   const place = await ports.places.anywhere(mandate);
   const membership = await removedMembership(ports, mandate);
   if (membership === undefined) return;
-  demand(
-    isNoMember(await observedEtcd(ports, place.declaration), mandate.node, membership),
+  requireAllowed(
+    checkMemberRemoved(await observeEtcdOrThrow(ports, place.declaration), mandate.node, membership),
     `stop etcd on ${mandate.node}`,
   );
   const container = await place.docker.inspect('etcd');
@@ -54,7 +54,7 @@ export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Pr
   const membership = await removedMembership(ports, mandate);
   if (membership?.memberId === undefined) return;
   const container = await place.docker.inspect('etcd');
-  const etcd = await observedEtcd(ports, place.declaration);
+  const etcd = await observeEtcdOrThrow(ports, place.declaration);
   const from = etcdDataDirectory(place.declaration, membership.directory);
   const { memberId } = membership;
   const verdict = mayWipe({
@@ -64,7 +64,7 @@ export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Pr
     peerUrl: peerUrl(place.node.address),
     condemned: 'no',
   });
-  demand(verdict, `put the data directory ${from} on ${mandate.node} into the trash`);
+  requireAllowed(verdict, `put the data directory ${from} on ${mandate.node} into the trash`);
   await ports.fence.mayAct(mandate);
   const name = trashName({ memberId, epoch: mandate.epoch, at: Math.floor(Date.now() / 1000) });
   await place.files.renamePath({ from, to: etcdDataDirectory(place.declaration, `trash/${name}`) });

@@ -11,7 +11,7 @@ import type { ContainerObservation, KubernetesNode, Observation, ObservedNode } 
 import type { Facts } from '../facts.ts';
 
 /** A value for the `encryption` parameter of `declare`: Vault wraps the data keys that encrypt Secrets. */
-export const byVault = '{provider: kms, vault: {address: "https://10.0.0.5:8200"}}';
+export const vaultKmsEncryption = '{provider: kms, vault: {address: "https://10.0.0.5:8200"}}';
 
 /**
  * Builds a declaration with the nodes cp-1, cp-2, … and worker-1, worker-2, …. `options` is the YAML to put under the `options` key, and
@@ -92,7 +92,7 @@ export function untouched(declaration: Declaration = declare()): Facts {
 /** Facts of machines that are prepared but run no component yet. */
 export function prepared(declaration: Declaration = declare()): Facts {
   const facts = untouched(declaration);
-  for (const { name } of declaration.nodes) seen(facts, name).preflight = 'passed';
+  for (const { name } of declaration.nodes) requireObservedNode(facts, name).preflight = 'passed';
   return facts;
 }
 
@@ -160,7 +160,7 @@ function registered(declaration: Declaration, node: NodeDeclaration, index: numb
 }
 
 /** The observed node; throws if it is unreachable. */
-export function seen({ observation }: Facts, name: string): ObservedNode {
+export function requireObservedNode({ observation }: Facts, name: string): ObservedNode {
   const node = observation.nodes[name];
   if (node?.state !== 'observed') throw new Error(`${name} is not observed`);
   return node;

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../canonical.ts';
 import { componentSpec } from '../../components/component-spec.ts';
 import type { Declaration } from '../../declaration/declaration.ts';
-import { enrolled } from '../../declaration/enrolled.ts';
+import { toEnrolledNode } from '../../declaration/enrolled.ts';
 import { controlPlanes, controlPlaneNames } from '../../declaration/nodes.ts';
 import type { EtcdMember, Membership } from '../../observation.ts';
 import type { Facts } from '../facts.ts';
@@ -33,7 +33,7 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
   records.etcd.memberships = Object.fromEntries(
     etcd.members.map(({ node = '', id }) => [node, { directory: 'm-1', memberId: id, state: 'settled' as const }]),
   );
-  records.nodes = Object.fromEntries(all.nodes.map((node) => [node.name, enrolled(node)]));
+  records.nodes = Object.fromEntries(all.nodes.map((node) => [node.name, toEnrolledNode(node)]));
   const declaration = keep(staying);
   kubernetes.apiEndpoints.ready = controlPlanes(declaration)
     .filter(({ name }) => before.includes(name))

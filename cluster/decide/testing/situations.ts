@@ -5,7 +5,7 @@ import { nodesOf, type Step } from '../../steps/step.ts';
 import type { Plan } from '../../plan.ts';
 import { endpointsIn } from '../../resources/endpoint-slice.ts';
 import type { Facts } from '../facts.ts';
-import { seen } from './fleet.ts';
+import { requireObservedNode } from './fleet.ts';
 
 /** A function with which a test changes the observed facts. It modifies the facts in place and returns them. */
 export type Change = (facts: Facts) => Facts;
@@ -28,11 +28,11 @@ export const unreachable =
   };
 
 /** Overrides fields of this component's container on each of these nodes. */
-export const looks =
+export const patchContainers =
   (component: Component, names: string[], change: Partial<ContainerObservation>): Change =>
   (facts) => {
     for (const name of names) {
-      const { containers } = seen(facts, name);
+      const { containers } = requireObservedNode(facts, name);
       const container = containers[component];
       if (container === undefined) throw new Error(`no ${component} on ${name}`);
       containers[component] = { ...container, ...change };
@@ -40,15 +40,15 @@ export const looks =
     return facts;
   };
 
-export const gone =
+export const missingContainer =
   (component: Component, ...names: string[]): Change =>
   (facts) => {
-    for (const name of names) delete seen(facts, name).containers[component];
+    for (const name of names) delete requireObservedNode(facts, name).containers[component];
     return facts;
   };
 
 export const stopped = (component: Component, ...names: string[]): Change =>
-  looks(component, names, {
+  patchContainers(component, names, {
     state: 'exited',
     exitCode: 137,
     upSeconds: 0,
@@ -56,16 +56,16 @@ export const stopped = (component: Component, ...names: string[]): Change =>
   });
 
 export const unhealthy = (component: Component, ...names: string[]): Change =>
-  looks(component, names, { health: { state: 'unhealthy', because: '/readyz says 500' } });
+  patchContainers(component, names, { health: { state: 'unhealthy', because: '/readyz says 500' } });
 
 export const unknownHealth = (component: Component, ...names: string[]): Change =>
-  looks(component, names, { health: { state: 'unknown', because: 'the probe timed out' } });
+  patchContainers(component, names, { health: { state: 'unknown', because: 'the probe timed out' } });
 
 export const starting = (component: Component, ...names: string[]): Change =>
-  looks(component, names, { upSeconds: 3, health: { state: 'unhealthy', because: 'it is starting' } });
+  patchContainers(component, names, { upSeconds: 3, health: { state: 'unhealthy', because: 'it is starting' } });
 
-export const dying = (component: Component, ...names: string[]): Change =>
-  looks(component, names, {
+export const crashLooping = (component: Component, ...names: string[]): Change =>
+  patchContainers(component, names, {
     state: 'restarting',
     restarts: 4,
     exitCode: 1,
@@ -79,11 +79,11 @@ export const outdated =
   (component: Component, ...names: string[]): Change =>
   (facts) => {
     for (const name of names) {
-      const container = seen(facts, name).containers[component];
+      const container = requireObservedNode(facts, name).containers[component];
       if (container?.spec === undefined) throw new Error(`no ${component} on ${name}`);
       const spec = JSON.parse(container.spec) as { container: { command: string[] } };
       spec.container.command.push('--old=true');
-      seen(facts, name).containers[component] = { ...container, spec: JSON.stringify(spec) };
+      requireObservedNode(facts, name).containers[component] = { ...container, spec: JSON.stringify(spec) };
     }
     return facts;
   };
@@ -91,11 +91,11 @@ export const outdated =
 export const etcdDirectory =
   (state: 'unknown' | 'absent' | 'empty' | 'intact', ...names: string[]): Change =>
   (facts) => {
-    for (const name of names) seen(facts, name).etcdDirectory = state;
+    for (const name of names) requireObservedNode(facts, name).etcdDirectory = state;
     return facts;
   };
 
-export const members =
+export const patchMembers =
   (names: string[], change: Partial<EtcdMember>): Change =>
   (facts) => {
     const { etcd } = facts.observation;
@@ -105,7 +105,7 @@ export const members =
   };
 
 export const unsynced = (...names: string[]): Change =>
-  members(names, { sync: 'unsynced', because: 'it does not answer', leader: 'unknown' });
+  patchMembers(names, { sync: 'unsynced', because: 'it does not answer', leader: 'unknown' });
 
 export const endpoints =
   (ready: string[], notReady: string[], draining: string[] = []): Change =>
@@ -121,7 +121,7 @@ export const endpoints =
     return facts;
   };
 
-export const aside =
+export const setAsideStep =
   (step: Step['kind'], node: string, component: Component | undefined, code: ErrorCode = 'CrashLoop'): Change =>
   (facts) => ({
     ...facts,
@@ -136,7 +136,7 @@ function addressOf({ declaration }: Facts, name: string): string {
 }
 
 /** Summarises a plan in one line per step, with the nodes that the step touches. */
-export function brief(plan: Plan, { declaration }: Facts): string[] {
+export function summarizeSteps(plan: Plan, { declaration }: Facts): string[] {
   const nameOf = (address: string) => declaration.nodes.find((node) => node.address === address)?.name ?? address;
   return plan.steps.map((step) => {
     const where = nodesOf(step).join(' ');

@@ -19,7 +19,7 @@ export function bad(words: string, rest: Omit<BadInput, 'words'>): BadInput {
  * Defines one test per bad input. The test expects a problem with the given code and path, whose text matches `says`. It also checks that
  * no problem has an overlong `got`, or an empty `want` or `hint`.
  */
-export function judge(cases: BadInput[]): void {
+export function testBadInputs(cases: BadInput[]): void {
   test.each(cases)('$words', ({ source, code, path, says }) => {
     const problems = refused(source);
     const found = problems.find((problem) => problem.code === code && (path === undefined || problem.path === path));

@@ -1,4 +1,4 @@
-import type { Demands } from '../demands.ts';
+import type { NodeRequirements } from '../demands.ts';
 import type { NodeFacts } from '../facts.ts';
 
 export const containerdSocket = '/run/containerd/containerd.sock';
@@ -32,7 +32,7 @@ export const readyNode: NodeFacts & { docker: typeof docker } = {
   firewalld: 'off',
 };
 
-export const ordinaryDemands: Demands = {
+export const ordinaryRequirements: NodeRequirements = {
   settings: [{ name: 'net/ipv4/ip_forward', wanted: '1' }],
   cgroup: 'any version',
   ports: [{ port: 6443, component: 'kube-apiserver' }],

@@ -1,22 +1,22 @@
-import { boundAdministrators, defaultsOf } from '../../declaration/defaults.ts';
+import { administratorsGroup, defaultsOf } from '../../declaration/defaults.ts';
 import type { Declaration } from '../../declaration/declaration.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import { builtIn } from './labels.ts';
+import { builtInLabels } from './labels.ts';
 
 /**
  * Binds the administrators' group, which our kubeconfigs use, to cluster-admin. Without this binding the group has no permissions. Returns
  * no object if the cluster's defaults use a different group.
  */
 export function administratorsBinding({ defaults }: Pick<Declaration, 'defaults'>): KubernetesObject[] {
-  if (defaultsOf(defaults).administrators !== boundAdministrators) return [];
+  if (defaultsOf(defaults).administrators !== administratorsGroup) return [];
   const apiGroup = 'rbac.authorization.k8s.io';
   return [
     {
       apiVersion: `${apiGroup}/v1`,
       kind: 'ClusterRoleBinding',
-      metadata: { name: boundAdministrators, labels: builtIn },
+      metadata: { name: administratorsGroup, labels: builtInLabels },
       roleRef: { apiGroup, kind: 'ClusterRole', name: 'cluster-admin' },
-      subjects: [{ apiGroup, kind: 'Group', name: boundAdministrators }],
+      subjects: [{ apiGroup, kind: 'Group', name: administratorsGroup }],
     },
   ];
 }

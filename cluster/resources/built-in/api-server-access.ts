@@ -1,6 +1,6 @@
 import { kubeletClientUser } from '../../certificates/catalogue.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import { bootstrapping } from './labels.ts';
+import { bootstrappingLabels } from './labels.ts';
 
 const kubeletAccess = 'system:kube-apiserver-to-kubelet';
 
@@ -8,7 +8,7 @@ const kubeletAccess = 'system:kube-apiserver-to-kubelet';
 const apiserverToKubelet: KubernetesObject = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRole',
-  metadata: { name: kubeletAccess, labels: bootstrapping },
+  metadata: { name: kubeletAccess, labels: bootstrappingLabels },
   rules: [
     {
       apiGroups: [''],
@@ -27,7 +27,7 @@ const apiserverToKubelet: KubernetesObject = {
 const apiserverBinding: KubernetesObject = {
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRoleBinding',
-  metadata: { name: 'system:kube-apiserver', labels: bootstrapping },
+  metadata: { name: 'system:kube-apiserver', labels: bootstrappingLabels },
   roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: kubeletAccess },
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: kubeletClientUser }],
 };

@@ -3,7 +3,7 @@ import { accepted, document, fleet } from '../../declaration/testing/minimal.ts'
 import { objectKey } from '../kubernetes-object.ts';
 import { builtInObjects } from './built-in-objects.ts';
 import { corefile } from './corefile.ts';
-import { builtIn } from './labels.ts';
+import { builtInLabels } from './labels.ts';
 import { unboundConf } from './unbound-conf.ts';
 
 const declaration = accepted(document(fleet(3, 2)));
@@ -43,7 +43,7 @@ test('the group used in kubeconfigs is bound to cluster-admin with "defaults: 2"
 });
 
 test('each built-in object has the label that is used to list built-in objects', () => {
-  for (const { metadata } of objects) expect(metadata.labels).toMatchObject(builtIn);
+  for (const { metadata } of objects) expect(metadata.labels).toMatchObject(builtInLabels);
 });
 
 test('changing the upstream DNS server changes both DNS ConfigMaps, but no pod spec', () => {

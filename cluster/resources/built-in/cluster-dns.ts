@@ -2,7 +2,7 @@ import type { KubernetesObject } from '../kubernetes-object.ts';
 import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsDeployment } from './coredns-deployment.ts';
 import { corefile } from './corefile.ts';
-import { bootstrapping, builtIn, corednsSelector, dnsNames } from './labels.ts';
+import { bootstrappingLabels, builtInLabels, corednsSelector, dnsNames } from './labels.ts';
 
 const namespace = 'kube-system';
 const rbac = 'rbac.authorization.k8s.io';
@@ -16,12 +16,12 @@ export function clusterDns(input: BuiltInInput): KubernetesObject[] {
     {
       apiVersion: 'v1',
       kind: 'ServiceAccount',
-      metadata: { name: dnsNames.account, namespace, labels: builtIn },
+      metadata: { name: dnsNames.account, namespace, labels: builtInLabels },
     },
     {
       apiVersion: `${rbac}/v1`,
       kind: 'ClusterRole',
-      metadata: { name: dnsNames.role, labels: bootstrapping },
+      metadata: { name: dnsNames.role, labels: bootstrappingLabels },
       rules: [
         { apiGroups: [''], resources: ['services', 'pods', 'namespaces'], verbs: ['list', 'watch'] },
         { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list', 'watch'] },
@@ -30,14 +30,14 @@ export function clusterDns(input: BuiltInInput): KubernetesObject[] {
     {
       apiVersion: `${rbac}/v1`,
       kind: 'ClusterRoleBinding',
-      metadata: { name: dnsNames.role, labels: bootstrapping },
+      metadata: { name: dnsNames.role, labels: bootstrappingLabels },
       roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: dnsNames.role },
       subjects: [{ kind: 'ServiceAccount', name: dnsNames.account, namespace }],
     },
     {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: { name: dnsNames.app, namespace, labels: builtIn },
+      metadata: { name: dnsNames.app, namespace, labels: builtInLabels },
       data: { Corefile: corefile(input) },
     },
     service(input),
@@ -50,7 +50,7 @@ function service({ declaration }: BuiltInInput): KubernetesObject {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: { name: dnsNames.app, namespace, labels: { ...builtIn, ...corednsSelector } },
+    metadata: { name: dnsNames.app, namespace, labels: { ...builtInLabels, ...corednsSelector } },
     spec: {
       clusterIP: declaration.cluster_dns_address,
       selector: corednsSelector,
@@ -66,6 +66,6 @@ function service({ declaration }: BuiltInInput): KubernetesObject {
 const disruptionBudget: KubernetesObject = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',
-  metadata: { name: `${dnsNames.app}-pdb`, namespace, labels: builtIn },
+  metadata: { name: `${dnsNames.app}-pdb`, namespace, labels: builtInLabels },
   spec: { maxUnavailable: 1, selector: { matchLabels: corednsSelector }, unhealthyPodEvictionPolicy: 'AlwaysAllow' },
 };

@@ -2,13 +2,13 @@ import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 import type { BuiltInInput } from './built-in-objects.ts';
 import { corednsPorts } from './corefile.ts';
-import { builtIn, corednsSelector, dnsNames } from './labels.ts';
+import { builtInLabels, corednsSelector, dnsNames } from './labels.ts';
 
 /** UID and GID of the image's unprivileged user. */
 const user = 65532;
 
 /** Seconds before a pod is evicted from a not-ready or unreachable node. The default of 300 s is too long for DNS. */
-const absenceSeconds = 30;
+const nodeDownTolerationSeconds = 30;
 
 /** The CoreDNS Deployment. Its replicas never share a node, and are spread over zones if the nodes have zone labels. */
 export function corednsDeployment({ declaration }: BuiltInInput): KubernetesObject {
@@ -16,7 +16,7 @@ export function corednsDeployment({ declaration }: BuiltInInput): KubernetesObje
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
-    metadata: { name: dnsNames.app, namespace: 'kube-system', labels: builtIn },
+    metadata: { name: dnsNames.app, namespace: 'kube-system', labels: builtInLabels },
     spec: {
       replicas: Math.min(2, declaration.nodes.length),
       strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 } },
@@ -64,7 +64,7 @@ const tolerations: Json[] = [
     key: `node.kubernetes.io/${state}`,
     operator: 'Exists',
     effect: 'NoExecute',
-    tolerationSeconds: absenceSeconds,
+    tolerationSeconds: nodeDownTolerationSeconds,
   })),
 ];
 

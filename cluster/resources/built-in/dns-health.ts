@@ -13,11 +13,11 @@ export interface PodCounts {
   ready: number;
   wanted: number;
   /** The pod that best explains why DNS is down, either in the whole cluster or on a Ready node. Absent when DNS works. */
-  idle?: IdlePod;
+  idle?: UnreadyPod;
 }
 
 /** A DNS pod that is not ready. */
-export interface IdlePod {
+export interface UnreadyPod {
   /** The pod's name, or the workload's name while the pod is missing. */
   name: string;
   /** Absent until the pod is scheduled. */

@@ -1,13 +1,13 @@
 import { ports } from '../../components/endpoint.ts';
-import { endpointSlice, type BareService, type Endpoints } from '../endpoint-slice.ts';
+import { endpointSlice, type SelectorlessService, type Endpoints } from '../endpoint-slice.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import { builtIn } from './labels.ts';
+import { builtInLabels } from './labels.ts';
 
 /**
  * The Service by which applications with their own etcd user (`cke-client etcd user add`) reach the cluster's etcd. Cybozu's CKE uses the
  * same Service name.
  */
-const etcdService: BareService = {
+const etcdService: SelectorlessService = {
   namespace: 'kube-system',
   name: 'cke-etcd',
   port: { name: 'etcd', port: ports.etcdClient },
@@ -17,7 +17,7 @@ const etcdService: BareService = {
 export const etcdServiceObject: KubernetesObject = {
   apiVersion: 'v1',
   kind: 'Service',
-  metadata: { namespace: etcdService.namespace, name: etcdService.name, labels: builtIn },
+  metadata: { namespace: etcdService.namespace, name: etcdService.name, labels: builtInLabels },
   spec: { clusterIP: 'None', ports: [{ ...etcdService.port, protocol: 'TCP', targetPort: ports.etcdClient }] },
 };
 

@@ -1,8 +1,8 @@
 /** Label of every built-in object, so that one list call per kind finds all of them. */
-export const builtIn = { 'cke.cybozu.com/built-in': 'true' } as const;
+export const builtInLabels = { 'cke.cybozu.com/built-in': 'true' } as const;
 
 /** Kubernetes puts this label on the default roles that the API server reconciles. Our roles have it too, like those of Cybozu's CKE. */
-export const bootstrapping = { ...builtIn, 'kubernetes.io/bootstrapping': 'rbac-defaults' } as const;
+export const bootstrappingLabels = { ...builtInLabels, 'kubernetes.io/bootstrapping': 'rbac-defaults' } as const;
 
 /** The object names are the same as in Cybozu's CKE, so that runbooks and dashboards written for CKE still work. */
 export const dnsNames = {

@@ -2,7 +2,7 @@ import type { Declaration } from '../../declaration/declaration.ts';
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 import type { BuiltInInput } from './built-in-objects.ts';
-import { builtIn, dnsNames } from './labels.ts';
+import { builtInLabels, dnsNames } from './labels.ts';
 import { unboundConf, unboundPaths } from './unbound-conf.ts';
 import { nodeAddressVariable, reloadUnbound, startUnbound } from './unbound-scripts.ts';
 
@@ -16,7 +16,7 @@ export function nodeDns(input: BuiltInInput): KubernetesObject[] {
     {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: { name, namespace, labels: builtIn },
+      metadata: { name, namespace, labels: builtInLabels },
       data: { 'unbound.conf': unboundConf(input) },
     },
     daemonSet(input),
@@ -31,7 +31,7 @@ function daemonSet({ declaration }: BuiltInInput): KubernetesObject {
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
-    metadata: { name, namespace, labels: builtIn },
+    metadata: { name, namespace, labels: builtInLabels },
     spec: {
       selector: { matchLabels: selector },
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '35%', maxUnavailable: 0 } },

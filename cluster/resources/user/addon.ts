@@ -22,7 +22,7 @@ export function addonPinOf({ metadata }: Pick<KubernetesObject, 'metadata'>): st
 }
 
 /** Returns the object with the add-on's annotations added and the declared image overrides applied. */
-export function ofAddon(
+export function asAddonObject(
   object: KubernetesObject,
   { name, images, pin }: Pick<Addon, 'name' | 'images'> & { pin: string },
 ): KubernetesObject {

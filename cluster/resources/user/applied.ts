@@ -48,15 +48,15 @@ export interface ResourceRefusal extends Attempts {
  * Whether the backoff after the last attempt is still running. A rejected object may be accepted later without any change, for example
  * once a webhook starts or a namespace exists. The object is therefore retried with exponential backoff, from 5 s up to 10 minutes.
  */
-export function isResting({ at, attempts }: Attempts, now: string): boolean {
+export function isInBackoff({ at, attempts }: Attempts, now: string): boolean {
   const seconds = Math.min(5 * 2 ** (attempts - 1), 600);
   return Date.parse(now) - Date.parse(at) < seconds * 1000;
 }
 
-const forgottenAfterSeconds = 3600;
+const attemptResetSeconds = 3600;
 
 /** Counts one more attempt. The count restarts if the previous attempt was an hour or more ago. */
-export function oneMore(before: Attempts | undefined, now: string): Attempts {
-  const isRecent = before !== undefined && Date.parse(now) - Date.parse(before.at) < forgottenAfterSeconds * 1000;
+export function countAttempt(before: Attempts | undefined, now: string): Attempts {
+  const isRecent = before !== undefined && Date.parse(now) - Date.parse(before.at) < attemptResetSeconds * 1000;
   return { at: now, attempts: isRecent ? before.attempts + 1 : 1 };
 }

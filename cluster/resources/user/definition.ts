@@ -61,7 +61,7 @@ function withoutAggregatedRules(object: KubernetesObject): KubernetesObject {
 }
 
 /** Adds the label that marks user-defined objects. The object is applied in this form. */
-export function labelled(object: KubernetesObject): KubernetesObject {
+export function withResourceLabel(object: KubernetesObject): KubernetesObject {
   const { labels, ...metadata } = object.metadata;
   return { ...object, metadata: { ...metadata, labels: { ...labels, [resourceLabel]: resourceLabelValue } } };
 }

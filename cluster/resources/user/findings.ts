@@ -1,7 +1,7 @@
 import { whyRenew, lifetimesOf } from '../../certificates/expiry.ts';
 import { signingIssuer, trustedIssuers } from '../../certificates/trust.ts';
 import type { Declaration } from '../../declaration/declaration.ts';
-import { isResting, type AppliedResource, type Attempts } from './applied.ts';
+import { isInBackoff, type AppliedResource, type Attempts } from './applied.ts';
 import { keyOf, nameOf, type ResourceKey } from './resource-key.ts';
 
 /** The observed state of user-defined objects. */
@@ -55,7 +55,7 @@ export function findingsOf(facts: ResourceFacts): ResourceFindings {
     const reason = whyApply(facts, key, revision);
     if (reason === undefined) continue;
     const held = refusal ?? repeatedConflict(record, reason);
-    const isBackingOff = held !== undefined && isResting(held, at);
+    const isBackingOff = held !== undefined && isInBackoff(held, at);
     if (held !== undefined && (isBackingOff || held === refusal))
       refused.push({ key, because: held.because, ...rotationHoldOf(record) });
     if (!isBackingOff) outdated.push({ key, because: reason.because, ...rotationHoldOf(record) });
@@ -66,7 +66,7 @@ export function findingsOf(facts: ResourceFacts): ResourceFindings {
     const deletionRefusal = refusal?.revision === undefined ? refusal : undefined;
     if (deletionRefusal !== undefined) refused.push({ key, because: deletionRefusal.because });
     const because = 'its definition was deleted';
-    if (deletionRefusal === undefined || !isResting(deletionRefusal, at))
+    if (deletionRefusal === undefined || !isInBackoff(deletionRefusal, at))
       unwanted.push({ key, because, revision, fate: kept ? 'keep' : 'delete', ...(deletedBy && { deletedBy }) });
   }
   return {
@@ -133,7 +133,7 @@ function whyCertificatesOutdated(
   { trusts, certificate }: AppliedResource,
   at: string,
 ) {
-  if (trusts !== undefined && trusts !== trustedNames(declaration))
+  if (trusts !== undefined && trusts !== webhookIssuerNames(declaration))
     return 'its webhooks trust other CAs than they should';
   if (certificate === undefined) return undefined;
   if (certificate.issuer !== signingIssuer(declaration.trust, 'kubernetes-webhook'))
@@ -145,6 +145,6 @@ function whyCertificatesOutdated(
  * Names of the issuers that webhooks trust, as one string. The string changes whenever the CAs change, because an issuer name is never
  * reused.
  */
-export function trustedNames({ trust }: Pick<Declaration, 'trust'>): string {
+export function webhookIssuerNames({ trust }: Pick<Declaration, 'trust'>): string {
   return trustedIssuers(trust, 'kubernetes-webhook')?.join(',') ?? 'first';
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { definitionOf, isKept, labelled, serviceToCertify } from './definition.ts';
-import { inRankOrder, takesMoreAlong } from './rank.ts';
+import { definitionOf, isKept, withResourceLabel, serviceToCertify } from './definition.ts';
+import { inRankOrder, hasCascadingDeletion } from './rank.ts';
 import { describeResource, nameOf, resourceKey } from './resource-key.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
@@ -30,8 +30,8 @@ test('in which order are objects applied?', () => {
 });
 
 test('a custom kind with the name of a built-in kind is not treated as built-in', () => {
-  expect(takesMoreAlong(key('example.com/v1', 'Namespace'))).toBe(false);
-  expect(takesMoreAlong(key('v1', 'Namespace'))).toBe(true);
+  expect(hasCascadingDeletion(key('example.com/v1', 'Namespace'))).toBe(false);
+  expect(hasCascadingDeletion(key('v1', 'Namespace'))).toBe(true);
 });
 
 test.each<[string, KubernetesObject, string]>([
@@ -62,7 +62,7 @@ test('fields that only an API server may set are not stored, nor kubectl’s cop
 });
 
 test('the user’s labels are kept when our label is added', () => {
-  const { labels } = labelled(object('v1', 'ConfigMap', { labels: { app: 'web' } })).metadata;
+  const { labels } = withResourceLabel(object('v1', 'ConfigMap', { labels: { app: 'web' } })).metadata;
   expect(labels).toEqual({ app: 'web', 'cke.cybozu.com/resource': 'user' });
 });
 

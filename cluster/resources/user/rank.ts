@@ -1,5 +1,5 @@
 import { nameOf, type ResourceKey } from './resource-key.ts';
-import { isKubernetesOwn } from './scope.ts';
+import { isBuiltInGroup } from './scope.ts';
 
 /**
  * Kinds that others depend on come first. Kinds on one line are applied at the same time. Cybozu's CKE and Helm use almost the same order.
@@ -26,7 +26,7 @@ const workloads = [
   'Job',
   'CronJob',
 ];
-const last = ['APIService', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
+const kindsAppliedLast = ['APIService', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
 const policies = ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding'];
 
 const [workloadRank, otherRank, lastRank] = [order.length, order.length + 1, order.length + 2];
@@ -37,8 +37,8 @@ const [workloadRank, otherRank, lastRank] = [order.length, order.length + 1, ord
  */
 export function rankOf(key: ResourceKey): number {
   const { group, kind } = nameOf(key);
-  if (!isKubernetesOwn(group)) return otherRank;
-  if (last.includes(kind) || policies.includes(kind)) return lastRank;
+  if (!isBuiltInGroup(group)) return otherRank;
+  if (kindsAppliedLast.includes(kind) || policies.includes(kind)) return lastRank;
   if (workloads.includes(kind)) return workloadRank;
   const found = order.findIndex((kinds) => kinds.includes(kind));
   return found === -1 ? otherRank : found;
@@ -53,7 +53,7 @@ export function inRankOrder(keys: readonly ResourceKey[]): ResourceKey[] {
 export const isWorkload = (key: ResourceKey): boolean => rankOf(key) === workloadRank;
 
 /** Whether deleting the object also deletes other objects or data, such as the contents of a Namespace. Such a deletion needs approval. */
-export function takesMoreAlong(key: ResourceKey): boolean {
+export function hasCascadingDeletion(key: ResourceKey): boolean {
   const { group, kind } = nameOf(key);
-  return isKubernetesOwn(group) && ['CustomResourceDefinition', 'Namespace', 'PersistentVolumeClaim'].includes(kind);
+  return isBuiltInGroup(group) && ['CustomResourceDefinition', 'Namespace', 'PersistentVolumeClaim'].includes(kind);
 }

@@ -31,7 +31,7 @@ const clusterScoped: Record<string, readonly string[]> = {
 };
 
 /** Whether an API group is built into Kubernetes. The suffix `.k8s.io` is no proof, because other projects use it, too. */
-export const isKubernetesOwn = (group: string): boolean => group in clusterScoped;
+export const isBuiltInGroup = (group: string): boolean => group in clusterScoped;
 
 /** Whether a built-in kind is namespaced. Returns undefined for other kinds, because only the API server knows their scope. */
 export function isNamespaced({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>): boolean | undefined {

@@ -14,22 +14,22 @@ type CaBundleSetter = (object: KubernetesObject, caBundle: string) => Kubernetes
 
 /** Kinds that make API servers call another server, such as a webhook. Each maps to the function that sets its `caBundle`. */
 const caBundleSetters: Readonly<Record<string, CaBundleSetter>> = {
-  ValidatingWebhookConfiguration: webhooksTrusting,
-  MutatingWebhookConfiguration: webhooksTrusting,
+  ValidatingWebhookConfiguration: withWebhookCaBundles,
+  MutatingWebhookConfiguration: withWebhookCaBundles,
   APIService: (object, caBundle) => specWith(object, { caBundle }),
-  CustomResourceDefinition: conversionTrusting,
+  CustomResourceDefinition: withConversionCaBundle,
 };
 
 /** Whether the object requests injection of our webhook CA, and its kind supports that. */
-export const wantsAuthority = ({ kind, metadata }: KubernetesObject): boolean =>
+export const wantsCaInjection = ({ kind, metadata }: KubernetesObject): boolean =>
   Object.hasOwn(caBundleSetters, kind) && metadata.annotations?.[injectAnnotation] === 'true';
 
 /** Returns the object with every `caBundle` field set to the given value (base64-encoded PEM). */
-export function trusting(object: KubernetesObject, caBundle: string): KubernetesObject {
+export function withCaBundle(object: KubernetesObject, caBundle: string): KubernetesObject {
   return caBundleSetters[object.kind]?.(object, caBundle) ?? object;
 }
 
-function webhooksTrusting(object: KubernetesObject, caBundle: string): KubernetesObject {
+function withWebhookCaBundles(object: KubernetesObject, caBundle: string): KubernetesObject {
   const webhooks = Array.isArray(object['webhooks']) ? object['webhooks'] : [];
   const withAuthority = (webhook: Json): Json =>
     isObject(webhook) ? overlay(webhook, { clientConfig: { caBundle } }) : webhook;
@@ -37,7 +37,7 @@ function webhooksTrusting(object: KubernetesObject, caBundle: string): Kubernete
 }
 
 /** Leaves a CRD without a conversion webhook unchanged, because it has no `caBundle` field. */
-function conversionTrusting(object: KubernetesObject, caBundle: string): KubernetesObject {
+function withConversionCaBundle(object: KubernetesObject, caBundle: string): KubernetesObject {
   const { conversion } = specOf(object);
   if (!isObject(conversion) || !isObject(conversion['webhook'])) return object;
   return specWith(object, { conversion: { webhook: { clientConfig: { caBundle } } } });

@@ -9,7 +9,7 @@ import { nodeTable } from '../../../client/status-text.ts';
 import { decide } from '../../../cluster/decide/decide.ts';
 import { converged, untouched } from '../../../cluster/decide/testing/fleet.ts';
 import { declareFleet, fleetYaml, withRecords } from '../../fleet/declare-fleet.ts';
-import { nodesFromMemory, portsBeside } from '../../fleet/from-memory.ts';
+import { nodesFromMemory, fakeObservePorts } from '../../fleet/from-memory.ts';
 
 /** CPU time of one kind of work, in milliseconds for each size of the fleet. */
 export interface Growth {
@@ -26,7 +26,7 @@ type Work = () => unknown;
 export async function growth(sizes: readonly number[]): Promise<Growth[]> {
   const found = new Map<string, number[]>();
   for (const size of sizes)
-    for (const [what, run] of Object.entries(works(size))) {
+    for (const [what, run] of Object.entries(tasksToMeasure(size))) {
       await run();
       const spent = [await cpuOf(run), await cpuOf(run), await cpuOf(run)];
       found.set(what, [...(found.get(what) ?? []), Math.min(...spent)]);
@@ -40,7 +40,7 @@ export function exponent(sizes: readonly number[], milliseconds: readonly number
   return Math.log(times(milliseconds)) / Math.log(times(sizes));
 }
 
-function works(nodes: number): Record<string, Work> {
+function tasksToMeasure(nodes: number): Record<string, Work> {
   const steady = withRecords(converged(declareFleet(nodes)));
   const calm = clusterFromMemory(nodes, steady);
   const bare = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
@@ -63,7 +63,7 @@ function clusterFromMemory(nodes: number, { declaration, observation }: ReturnTy
     declarations: { get: async () => latest },
     approvals: { list: async () => [], policy: async () => undefined },
   } as unknown as Pick<Store, 'declarations' | 'approvals'>;
-  const observe = portsBeside(nodesFromMemory(observation), observation);
+  const observe = fakeObservePorts(nodesFromMemory(observation), observation);
   const views = viewActivities({ store, declarations: acceptedDeclarations(store.declarations), observe });
   const cluster = declaration.name;
   return {

@@ -4,10 +4,10 @@ import { cpuUsage } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { decide } from '../../../cluster/decide/decide.ts';
-import { planFleet, reachFleet, type FleetOptions } from '../../fleet/look-at-fleet.ts';
-import type { Told } from '../../fleet/serve.ts';
+import { planFleet, createFleetObserver, type FleetOptions } from '../../fleet/look-at-fleet.ts';
+import type { FleetStats } from '../../fleet/serve.ts';
 
-export const looksColumns = [
+export const observationColumns = [
   'what',
   'seconds',
   'worker’s CPU, s',
@@ -17,20 +17,20 @@ export const looksColumns = [
 ];
 
 /** Measures how a new worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns table rows. */
-export async function looks(options: FleetOptions): Promise<string[][]> {
+export async function measureFleetObservations(options: FleetOptions): Promise<string[][]> {
   const server = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
-  const told = async (): Promise<Told> => {
-    const [answer] = (await once(server, 'message')) as [Told];
+  const told = async (): Promise<FleetStats> => {
+    const [answer] = (await once(server, 'message')) as [FleetStats];
     return answer;
   };
-  const ask = (): Promise<Told> => {
+  const ask = (): Promise<FleetStats> => {
     const answer = told();
     server.send('tell');
     return answer;
   };
   const { port } = await told();
   const plan = planFleet(options);
-  const worker = reachFleet(plan, port);
+  const worker = createFleetObserver(plan, port);
   const rows: string[][] = [];
 
   /** Measures `run`, which may observe the nodes, and adds a row to the table. */

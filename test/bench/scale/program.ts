@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
-import { provenSeconds } from '../../../activities/observe/observe-node.ts';
+import { assumeHealthySeconds } from '../../../activities/observe/observe-node.ts';
 import { loadSettings } from '../../../activities/settings.ts';
 import { count } from '../../../client/output.ts';
 import { askStatus } from '../../../client/requests.ts';
@@ -13,7 +13,7 @@ import { explain } from '../../../lab/errors.ts';
 import { fleetYaml } from '../../fleet/declare-fleet.ts';
 import { openFleetSite, type FleetSite } from '../../fleet/site.ts';
 import type { Fault } from '../../fleet/whole-fleet.ts';
-import { quantile, seconds, spread, whole } from '../figures.ts';
+import { quantile, seconds, p50AndP95Text, roundedText } from '../figures.ts';
 import { memoryOf, processorMilliseconds } from '../process-figures.ts';
 import { costOfReconcile, reconcileOnce } from '../reconcile.ts';
 import { largestPayload } from './payloads.ts';
@@ -68,7 +68,7 @@ const spentText = (wall: number, { workers, temporal, fleet }: Cpu): string =>
   `${time(wall)}; CPU ${workers.map(time).join(' + ')}, Temporal ${time(temporal)}, fleet ${time(fleet)}`;
 
 const time = (milliseconds: number): string =>
-  milliseconds < 1000 ? whole(Math.max(0, milliseconds), 'ms') : seconds(milliseconds);
+  milliseconds < 1000 ? roundedText(Math.max(0, milliseconds), 'ms') : seconds(milliseconds);
 
 async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''): Promise<void> {
   const file = join(site.directory, 'cluster.yaml');
@@ -81,8 +81,8 @@ const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, 
 /** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
 async function noOp(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
-  // Wait, so that health probes are not measured: an observation probes each container until it has run for `provenSeconds`.
-  await sleep(provenSeconds * 1000);
+  // Wait, so that health probes are not measured: an observation probes each container until it has run for `assumeHealthySeconds`.
+  await sleep(assumeHealthySeconds * 1000);
   await reconcile(bench);
   const pids = pidsOf(site);
   const walls: number[] = [];
@@ -96,7 +96,7 @@ async function noOp(bench: Bench): Promise<Row[]> {
 }
 
 /** Containers of healthy nodes are killed one after the other. */
-async function deaths({ site, nodes, rounds }: Bench, healthy = nodes - 1): Promise<string> {
+async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nodes - 1): Promise<string> {
   const times: number[] = [];
   for (let kill = 0; kill < rounds; kill++) {
     const node = `worker-${1 + Math.floor((kill * healthy) / rounds)}`;
@@ -105,7 +105,7 @@ async function deaths({ site, nodes, rounds }: Bench, healthy = nodes - 1): Prom
     // Let the operation that restarted the container finish.
     await sleep(1000);
   }
-  return spread(times);
+  return p50AndP95Text(times);
 }
 
 /** Replaces the workers. Measures how long until they watch all nodes, and whether any node was reported unreachable meanwhile. */
@@ -131,7 +131,7 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
 async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
   const newKubelets = `options: {kubelet: {extra_args: [--v=${verbosity}]}}\n`;
   return [
-    ['killed container until it runs, p50 / p95', await deaths(bench), 'p95 < 2 s'],
+    ['killed container until it runs, p50 / p95', await measureKillRecovery(bench), 'p95 < 2 s'],
     ['new kubelets everywhere, 50 at a time', await timed(bench.site, () => apply(bench, newKubelets)), '< 60 s'],
   ];
 }
@@ -143,11 +143,11 @@ async function memory(bench: Bench): Promise<Row[]> {
   const before = resident();
   for (let look = looks / 10; look < looks; look++) await reconcile(bench);
   const what = `memory of a worker after ${looks / 10} looks, and after ${looks}`;
-  return [[what, `${whole(before, 'MB')}, ${whole(resident(), 'MB')}`, '< 400 MB, flat']];
+  return [[what, `${roundedText(before, 'MB')}, ${roundedText(resident(), 'MB')}`, '< 400 MB, flat']];
 }
 
 /** 30 % of the nodes never respond, 5 % respond after 30 s, and one node sends an endless list. */
-async function sickFleet(bench: Bench): Promise<Row[]> {
+async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
   const { site, nodes } = bench;
   const names = Array.from({ length: nodes - 1 }, (_, index) => `worker-${index + 1}`);
   const [silent, slow] = [Math.floor(nodes * 0.3), Math.ceil(nodes * 0.05)];
@@ -161,7 +161,7 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
   for (const [fault, broken] of faults) await site.fleet({ order: 'break', nodes: broken, fault });
   await sleep(restSeconds * 1000);
   const reads = await countReads(site, restSeconds);
-  const died = await deaths(bench, healthy);
+  const died = await measureKillRecovery(bench, healthy);
   const most = Math.max(...site.workers().map((pid) => memoryOf(pid, 'VmHWM'))) / 1024;
   const more = (reads.vault + reads.etcd - atRest.vault - atRest.etcd) / restSeconds;
   const all = names.slice(healthy);
@@ -172,7 +172,7 @@ async function sickFleet(bench: Bench): Promise<Row[]> {
   return [
     [`killed container, while ${all.length} other nodes are sick, p50 / p95`, died, 'as above'],
     ['… more reads of Vault and etcd than before', `${more.toFixed(1)} a second`, '< 5'],
-    ['… peak memory of a worker so far', whole(most, 'MB'), ''],
+    ['… peak memory of a worker so far', roundedText(most, 'MB'), ''],
   ];
 }
 
@@ -198,13 +198,17 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
     add(...(await repairAndRollout(bench, 1)));
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
     add(['renew all certificates', await timed(site, renew), '< 5 min']);
-    add(...(await sickFleet(bench)));
+    add(...(await measureFaultyFleet(bench)));
     for (const [index, other] of otherCounts.entries()) {
       add(...(await restart(bench, other)));
       add(...(await noOp(bench)));
       add(...(await repairAndRollout(bench, 2 + index)));
     }
-    add(['largest payload in Temporal’s histories', whole((await largestPayload(client)) / 1000, 'kB'), '< 512 kB']);
+    add([
+      'largest payload in Temporal’s histories',
+      roundedText((await largestPayload(client)) / 1000, 'kB'),
+      '< 512 kB',
+    ]);
   } catch (error) {
     process.exitCode = 1;
     say(explain(error));

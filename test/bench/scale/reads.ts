@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { loadSettings, type Settings } from '../../../activities/settings.ts';
-import { createVaultClient, vaultServers } from '../../../activities/vault/client.ts';
+import { createVaultClient, vaultClientOptionsOf } from '../../../activities/vault/client.ts';
 import type { FleetSite } from '../../fleet/site.ts';
 
 export interface Reads {
@@ -16,7 +16,7 @@ export interface Reads {
 /** Counts the requests to Vault (by its audit log) and the reads of the management etcd (by its metrics) for some seconds. */
 export async function countReads(site: FleetSite, seconds: number): Promise<Reads> {
   const { vault, etcd } = loadSettings(site.settings);
-  const client = createVaultClient(vaultServers(vault));
+  const client = createVaultClient(vaultClientOptionsOf(vault));
   const log = join(site.directory, 'vault-audit.log');
   const audit = { path: 'sys/audit/reads', token: site.vaultToken };
   await client.write({ ...audit, body: { type: 'file', options: { file_path: log } }, shape: z.unknown() });

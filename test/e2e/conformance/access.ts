@@ -4,41 +4,41 @@ import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { ended, pod, running, shell, sleeping } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { runPodToCompletion, pod, startPod, shellContainer, sleepContainer } from './pods.ts';
 
 const accountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
 const readPods = { apiGroups: [''], resources: ['pods'], verbs: ['get', 'list'] };
 const rbac = 'rbac.authorization.k8s.io';
 
-async function tokenOf(place: Place, account: string, spec: object = {}): Promise<string> {
+async function tokenOf(place: CheckNamespace, account: string, spec: object = {}): Promise<string> {
   const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec };
   const { status } = await place.post<{ status: { token: string } }>('ServiceAccount', account, 'token', body);
   return status.token;
 }
 
-async function review(place: Place, token: string, audiences?: string[]): Promise<V1TokenReview['status']> {
+async function review(place: CheckNamespace, token: string, audiences?: string[]): Promise<V1TokenReview['status']> {
   const spec = { token, ...(audiences && { audiences }) };
   const body = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec };
   const path = '/apis/authentication.k8s.io/v1/tokenreviews';
   return (await place.api.json<V1TokenReview>({ method: 'POST', path, body })).status;
 }
 
-const podsPath = (place: Place) => `/api/v1/namespaces/${place.namespace}/pods`;
+const podsPath = (place: CheckNamespace) => `/api/v1/namespaces/${place.namespace}/pods`;
 
 /** The HTTP status of a request made with this token. */
-const statusWith = async (place: Place, token: string, path = podsPath(place)) =>
+const statusWith = async (place: CheckNamespace, token: string, path = podsPath(place)) =>
   (await place.api.ask({ path, token })).status;
 
 /** Binds a ServiceAccount to a Role or ClusterRole within the check's namespace. */
-const bind = (place: Place, account: string, kind: 'Role' | 'ClusterRole', name: string) =>
+const bind = (place: CheckNamespace, account: string, kind: 'Role' | 'ClusterRole', name: string) =>
   place.create('RoleBinding', `${account}-${name}`, {
     roleRef: { apiGroup: rbac, kind, name },
     subjects: [{ kind: 'ServiceAccount', name: account, namespace: place.namespace }],
   });
 
 /** Headers that impersonate another user. */
-const as = (user: string, ...groups: string[]) => ({
+const impersonationHeaders = (user: string, ...groups: string[]) => ({
   'Impersonate-User': user,
   ...(groups[0] !== undefined && { 'Impersonate-Group': groups[0] }),
 });
@@ -116,14 +116,14 @@ export const access: Check[] = [
         subjects: [{ kind: 'User', name: 'alice', apiGroup: rbac }],
       });
       await until('alice may get pods', async () => (await ask()).status.allowed || undefined, patience);
-      expect((await place.api.ask({ path: podsPath(place), headers: as('alice') })).status).toBe(200);
-      expect((await place.api.ask({ path: '/api/v1/nodes', headers: as('alice') })).status).toBe(403);
+      expect((await place.api.ask({ path: podsPath(place), headers: impersonationHeaders('alice') })).status).toBe(200);
+      expect((await place.api.ask({ path: '/api/v1/nodes', headers: impersonationHeaders('alice') })).status).toBe(403);
     },
   },
   {
     what: 'a bound token is valid only for its audience, and becomes invalid when its pod is deleted',
     run: async (place) => {
-      await running(place, 'holder', pod([sleeping()]));
+      await startPod(place, 'holder', pod([sleepContainer()]));
       const boundObjectRef = { apiVersion: 'v1', kind: 'Pod', name: 'holder' };
       const token = await tokenOf(place, 'default', { audiences: ['shop'], expirationSeconds: 900, boundObjectRef });
       const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
@@ -143,7 +143,7 @@ export const access: Check[] = [
       await place.create('Role', 'read-pods', { rules: [readPods] });
       await bind(place, 'default', 'Role', 'read-pods');
       const script = `cd ${accountDirectory}; ls; cat namespace; echo; cat token; echo; cat ca.crt`;
-      const { log } = await ended(place, 'asks', pod([shell(script)]));
+      const { log } = await runPodToCompletion(place, 'asks', pod([shellContainer(script)]));
       const [ca, , , namespace, token = '', ...authority] = log.trim().split('\n');
       expect([ca, namespace]).toEqual(['ca.crt', place.namespace]);
       const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
@@ -160,11 +160,13 @@ export const access: Check[] = [
   {
     what: 'automountServiceAccountToken false: a pod has no token',
     run: async (place) => {
-      const spec = pod([shell(`ls ${accountDirectory} 2>&1 || true`)], { automountServiceAccountToken: false });
-      expect((await ended(place, 'without', spec)).log).toContain('No such file or directory');
+      const spec = pod([shellContainer(`ls ${accountDirectory} 2>&1 || true`)], {
+        automountServiceAccountToken: false,
+      });
+      expect((await runPodToCompletion(place, 'without', spec)).log).toContain('No such file or directory');
       // Use a new account, because an API server may not have seen a change to an existing account yet.
       await place.create('ServiceAccount', 'tokenless', { automountServiceAccountToken: false });
-      await running(place, 'neither', pod([sleeping()], { serviceAccountName: 'tokenless' }));
+      await startPod(place, 'neither', pod([sleepContainer()], { serviceAccountName: 'tokenless' }));
       expect((await place.read('Pod', 'neither')).spec?.volumes ?? []).toEqual([]);
     },
   },
@@ -196,7 +198,7 @@ export const access: Check[] = [
   {
     what: 'a kubelet’s permissions are limited to its own node',
     run: async (place) => {
-      const kubelet = as('system:node:worker-1', 'system:nodes');
+      const kubelet = impersonationHeaders('system:node:worker-1', 'system:nodes');
       const label = async (node: string) => {
         const body = { metadata: { labels: { 'example.com/from-kubelet': 'yes' } } };
         const request = { method: 'PATCH', path: `/api/v1/nodes/${node}?dryRun=All`, body } as const;

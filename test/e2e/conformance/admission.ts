@@ -2,30 +2,35 @@ import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { pod, running, sleeping } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { pod, startPod, sleepContainer } from './pods.ts';
 
 const deniedMap = { data: { colour: 'red' } };
 
 /** A selector that matches only objects in the check's namespace. */
-export const here = (place: Place) => ({
+export const inCheckNamespace = (place: CheckNamespace) => ({
   namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': place.namespace } },
 });
 
-export const configMaps = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] };
+export const configMapCreateRule = {
+  apiGroups: [''],
+  apiVersions: ['v1'],
+  operations: ['CREATE'],
+  resources: ['configmaps'],
+};
 
 export const admission: Check[] = [
   {
     what: 'a namespace that enforces the restricted standard admits only restricted pods',
     labels: { 'pod-security.kubernetes.io/enforce': 'restricted' },
     run: async (place) => {
-      const refused = await place.refusal('Pod', 'plain', { spec: pod([sleeping()]) });
+      const refused = await place.refusal('Pod', 'plain', { spec: pod([sleepContainer()]) });
       expect(refused.message).toContain('violates PodSecurity "restricted:latest"');
       const securityContext = { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: 'RuntimeDefault' } };
-      const strict = sleeping({
+      const strict = sleepContainer({
         securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
       });
-      await running(place, 'strict', pod([strict], { securityContext }));
+      await startPod(place, 'strict', pod([strict], { securityContext }));
     },
   },
   {
@@ -33,13 +38,13 @@ export const admission: Check[] = [
     labels: { 'pod-security.kubernetes.io/enforce': 'baseline', 'pod-security.kubernetes.io/warn': 'restricted' },
     run: async (place) => {
       for (const spec of [
-        pod([sleeping()], { hostNetwork: true }),
-        pod([sleeping({ securityContext: { privileged: true } })]),
+        pod([sleepContainer()], { hostNetwork: true }),
+        pod([sleepContainer({ securityContext: { privileged: true } })]),
       ])
         expect((await place.refusal('Pod', 'near', { spec })).message).toContain(
           'violates PodSecurity "baseline:latest"',
         );
-      const body = { metadata: { name: 'plain' }, spec: pod([sleeping()]) };
+      const body = { metadata: { name: 'plain' }, spec: pod([sleepContainer()]) };
       const answer = await place.api.ask({ method: 'POST', path: `/api/v1/namespaces/${place.namespace}/pods`, body });
       expect(answer.status).toBe(201);
       expect(String(answer.headers['warning'])).toContain('would violate PodSecurity');
@@ -57,14 +62,14 @@ export const admission: Check[] = [
           '!has(object.data) || !has(object.data.colour) || object.data.colour != params.metadata.labels.forbidden',
         messageExpression: "'not ' + object.data.colour",
       };
-      const resourceRules = [configMaps];
+      const resourceRules = [configMapCreateRule];
       await place.create('ValidatingAdmissionPolicy', name, {
         spec: { failurePolicy: 'Fail', paramKind, matchConstraints: { resourceRules }, validations: [validation] },
       });
       await place.create('ServiceAccount', 'forbidden', { metadata: { labels: { forbidden: 'red' } } });
       const paramRef = { name: 'forbidden', namespace: place.namespace, parameterNotFoundAction: 'Deny' };
       await place.create('ValidatingAdmissionPolicyBinding', name, {
-        spec: { policyName: name, validationActions: ['Deny'], paramRef, matchResources: here(place) },
+        spec: { policyName: name, validationActions: ['Deny'], paramRef, matchResources: inCheckNamespace(place) },
       });
       await place.untilRefused('ConfigMap', 'red', deniedMap, 'not red');
       await place.create('ConfigMap', 'fine', { data: { colour: 'blue' } });
@@ -76,8 +81,8 @@ export const admission: Check[] = [
       const webhook = (failurePolicy: string) => ({
         name: 'nobody.example.com',
         clientConfig: { service: { name: 'nobody', namespace: place.namespace } },
-        rules: [configMaps],
-        ...here(place),
+        rules: [configMapCreateRule],
+        ...inCheckNamespace(place),
         failurePolicy,
         sideEffects: 'None',
         timeoutSeconds: 2,

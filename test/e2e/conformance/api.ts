@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Identity } from '../api-client.ts';
 import { fromJson } from '../json.ts';
 
-export interface Asked {
+export interface CheckRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Includes the query string. */
   readonly path: string;
@@ -27,8 +27,8 @@ export class Refused extends Error {
   override readonly name = 'Refused';
   readonly status: number;
 
-  constructor(asked: Asked, { status, text }: Answer) {
-    super(`${asked.method ?? 'GET'} ${asked.path} is answered with ${status}: ${wordsOf(text)}`);
+  constructor(asked: CheckRequest, { status, text }: Answer) {
+    super(`${asked.method ?? 'GET'} ${asked.path} is answered with ${status}: ${statusMessageOf(text)}`);
     this.status = status;
   }
 }
@@ -36,9 +36,9 @@ export class Refused extends Error {
 /** A client for one API server. It authenticates as the cluster's administrator and keeps its connections alive. */
 export interface Api {
   /** Returns the response, whatever its status. */
-  ask(asked: Asked): Promise<Answer>;
+  ask(asked: CheckRequest): Promise<Answer>;
   /** Returns the parsed JSON of the response. @throws Refused */
-  json<T>(asked: Asked): Promise<T>;
+  json<T>(asked: CheckRequest): Promise<T>;
   close(): void;
 }
 
@@ -47,10 +47,11 @@ export function openApi(address: string, { ca, cert, key }: Identity): Api {
   const kept = { keepAlive: true, timeout: 30_000 };
   const known = new Agent({ ca, cert, key, ...kept, maxSockets: 32 });
   const nobody = new Agent({ ca, ...kept, maxSockets: 8 });
-  const ask = (asked: Asked) => send(asked.token === undefined ? known : nobody, `https://${address}:6443`, asked);
+  const ask = (asked: CheckRequest) =>
+    send(asked.token === undefined ? known : nobody, `https://${address}:6443`, asked);
   return {
     ask,
-    json: async <T>(asked: Asked) => {
+    json: async <T>(asked: CheckRequest) => {
       const answer = await ask(asked);
       if (answer.status >= 300) throw new Refused(asked, answer);
       return fromJson<T>(answer.text);
@@ -62,7 +63,7 @@ export function openApi(address: string, { ca, cert, key }: Identity): Api {
   };
 }
 
-function send(agent: Agent, server: string, asked: Asked): Promise<Answer> {
+function send(agent: Agent, server: string, asked: CheckRequest): Promise<Answer> {
   const body = asked.body === undefined ? undefined : JSON.stringify(asked.body);
   const headers = {
     Accept: 'application/json',
@@ -94,7 +95,7 @@ function send(agent: Agent, server: string, asked: Asked): Promise<Answer> {
   });
 }
 
-function wordsOf(text: string): string {
+function statusMessageOf(text: string): string {
   try {
     return fromJson<{ message?: string }>(text).message ?? text;
   } catch {

@@ -1,9 +1,9 @@
-import type { Place } from './place.ts';
+import type { CheckNamespace } from './place.ts';
 
 /** One conformance check. Each check runs in its own namespace. */
 export interface Check {
   readonly what: string;
   /** Labels for the check's namespace. */
   readonly labels?: Record<string, string>;
-  readonly run: (place: Place) => Promise<void>;
+  readonly run: (place: CheckNamespace) => Promise<void>;
 }

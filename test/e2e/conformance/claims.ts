@@ -3,10 +3,10 @@ import { workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import { pod, running, sleeping } from './pods.ts';
+import { pod, startPod, sleepContainer } from './pods.ts';
 
 const [node = ''] = workerNames;
-const one = { requests: { storage: '1Mi' } };
+const smallStorageRequest = { requests: { storage: '1Mi' } };
 
 export const claims: Check[] = [
   {
@@ -18,12 +18,14 @@ export const claims: Check[] = [
       await place.create('PersistentVolume', name, {
         spec: { ...shared, capacity: { storage: '2Mi' }, hostPath, persistentVolumeReclaimPolicy: 'Retain' },
       });
-      await place.create('PersistentVolumeClaim', 'claim', { spec: { ...shared, volumeName: name, resources: one } });
+      await place.create('PersistentVolumeClaim', 'claim', {
+        spec: { ...shared, volumeName: name, resources: smallStorageRequest },
+      });
       await place.untilIs('PersistentVolumeClaim', 'claim', 'Bound', ({ status }) => status?.phase === 'Bound');
       const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'claim' } }];
-      const mounted = sleeping({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      await running(place, 'user', pod([mounted], { volumes }));
-      await place.create('PersistentVolumeClaim', 'unused', { spec: { ...shared, resources: one } });
+      const mounted = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
+      await startPod(place, 'user', pod([mounted], { volumes }));
+      await place.create('PersistentVolumeClaim', 'unused', { spec: { ...shared, resources: smallStorageRequest } });
       for (const claim of ['claim', 'unused']) await place.remove('PersistentVolumeClaim', claim);
       // Once the unused claim is gone, the controller has also processed the other claim, which was deleted first.
       await until('the unused claim is gone', () => place.gone('PersistentVolumeClaim', 'unused'), patience);
@@ -41,7 +43,9 @@ export const claims: Check[] = [
       await place.create('StorageClass', storageClassName, { provisioner, volumeBindingMode: 'WaitForFirstConsumer' });
       const accessModes = ['ReadWriteOnce'];
       const terms = [{ matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] }];
-      await place.create('PersistentVolumeClaim', 'claim', { spec: { storageClassName, accessModes, resources: one } });
+      await place.create('PersistentVolumeClaim', 'claim', {
+        spec: { storageClassName, accessModes, resources: smallStorageRequest },
+      });
       // Wait before creating the volume: a controller that has not seen the StorageClass yet would bind the claim at once.
       await place.untilEvent('claim', 'WaitForFirstConsumer: ');
       await place.create('PersistentVolume', place.named('local'), {
@@ -55,8 +59,8 @@ export const claims: Check[] = [
       });
       expect((await place.read('PersistentVolumeClaim', 'claim')).status?.phase).toBe('Pending');
       const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'claim' } }];
-      const mounted = sleeping({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      const made = await running(place, 'user', pod([mounted], { volumes }));
+      const mounted = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
+      const made = await startPod(place, 'user', pod([mounted], { volumes }));
       expect(made.spec?.nodeName).toBe(node);
     },
   },

@@ -2,18 +2,18 @@ import { expect } from 'vitest';
 import { lab } from '../story.ts';
 import type { Check } from './check.ts';
 import {
-  eachSecond,
-  ended,
+  probeTiming,
+  runPodToCompletion,
   isReady,
   logOf,
-  output,
+  runInNewPod,
   pod,
-  running,
-  shell,
-  sleeping,
+  startPod,
+  shellContainer,
+  sleepContainer,
   statusOf,
   untilLog,
-  waitingFor,
+  containerWaitingReason,
 } from './pods.ts';
 
 export const containers: Check[] = [
@@ -32,8 +32,8 @@ export const containers: Check[] = [
         { name: 'H', valueFrom: { resourceFieldRef: { resource: 'limits.memory', divisor: '1Mi' } } },
       ];
       const script = 'echo $A $B $C $D $E $F $G $H; sleep 1000000';
-      const limited = shell(script, { env, resources: { limits: { memory: '32Mi' } } });
-      const { spec, status } = await running(place, 'self', pod([limited]), { app: 'known' });
+      const limited = shellContainer(script, { env, resources: { limits: { memory: '32Mi' } } });
+      const { spec, status } = await startPod(place, 'self', pod([limited]), { app: 'known' });
       const own = [spec?.nodeName, status?.podIP, status?.hostIP];
       await untilLog(place, 'self', `${['self', place.namespace, ...own, 'default', 'known', '32'].join(' ')}\n`);
     },
@@ -41,9 +41,13 @@ export const containers: Check[] = [
   {
     what: 'command and args override the image’s defaults; workingDir sets the working directory',
     run: async (place) => {
-      expect(await output(place, 'pwd', { workingDir: '/tmp' })).toBe('/tmp');
+      expect(await runInNewPod(place, 'pwd', { workingDir: '/tmp' })).toBe('/tmp');
       const command = ['echo', 'one'];
-      const { log } = await ended(place, 'args', pod([shell('', { command, args: ['two', '$(three)'] })]));
+      const { log } = await runPodToCompletion(
+        place,
+        'args',
+        pod([shellContainer('', { command, args: ['two', '$(three)'] })]),
+      );
       expect(log).toBe('one two $(three)\n');
     },
   },
@@ -52,7 +56,7 @@ export const containers: Check[] = [
     run: async (place) => {
       const script = 'echo one; echo two; [ -e /disk/seen ] && sleep 1000000; touch /disk/seen; echo first; exit 1';
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
-      const spec = pod([shell(script, { volumeMounts })], { volumes: [{ name: 'disk', emptyDir: {} }] });
+      const spec = pod([shellContainer(script, { volumeMounts })], { volumes: [{ name: 'disk', emptyDir: {} }] });
       await place.create('Pod', 'talks', { spec });
       await place.untilIs('Pod', 'talks', 'runs again', (made) => statusOf(made)?.restartCount === 1 && isReady(made));
       await untilLog(place, 'talks', 'one\ntwo\n');
@@ -64,7 +68,7 @@ export const containers: Check[] = [
   {
     what: 'exec passes on stdin, stdout, stderr and the exit code',
     run: async (place) => {
-      await running(place, 'shell', pod([sleeping()]));
+      await startPod(place, 'shell', pod([sleepContainer()]));
       const script = 'read line; echo "read: $line"; echo to stderr >&2; exit 7';
       const args = ['--namespace', place.namespace, 'exec', 'shell', '-i', '--', 'sh', '-c', script];
       const { code, stdout, stderr } = await lab.run('kubectl', args, 'from stdin\n');
@@ -76,14 +80,20 @@ export const containers: Check[] = [
   {
     what: 'a termination message is read from its file, or else from the log of the failed container',
     run: async (place) => {
-      const written = await ended(place, 'written', pod([shell('echo -n well >/dev/termination-log')]));
+      const written = await runPodToCompletion(
+        place,
+        'written',
+        pod([shellContainer('echo -n well >/dev/termination-log')]),
+      );
       expect(statusOf(written.pod)?.state?.terminated).toMatchObject({
         exitCode: 0,
         reason: 'Completed',
         message: 'well',
       });
-      const failing = shell('echo why it failed; exit 3', { terminationMessagePolicy: 'FallbackToLogsOnError' });
-      const failed = await ended(place, 'failed', pod([failing]));
+      const failing = shellContainer('echo why it failed; exit 3', {
+        terminationMessagePolicy: 'FallbackToLogsOnError',
+      });
+      const failed = await runPodToCompletion(place, 'failed', pod([failing]));
       const wanted = { exitCode: 3, reason: 'Error', message: 'why it failed\n' };
       expect(statusOf(failed.pod)?.state?.terminated).toMatchObject(wanted);
     },
@@ -91,10 +101,12 @@ export const containers: Check[] = [
   {
     what: 'restartPolicy Never leaves a failed pod Failed; Always restarts a container, with back-off',
     run: async (place) => {
-      expect((await ended(place, 'never', pod([shell('exit 1')]))).pod.status?.phase).toBe('Failed');
-      await place.create('Pod', 'always', { spec: pod([shell('true')], { restartPolicy: 'Always' }) });
+      expect((await runPodToCompletion(place, 'never', pod([shellContainer('exit 1')]))).pod.status?.phase).toBe(
+        'Failed',
+      );
+      await place.create('Pod', 'always', { spec: pod([shellContainer('true')], { restartPolicy: 'Always' }) });
       await place.untilIs('Pod', 'always', 'restarted', (made) => (statusOf(made)?.restartCount ?? 0) >= 1);
-      await place.untilIs('Pod', 'always', 'backs off', (made) => waitingFor(made) === 'CrashLoopBackOff');
+      await place.untilIs('Pod', 'always', 'backs off', (made) => containerWaitingReason(made) === 'CrashLoopBackOff');
     },
   },
   {
@@ -103,12 +115,12 @@ export const containers: Check[] = [
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const first = '[ -e /disk/tried ] && echo first >>/disk/log || { touch /disk/tried; exit 1; }';
       const initContainers = [
-        shell(first, { name: 'first', volumeMounts }),
-        shell('echo second >>/disk/log', { name: 'second', volumeMounts }),
+        shellContainer(first, { name: 'first', volumeMounts }),
+        shellContainer('echo second >>/disk/log', { name: 'second', volumeMounts }),
       ];
-      const main = shell('cat /disk/log', { volumeMounts });
+      const main = shellContainer('cat /disk/log', { volumeMounts });
       const rest = { initContainers, volumes: [{ name: 'disk', emptyDir: {} }], restartPolicy: 'OnFailure' };
-      const { log, pod: made } = await ended(place, 'ordered', pod([main], rest));
+      const { log, pod: made } = await runPodToCompletion(place, 'ordered', pod([main], rest));
       expect(log).toBe('first\nsecond\n');
       expect(made.status?.initContainerStatuses?.map(({ restartCount }) => restartCount)).toEqual([1, 0]);
     },
@@ -116,8 +128,8 @@ export const containers: Check[] = [
   {
     what: 'an init container that fails permanently fails the pod, and the main container never starts',
     run: async (place) => {
-      const initContainers = [shell('exit 1', { name: 'first' })];
-      await place.create('Pod', 'stuck', { spec: pod([sleeping()], { initContainers, restartPolicy: 'Never' }) });
+      const initContainers = [shellContainer('exit 1', { name: 'first' })];
+      await place.create('Pod', 'stuck', { spec: pod([sleepContainer()], { initContainers, restartPolicy: 'Never' }) });
       const made = await place.untilIs('Pod', 'stuck', 'failed', ({ status }) => status?.phase === 'Failed');
       expect(statusOf(made)?.state?.running).toBeUndefined();
       expect(statusOf(made)?.containerID ?? '').toBe('');
@@ -127,12 +139,12 @@ export const containers: Check[] = [
     what: 'a sidecar starts before the main container and does not keep the pod from completing',
     run: async (place) => {
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
-      const startupProbe = { exec: { command: ['test', '-e', '/disk/up'] }, ...eachSecond, failureThreshold: 60 };
+      const startupProbe = { exec: { command: ['test', '-e', '/disk/up'] }, ...probeTiming, failureThreshold: 60 };
       const serving = 'sleep 1; touch /disk/up; sleep 1000000';
-      const sidecar = shell(serving, { name: 'sidecar', restartPolicy: 'Always', startupProbe, volumeMounts });
-      const main = shell('ls /disk', { volumeMounts });
+      const sidecar = shellContainer(serving, { name: 'sidecar', restartPolicy: 'Always', startupProbe, volumeMounts });
+      const main = shellContainer('ls /disk', { volumeMounts });
       const rest = { initContainers: [sidecar], volumes: [{ name: 'disk', emptyDir: {} }] };
-      const { log, pod: made } = await ended(place, 'with', pod([main], rest));
+      const { log, pod: made } = await runPodToCompletion(place, 'with', pod([main], rest));
       expect([log, made.status?.phase]).toEqual(['up\n', 'Succeeded']);
     },
   },
@@ -140,7 +152,7 @@ export const containers: Check[] = [
     what: 'activeDeadlineSeconds ends a pod',
     run: async (place) => {
       await place.create('Pod', 'late', {
-        spec: pod([sleeping()], { activeDeadlineSeconds: 2, restartPolicy: 'Never' }),
+        spec: pod([sleepContainer()], { activeDeadlineSeconds: 2, restartPolicy: 'Never' }),
       });
       const made = await place.untilIs('Pod', 'late', 'failed', ({ status }) => status?.phase === 'Failed');
       expect(made.status?.reason).toBe('DeadlineExceeded');
@@ -150,18 +162,20 @@ export const containers: Check[] = [
     what: 'a pod’s status reports a missing image',
     run: async (place) => {
       const image = 'cke.lab/nothing:1';
-      await place.create('Pod', 'none', { spec: pod([sleeping({ image, imagePullPolicy: 'Never' })]) });
-      await place.untilIs('Pod', 'none', 'waits', (made) => waitingFor(made) === 'ErrImageNeverPull');
-      await place.create('Pod', 'pulls', { spec: pod([sleeping({ image: 'registry.invalid/nothing:1' })]) });
-      await place.untilIs('Pod', 'pulls', 'waits', (made) => /ErrImagePull|ImagePullBackOff/u.test(waitingFor(made)));
+      await place.create('Pod', 'none', { spec: pod([sleepContainer({ image, imagePullPolicy: 'Never' })]) });
+      await place.untilIs('Pod', 'none', 'waits', (made) => containerWaitingReason(made) === 'ErrImageNeverPull');
+      await place.create('Pod', 'pulls', { spec: pod([sleepContainer({ image: 'registry.invalid/nothing:1' })]) });
+      await place.untilIs('Pod', 'pulls', 'waits', (made) =>
+        /ErrImagePull|ImagePullBackOff/u.test(containerWaitingReason(made)),
+      );
     },
   },
   {
     what: 'an ephemeral container can be added to a running pod',
     run: async (place) => {
-      await running(place, 'plain', pod([sleeping()]));
+      await startPod(place, 'plain', pod([sleepContainer()]));
       const debugging = {
-        ...shell('echo looked; ls /proc | grep -c "^[0-9]"'),
+        ...shellContainer('echo looked; ls /proc | grep -c "^[0-9]"'),
         name: 'look',
         targetContainerName: 'main',
       };

@@ -4,7 +4,7 @@ import { until } from '../story.ts';
 import type { Answer } from './api.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
+import type { CheckNamespace } from './place.ts';
 
 interface Widget {
   apiVersion?: string;
@@ -31,7 +31,7 @@ const schema = {
 };
 
 /** Creates a CustomResourceDefinition with these versions in the check's own API group. Returns the API path of its objects. */
-export async function defined(place: Place, versions = ['v1']): Promise<string> {
+export async function createWidgetCrd(place: CheckNamespace, versions = ['v1']): Promise<string> {
   const group = `${place.namespace}.example.com`;
   const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', shortNames: ['wd'] };
   const version = (name: string, index: number) => ({
@@ -54,7 +54,7 @@ export async function defined(place: Place, versions = ['v1']): Promise<string> 
   return path;
 }
 
-function make(place: Place, path: string, name: string, spec: object): Promise<Answer> {
+function createWidget(place: CheckNamespace, path: string, name: string, spec: object): Promise<Answer> {
   const [, , group = '', version = ''] = path.split('/');
   const body = { apiVersion: `${group}/${version}`, kind: 'Widget', metadata: { name }, spec };
   return place.api.ask({ method: 'POST', path, body });
@@ -64,7 +64,7 @@ function make(place: Place, path: string, name: string, spec: object): Promise<A
  * Waits until kubectl's output matches `wanted`. kubectl needs discovery and OpenAPI, which list a new kind only some time after the API
  * server starts serving it.
  */
-async function untilKubectl(place: Place, args: string[], wanted: RegExp): Promise<void> {
+async function untilKubectl(place: CheckNamespace, args: string[], wanted: RegExp): Promise<void> {
   const printed = async () => {
     const { stdout, stderr } = await place.kubectl(...args);
     if (wanted.test(stdout)) return true;
@@ -77,19 +77,19 @@ export const definitions: Check[] = [
   {
     what: 'custom resources are validated, defaulted, and pruned of fields that are not in their schema',
     run: async (place) => {
-      const path = await defined(place);
-      const bad = await make(place, path, 'bad', { size: 0 });
+      const path = await createWidgetCrd(place);
+      const bad = await createWidget(place, path, 'bad', { size: 0 });
       expect([bad.status, bad.text.includes('greater than or equal to 1')]).toEqual([422, true]);
-      expect((await make(place, path, 'worse', { size: 11 })).text).toContain('larger than most');
-      const good = fromJson<Widget>((await make(place, path, 'good', { size: 2, colour: 'red' })).text);
+      expect((await createWidget(place, path, 'worse', { size: 11 })).text).toContain('larger than most');
+      const good = fromJson<Widget>((await createWidget(place, path, 'good', { size: 2, colour: 'red' })).text);
       expect(good.spec).toEqual({ size: 2, most: 10, replicas: 1 });
     },
   },
   {
     what: 'a custom resource has a status subresource, can be scaled with kubectl, and shows its printer columns',
     run: async (place) => {
-      const path = await defined(place);
-      await make(place, path, 'good', { size: 2 });
+      const path = await createWidgetCrd(place);
+      await createWidget(place, path, 'good', { size: 2 });
       const merge = (rest: string, body: object) =>
         place.api.json<Widget>({
           method: 'PATCH',
@@ -112,8 +112,8 @@ export const definitions: Check[] = [
   {
     what: 'two versions of a custom resource serve the same objects, and deleting the definition removes them',
     run: async (place) => {
-      const path = await defined(place, ['v1', 'v2']);
-      await make(place, path, 'good', { size: 2 });
+      const path = await createWidgetCrd(place, ['v1', 'v2']);
+      await createWidget(place, path, 'good', { size: 2 });
       const second = path.replace('/v1/', '/v2/');
       const other = async () => (await place.api.json<Widget>({ path: `${second}/good` })).apiVersion;
       expect(await until('the other version', other, patience)).toBe(`${place.namespace}.example.com/v2`);

@@ -4,8 +4,8 @@ import { declaredNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { isReady, pod, running, schedulable, sleeping, unschedulable } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { isReady, pod, startPod, untilPodScheduled, sleepContainer, createUnschedulablePod } from './pods.ts';
 
 const hostname = 'kubernetes.io/hostname';
 
@@ -19,34 +19,34 @@ export const disruptive: Check[] = [
       const briefly = [{ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 2 }];
       const node = await nodeWithoutDns(place);
       await Promise.all([
-        running(place, 'intolerant', pod([sleeping()], { nodeName: node })),
-        running(place, 'brief', pod([sleeping()], { nodeName: node, tolerations: briefly })),
-        running(place, 'tolerant', pod([sleeping()], { nodeName: node, tolerations })),
+        startPod(place, 'intolerant', pod([sleepContainer()], { nodeName: node })),
+        startPod(place, 'brief', pod([sleepContainer()], { nodeName: node, tolerations: briefly })),
+        startPod(place, 'tolerant', pod([sleepContainer()], { nodeName: node, tolerations })),
       ]);
       const nodeSelector = { [hostname]: node };
-      const waiting = pod([sleeping()], { nodeSelector });
+      const waiting = pod([sleepContainer()], { nodeSelector });
       await retaint(place, node, (taints) => [...taints, { key, value: 'yes', effect: 'NoExecute' }]);
       try {
         for (const name of ['intolerant', 'brief'])
           await until(`${name} is gone`, () => place.gone('Pod', name), patience);
         expect(isReady(await place.read('Pod', 'tolerant'))).toBe(true);
-        await unschedulable(place, 'waits', waiting, 'untolerated taint');
-        await running(place, 'comes', pod([sleeping()], { nodeSelector, tolerations }));
+        await createUnschedulablePod(place, 'waits', waiting, 'untolerated taint');
+        await startPod(place, 'comes', pod([sleepContainer()], { nodeSelector, tolerations }));
       } finally {
         await retaint(place, node, (taints) => taints.filter((taint) => taint.key !== key));
       }
-      await schedulable(place, 'waits', waiting);
+      await untilPodScheduled(place, 'waits', waiting);
     },
   },
   {
     what: 'a cordoned node keeps its pods but accepts no new ones; drain empties it; uncordon makes it schedulable',
     run: async (place) => {
       const node = await nodeWithoutDns(place);
-      await running(place, 'stays', pod([sleeping()], { nodeName: node }));
+      await startPod(place, 'stays', pod([sleepContainer()], { nodeName: node }));
       const nodeSelector = { [hostname]: node };
       expect((await place.kubectl('cordon', node)).code).toBe(0);
       try {
-        await unschedulable(place, 'waits', pod([sleeping()], { nodeSelector }), 'unschedulable');
+        await createUnschedulablePod(place, 'waits', pod([sleepContainer()], { nodeSelector }), 'unschedulable');
         expect(isReady(await place.read('Pod', 'stays'))).toBe(true);
         const flags = ['--ignore-daemonsets', '--force', '--delete-emptydir-data', `--timeout=${patience.seconds}s`];
         const drained = await place.kubectl('drain', node, ...flags);
@@ -61,7 +61,7 @@ export const disruptive: Check[] = [
 ];
 
 /** Changes the taints of a node; tries again when the Node was changed between reading and writing. */
-const retaint = (place: Place, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
+const retaint = (place: CheckNamespace, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
   until(
     `changed taints of ${node}`,
     async () => {
@@ -73,7 +73,7 @@ const retaint = (place: Place, node: string, change: (taints: V1Taint[]) => V1Ta
   );
 
 /** A node that runs neither of the two CoreDNS pods, so draining it does not disturb DNS. */
-async function nodeWithoutDns(place: Place): Promise<string> {
+async function nodeWithoutDns(place: CheckNamespace): Promise<string> {
   const path = '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dcoredns';
   const { items } = await place.api.json<{ items: V1Pod[] }>({ path });
   const taken = items.map(({ spec }) => spec?.nodeName);

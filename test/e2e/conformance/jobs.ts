@@ -2,10 +2,10 @@ import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import { shell } from './pods.ts';
+import { shellContainer } from './pods.ts';
 
 const batchPod = (script: string, extra = {}) => ({
-  spec: { terminationGracePeriodSeconds: 0, restartPolicy: 'Never', containers: [shell(script)], ...extra },
+  spec: { terminationGracePeriodSeconds: 0, restartPolicy: 'Never', containers: [shellContainer(script)], ...extra },
 });
 
 export const jobs: Check[] = [

@@ -113,14 +113,14 @@ export const apiVersionOf = (kind: Kind): string => groups[kind] ?? 'v1';
 
 export const isClusterWide = (kind: Kind): boolean => clusterWide.includes(kind);
 
-export interface At {
+export interface ObjectLocation {
   readonly namespace?: string;
   readonly name?: string;
   readonly subresource?: string;
 }
 
 /** The path of a collection, of an object, or of a subresource. */
-export function pathOf(kind: Kind, { namespace, name, subresource }: At): string {
+export function pathOf(kind: Kind, { namespace, name, subresource }: ObjectLocation): string {
   const version = apiVersionOf(kind);
   const parts = [
     version.includes('/') ? `/apis/${version}` : `/api/${version}`,

@@ -3,9 +3,9 @@ import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
 import { patience } from './place.ts';
-import { selecting, sleeping, template } from './pods.ts';
+import { selecting, sleepContainer, template } from './pods.ts';
 
-const blockedBy = (owner: Kinds['ConfigMap']) => ({
+const blockingOwnerMetadata = (owner: Kinds['ConfigMap']) => ({
   ownerReferences: [
     {
       apiVersion: 'v1',
@@ -23,7 +23,7 @@ export const lifetimes: Check[] = [
     run: async (place) => {
       const family = async (name: string) => {
         const owner = await place.create('ConfigMap', name, {});
-        await place.create('ConfigMap', `${name}-child`, { metadata: blockedBy(owner) });
+        await place.create('ConfigMap', `${name}-child`, { metadata: blockingOwnerMetadata(owner) });
       };
       for (const name of ['background', 'foreground', 'orphan']) await family(name);
       await place.remove('ConfigMap', 'background', { propagationPolicy: 'Background' });
@@ -56,7 +56,7 @@ export const lifetimes: Check[] = [
       await place.create('Namespace', name, {});
       const inside = (rest: string, body: object) => place.api.json({ method: 'POST', path: rest, body });
       await inside(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'a' } });
-      const spec = { replicas: 1, selector: selecting('web'), template: template('web', [sleeping()]) };
+      const spec = { replicas: 1, selector: selecting('web'), template: template('web', [sleepContainer()]) };
       await inside(`/apis/apps/v1/namespaces/${name}/deployments`, { metadata: { name: 'web' }, spec });
       const pods = async () =>
         (await place.api.json<{ items: unknown[] }>({ path: `/api/v1/namespaces/${name}/pods` })).items.length;

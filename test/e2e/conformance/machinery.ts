@@ -3,8 +3,8 @@ import { fromJson } from '../json.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { selecting, sleeping, template } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { selecting, sleepContainer, template } from './pods.ts';
 
 interface Event {
   type: string;
@@ -12,7 +12,12 @@ interface Event {
 }
 
 /** Watches `path` while `act` makes changes, and returns the events once there are `count` of them. */
-async function watched(place: Place, path: string, act: () => Promise<unknown>, count: number): Promise<Event[]> {
+async function collectWatchEvents(
+  place: CheckNamespace,
+  path: string,
+  act: () => Promise<unknown>,
+  count: number,
+): Promise<Event[]> {
   const linesOf = (text: string) => text.split('\n').slice(0, -1);
   const watching = place.api.ask({
     path: `${path}&watch=true&timeoutSeconds=${patience.seconds}`,
@@ -24,12 +29,12 @@ async function watched(place: Place, path: string, act: () => Promise<unknown>, 
   return events;
 }
 
-const maps = (place: Place, rest = '') => `/api/v1/namespaces/${place.namespace}/configmaps${rest}`;
+const configMapsPath = (place: CheckNamespace, rest = '') => `/api/v1/namespaces/${place.namespace}/configmaps${rest}`;
 
-const applied = (place: Place, manager: string, data: Record<string, string>, more = '') =>
+const serverSideApply = (place: CheckNamespace, manager: string, data: Record<string, string>, more = '') =>
   place.api.ask({
     method: 'PATCH',
-    path: maps(place, `/shared?fieldManager=${manager}${more}`),
+    path: configMapsPath(place, `/shared?fieldManager=${manager}${more}`),
     body: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shared' }, data },
     contentType: 'application/apply-patch+yaml',
   });
@@ -38,11 +43,11 @@ export const machinery: Check[] = [
   {
     what: 'server-side apply: changing another manager’s field conflicts unless forced, and omitting a field removes it',
     run: async (place) => {
-      expect((await applied(place, 'one', { a: '1', b: '1' })).status).toBe(201);
-      const conflict = await applied(place, 'two', { a: '2' });
+      expect((await serverSideApply(place, 'one', { a: '1', b: '1' })).status).toBe(201);
+      const conflict = await serverSideApply(place, 'two', { a: '2' });
       expect([conflict.status, conflict.text.includes('.data.a')]).toEqual([409, true]);
-      expect((await applied(place, 'two', { a: '2' }, '&force=true')).status).toBe(200);
-      expect((await applied(place, 'one', {})).status).toBe(200);
+      expect((await serverSideApply(place, 'two', { a: '2' }, '&force=true')).status).toBe(200);
+      expect((await serverSideApply(place, 'one', {})).status).toBe(200);
       expect((await place.read('ConfigMap', 'shared')).data).toEqual({ a: '2' });
     },
   },
@@ -54,7 +59,7 @@ export const machinery: Check[] = [
       await place.patch('ConfigMap', 'map', { data: { b: null } });
       const old = await place.api.ask({
         method: 'PUT',
-        path: maps(place, '/map'),
+        path: configMapsPath(place, '/map'),
         body: Object.assign(made, { data: {} }),
       });
       expect(old.status).toBe(409);
@@ -63,7 +68,7 @@ export const machinery: Check[] = [
         spec: {
           replicas: 0,
           selector: selecting('web'),
-          template: template('web', [sleeping(), sleeping({ name: 'two' })]),
+          template: template('web', [sleepContainer(), sleepContainer({ name: 'two' })]),
         },
       });
       const containers = [{ name: 'two', env: [{ name: 'A', value: '1' }] }];
@@ -79,10 +84,11 @@ export const machinery: Check[] = [
   {
     what: 'a dry run changes nothing; strict validation refuses an unknown field',
     run: async (place) => {
-      const post = (query: string, body: object) => place.api.ask({ method: 'POST', path: maps(place, query), body });
+      const post = (query: string, body: object) =>
+        place.api.ask({ method: 'POST', path: configMapsPath(place, query), body });
       const map = { metadata: { name: 'dry' } };
       expect((await post('?dryRun=All', map)).status).toBe(201);
-      expect((await place.api.ask({ path: maps(place, '/dry') })).status).toBe(404);
+      expect((await place.api.ask({ path: configMapsPath(place, '/dry') })).status).toBe(404);
       const strict = await post('?fieldValidation=Strict', { ...map, colour: 'red' });
       expect([strict.status, strict.text.includes('unknown field')]).toEqual([400, true]);
       const lax = await post('?fieldValidation=Warn', { ...map, colour: 'red' });
@@ -97,7 +103,9 @@ export const machinery: Check[] = [
         await place.create('ConfigMap', name, { metadata: { labels } });
       }
       const page = (query: string) =>
-        place.api.json<{ items: Kinds['ConfigMap'][]; metadata: { continue?: string } }>({ path: maps(place, query) });
+        place.api.json<{ items: Kinds['ConfigMap'][]; metadata: { continue?: string } }>({
+          path: configMapsPath(place, query),
+        });
       const namesOf = ({ items }: { items: Kinds['ConfigMap'][] }) => items.map(({ metadata }) => metadata?.name);
       const first = await page('?limit=2&labelSelector=half');
       expect(namesOf(first)).toEqual(['a', 'b']);
@@ -105,7 +113,7 @@ export const machinery: Check[] = [
       expect(namesOf(await page(`?limit=2&labelSelector=half&continue=${next}`))).toEqual(['c', 'd']);
       expect(namesOf(await page('?labelSelector=half%20notin%20(first),half'))).toEqual(['c', 'd']);
       expect(namesOf(await page('?fieldSelector=metadata.name%3Db'))).toEqual(['b']);
-      await place.api.json({ method: 'DELETE', path: maps(place, '?labelSelector=half%3Dfirst') });
+      await place.api.json({ method: 'DELETE', path: configMapsPath(place, '?labelSelector=half%3Dfirst') });
       expect(namesOf(await page('?labelSelector=half'))).toEqual(['c', 'd']);
     },
   },
@@ -118,20 +126,25 @@ export const machinery: Check[] = [
         await place.remove('ConfigMap', 'seen');
         await place.create('ConfigMap', 'seen', {});
       };
-      const path = maps(place, '?fieldSelector=metadata.name%3Dseen');
+      const path = configMapsPath(place, '?fieldSelector=metadata.name%3Dseen');
       // Without a resourceVersion, a watch that is served late would start from the state at that time and miss changes.
       const from = (version: string | undefined) => `${path}&resourceVersion=${version}`;
       const list = await place.api.json<{ metadata: { resourceVersion: string } }>({ path });
-      const events = await watched(place, from(list.metadata.resourceVersion), change, 4);
+      const events = await collectWatchEvents(place, from(list.metadata.resourceVersion), change, 4);
       expect(events.map(({ type }) => type)).toEqual(['ADDED', 'MODIFIED', 'DELETED', 'ADDED']);
-      const later = await watched(place, from(events[0]?.object.metadata.resourceVersion), async () => {}, 3);
+      const later = await collectWatchEvents(
+        place,
+        from(events[0]?.object.metadata.resourceVersion),
+        async () => {},
+        3,
+      );
       expect(later.map(({ type }) => type)).toEqual(['MODIFIED', 'DELETED', 'ADDED']);
     },
   },
   {
     what: 'events report that a pod was scheduled, created and started',
     run: async (place) => {
-      await place.create('Pod', 'told', { spec: { containers: [sleeping()], terminationGracePeriodSeconds: 0 } });
+      await place.create('Pod', 'told', { spec: { containers: [sleepContainer()], terminationGracePeriodSeconds: 0 } });
       for (const reason of ['Scheduled', 'Created', 'Started']) await place.untilEvent('told', `${reason}: `);
     },
   },
@@ -143,7 +156,7 @@ export const machinery: Check[] = [
       const { groups } = await place.api.json<{ groups: { name: string }[] }>({ path: '/apis' });
       expect(groups.map(({ name }) => name)).toEqual(expect.arrayContaining(['apps', 'batch', 'policy']));
       const Accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-      const answer = await place.api.ask({ path: maps(place), headers: { Accept } });
+      const answer = await place.api.ask({ path: configMapsPath(place), headers: { Accept } });
       const table = fromJson<{ kind: string; columnDefinitions: { name: string }[] }>(answer.text);
       expect([table.kind, table.columnDefinitions.map(({ name }) => name)]).toEqual(['Table', ['Name', 'Data', 'Age']]);
       expect(answer.headers['x-kubernetes-pf-flowschema-uid']).toMatch(/[0-9a-f-]{36}/u);

@@ -1,5 +1,5 @@
 import { lab, until } from '../story.ts';
-import type { Api, Asked } from './api.ts';
+import type { Api, CheckRequest } from './api.ts';
 import { Refused } from './api.ts';
 import { apiVersionOf, isClusterWide, pathOf } from './kinds.ts';
 import type { Kind, Kinds } from './kinds.ts';
@@ -9,16 +9,16 @@ type Body<K extends Kind> = Omit<Kinds[K], 'apiVersion' | 'kind'>;
 /** The timeout and polling interval of every wait. The timeout is long enough for a busy machine. */
 export const patience = { seconds: 150, everyMilliseconds: 400 };
 
-export type Merge = 'merge' | 'strategic-merge' | 'json';
+export type PatchType = 'merge' | 'strategic-merge' | 'json';
 
-interface Said {
+interface KubectlResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** The namespace of one check, plus the cluster-scoped objects that the check creates. Names do not collide with other checks. */
-export interface Place {
+export interface CheckNamespace {
   readonly api: Api;
   readonly namespace: string;
   /** A unique name for a cluster-scoped object. */
@@ -26,7 +26,7 @@ export interface Place {
   create<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Kinds[K]>;
   read<K extends Kind>(kind: K, name: string): Promise<Kinds[K]>;
   list<K extends Kind>(kind: K, labels?: string): Promise<Kinds[K][]>;
-  patch<K extends Kind>(kind: K, name: string, body: unknown, how?: Merge): Promise<Kinds[K]>;
+  patch<K extends Kind>(kind: K, name: string, body: unknown, how?: PatchType): Promise<Kinds[K]>;
   /** `POST` to a subresource. */
   post<T>(kind: Kind, name: string, subresource: string, body: unknown): Promise<T>;
   remove(kind: Kind, name: string, options?: object): Promise<void>;
@@ -43,13 +43,13 @@ export interface Place {
   untilEvent(name: string, words: string): Promise<void>;
   /** Waits until `probe` accepts the object. On timeout, the error shows the object's last state. */
   untilIs<K extends Kind>(kind: K, name: string, what: string, probe: (object: Kinds[K]) => boolean): Promise<Kinds[K]>;
-  kubectl(...args: string[]): Promise<Said>;
+  kubectl(...args: string[]): Promise<KubectlResult>;
   /** Deletes the cluster-scoped objects and the namespace, without waiting until the namespace is gone. */
   leave(): Promise<void>;
 }
 
 /** Creates the namespace for a check. Throws Refused. */
-export async function openPlace(api: Api, labels: Record<string, string> = {}): Promise<Place> {
+export async function createCheckNamespace(api: Api, labels: Record<string, string> = {}): Promise<CheckNamespace> {
   const made = await api.json<Kinds['Namespace']>({
     method: 'POST',
     path: '/api/v1/namespaces',
@@ -60,26 +60,26 @@ export async function openPlace(api: Api, labels: Record<string, string> = {}): 
     },
   });
   const namespace = made.metadata?.name ?? '';
-  await accountOf(api, namespace);
-  return placeIn(api, namespace);
+  await waitForDefaultAccount(api, namespace);
+  return checkNamespaceOf(api, namespace);
 }
 
 /** Waits for the namespace's default ServiceAccount: pods are refused until it exists. */
-async function accountOf(api: Api, namespace: string): Promise<void> {
+async function waitForDefaultAccount(api: Api, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
   await until('the default account', async () => (await api.ask({ path })).status === 200 || undefined, patience);
 }
 
-function placeIn(api: Api, namespace: string): Place {
+function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
   const outside: string[] = [];
   const at = (kind: Kind, name?: string, subresource?: string) =>
     pathOf(kind, { namespace, ...(name !== undefined && { name }), ...(subresource !== undefined && { subresource }) });
-  const creation = (kind: Kind, name: string, body: Body<Kind>): Asked => ({
+  const creation = (kind: Kind, name: string, body: Body<Kind>): CheckRequest => ({
     method: 'POST',
     path: at(kind),
     body: { ...body, apiVersion: apiVersionOf(kind), kind, metadata: Object.assign({}, body.metadata, { name }) },
   });
-  const place: Place = {
+  const place: CheckNamespace = {
     api,
     namespace,
     named: (name) => `${namespace}-${name}`,
@@ -91,7 +91,7 @@ function placeIn(api: Api, namespace: string): Place {
     list: async <K extends Kind>(kind: K, labels = '') =>
       (await api.json<{ items: Kinds[K][] }>({ path: `${at(kind)}?labelSelector=${encodeURIComponent(labels)}` }))
         .items,
-    patch: <K extends Kind>(kind: K, name: string, body: unknown, how: Merge = 'merge') =>
+    patch: <K extends Kind>(kind: K, name: string, body: unknown, how: PatchType = 'merge') =>
       api.json<Kinds[K]>({
         method: 'PATCH',
         path: at(kind, name),

@@ -1,7 +1,7 @@
 import type { V1Container, V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { until } from '../story.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
+import type { CheckNamespace } from './place.ts';
 
 /** The client library's classes as plain object types, for use in request bodies. */
 export type Container = Pick<V1Container, keyof V1Container>;
@@ -11,20 +11,20 @@ export const busybox = 'cke.lab/busybox:1';
 const echo = 'cke.lab/echo:1';
 
 /** A container that runs a script. */
-export function shell(script: string, extra: Partial<Container> = {}): Container {
+export function shellContainer(script: string, extra: Partial<Container> = {}): Container {
   return { name: 'main', image: busybox, command: ['sh', '-c', script], ...extra };
 }
 
 /** Probe timing. The long timeout keeps a slow response from counting as a failure. */
-export const eachSecond = { periodSeconds: 1, timeoutSeconds: 30 };
+export const probeTiming = { periodSeconds: 1, timeoutSeconds: 30 };
 
 /** A container that answers on port 8080 with the name of its pod. */
-export function echoing(extra: Partial<Container> = {}): Container {
-  const readinessProbe = { httpGet: { path: '/', port: 8080 }, ...eachSecond };
+export function echoContainer(extra: Partial<Container> = {}): Container {
+  const readinessProbe = { httpGet: { path: '/', port: 8080 }, ...probeTiming };
   return { name: 'echo', image: echo, ports: [{ name: 'http', containerPort: 8080 }], readinessProbe, ...extra };
 }
 
-export const sleeping = (extra: Partial<Container> = {}): Container => shell('sleep 1000000', extra);
+export const sleepContainer = (extra: Partial<Container> = {}): Container => shellContainer('sleep 1000000', extra);
 
 /** A pod of these containers that ends at once when it is deleted. */
 export function pod(containers: Container[], extra: Partial<PodSpec> = {}): PodSpec {
@@ -42,8 +42,8 @@ export const isReady = ({ status }: V1Pod): boolean =>
   status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
 
 /** Creates a pod and waits until it is Ready. */
-export async function running(
-  place: Place,
+export async function startPod(
+  place: CheckNamespace,
   name: string,
   spec: PodSpec,
   labels: Record<string, string> = {},
@@ -53,7 +53,11 @@ export async function running(
 }
 
 /** Creates a pod and waits until it has ended. Returns the log of its container `main`, and the pod. */
-export async function ended(place: Place, name: string, spec: PodSpec): Promise<{ log: string; pod: V1Pod }> {
+export async function runPodToCompletion(
+  place: CheckNamespace,
+  name: string,
+  spec: PodSpec,
+): Promise<{ log: string; pod: V1Pod }> {
   await place.create('Pod', name, { spec: { restartPolicy: 'Never', ...spec } });
   const made = await place.untilIs('Pod', name, 'ended', ({ status }) =>
     ['Succeeded', 'Failed'].includes(status?.phase ?? ''),
@@ -62,15 +66,19 @@ export async function ended(place: Place, name: string, spec: PodSpec): Promise<
 }
 
 /** Runs a script in a new pod and returns its output. Throws if the script fails. */
-export async function output(place: Place, script: string, extra: Partial<Container> = {}): Promise<string> {
+export async function runInNewPod(
+  place: CheckNamespace,
+  script: string,
+  extra: Partial<Container> = {},
+): Promise<string> {
   const name = `ask-${Math.random().toString(36).slice(2, 8)}`;
-  const { log, pod: made } = await ended(place, name, pod([shell(script, extra)]));
+  const { log, pod: made } = await runPodToCompletion(place, name, pod([shellContainer(script, extra)]));
   if (made.status?.phase !== 'Succeeded') throw new Error(`${script} failed: ${log}`);
   return log.trim();
 }
 
 /** The log of a container. `query` is the query string for the API's log endpoint. */
-export async function logOf(place: Place, name: string, query = 'container=main'): Promise<string> {
+export async function logOf(place: CheckNamespace, name: string, query = 'container=main'): Promise<string> {
   const path = `/api/v1/namespaces/${place.namespace}/pods/${name}/log?${query}`;
   const { status, text } = await place.api.ask({ path });
   if (status !== 200) throw new Error(`the log of ${name}: ${text}`);
@@ -78,7 +86,7 @@ export async function logOf(place: Place, name: string, query = 'container=main'
 }
 
 /** Waits until the log of a running container is exactly `wanted`: the container may be Ready before it prints. */
-export async function untilLog(place: Place, name: string, wanted: string): Promise<void> {
+export async function untilLog(place: CheckNamespace, name: string, wanted: string): Promise<void> {
   const printed = async () => {
     const text = await logOf(place, name);
     if (text === wanted) return true;
@@ -88,15 +96,15 @@ export async function untilLog(place: Place, name: string, wanted: string): Prom
 }
 
 /** Runs a script in a running pod and returns its output. Throws if the script fails. */
-export async function within(place: Place, name: string, script: string): Promise<string> {
+export async function execInPod(place: CheckNamespace, name: string, script: string): Promise<string> {
   const { code, stdout, stderr } = await place.kubectl('exec', name, '--', 'sh', '-c', script);
   if (code !== 0) throw new Error(`${script} in ${name} ended with ${code}: ${stdout}${stderr}`);
   return stdout.trim();
 }
 
-/** Like `within`, but retries until the script succeeds and `wanted` accepts its output. */
-export function untilWithin(
-  place: Place,
+/** Like `execInPod`, but retries until the script succeeds and `wanted` accepts its output. */
+export function untilExecOutput(
+  place: CheckNamespace,
   name: string,
   script: string,
   wanted: (text: string) => boolean,
@@ -104,7 +112,7 @@ export function untilWithin(
   return until(
     `${script} in ${name}`,
     async () => {
-      const text = await within(place, name, script);
+      const text = await execInPod(place, name, script);
       if (wanted(text)) return text;
       throw new Error(`it prints ${text}`);
     },
@@ -116,7 +124,7 @@ export const statusOf = ({ status }: V1Pod, container = 'main') =>
   status?.containerStatuses?.find(({ name }) => name === container);
 
 /** The reason why a container is waiting; empty if it is not waiting. */
-export const waitingFor = (made: V1Pod, container = 'main'): string =>
+export const containerWaitingReason = (made: V1Pod, container = 'main'): string =>
   statusOf(made, container)?.state?.waiting?.reason ?? '';
 
 /** Why a pod is unschedulable; empty if it is scheduled, or if the scheduler has not tried yet. */
@@ -124,16 +132,25 @@ const whyPending = ({ status }: V1Pod): string =>
   status?.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False')?.message ?? '';
 
 /** Creates a pod, and waits until it is unschedulable with a message that contains `words`. */
-export const unschedulable = (place: Place, name: string, spec: PodSpec, words: string): Promise<V1Pod> =>
-  madeAnew(place, name, spec, {
+export const createUnschedulablePod = (
+  place: CheckNamespace,
+  name: string,
+  spec: PodSpec,
+  words: string,
+): Promise<V1Pod> =>
+  recreatePodUntil(place, name, spec, {
     what: words,
     right: (made) => whyPending(made).includes(words),
     wrong: (made) => made.spec?.nodeName !== undefined,
   });
 
 /** Waits until a previously unschedulable pod is scheduled and Ready. */
-export const schedulable = (place: Place, name: string, spec: PodSpec): Promise<V1Pod> =>
-  madeAnew(place, name, spec, { what: 'Ready', right: isReady, wrong: ({ status }) => status?.phase === 'Failed' });
+export const untilPodScheduled = (place: CheckNamespace, name: string, spec: PodSpec): Promise<V1Pod> =>
+  recreatePodUntil(place, name, spec, {
+    what: 'Ready',
+    right: isReady,
+    wrong: ({ status }) => status?.phase === 'Failed',
+  });
 
 interface Outcome {
   readonly what: string;
@@ -145,7 +162,12 @@ interface Outcome {
  * Creates a pod, and recreates it as long as the outcome is wrong. The scheduler and the kubelet decide about a pod only once, and may
  * not have seen the latest change to the Node by then.
  */
-function madeAnew(place: Place, name: string, spec: PodSpec, { what, right, wrong }: Outcome): Promise<V1Pod> {
+function recreatePodUntil(
+  place: CheckNamespace,
+  name: string,
+  spec: PodSpec,
+  { what, right, wrong }: Outcome,
+): Promise<V1Pod> {
   return until(
     `Pod ${name}: ${what}`,
     async () => {

@@ -2,9 +2,9 @@ import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import { pod, running, sleeping } from './pods.ts';
+import { pod, startPod, sleepContainer } from './pods.ts';
 
-const small = sleeping({ resources: { requests: { memory: '16Mi' }, limits: { memory: '16Mi' } } });
+const small = sleepContainer({ resources: { requests: { memory: '16Mi' }, limits: { memory: '16Mi' } } });
 
 export const quotas: Check[] = [
   {
@@ -16,8 +16,8 @@ export const quotas: Check[] = [
       const used = (what: string, resource: string, wanted: string) =>
         place.untilIs('ResourceQuota', 'few', what, ({ status }) => status?.used?.[resource] === wanted);
       await used('counted', 'count/secrets', '0');
-      await place.untilRefused('Pod', 'vague', { spec: pod([sleeping()]) }, 'must specify requests.memory');
-      await running(place, 'one', pod([small]));
+      await place.untilRefused('Pod', 'vague', { spec: pod([sleepContainer()]) }, 'must specify requests.memory');
+      await startPod(place, 'one', pod([small]));
       await used('counted', 'requests.memory', '16Mi');
       expect((await place.refusal('Pod', 'two', { spec: pod([small]) })).message).toContain('exceeded quota: few');
       for (const name of ['a', 'b']) await place.create('Secret', name, {});
@@ -32,9 +32,9 @@ export const quotas: Check[] = [
     run: async (place) => {
       await place.create('ResourceQuota', 'ending', { spec: { hard: { pods: '0' }, scopes: ['Terminating'] } });
       await place.untilIs('ResourceQuota', 'ending', 'counted', ({ status }) => status?.hard?.['pods'] === '0');
-      const limited = pod([sleeping()], { activeDeadlineSeconds: 100 });
+      const limited = pod([sleepContainer()], { activeDeadlineSeconds: 100 });
       await place.untilRefused('Pod', 'limited', { spec: limited }, 'exceeded quota');
-      await place.create('Pod', 'lasting', { spec: pod([sleeping()]) });
+      await place.create('Pod', 'lasting', { spec: pod([sleepContainer()]) });
     },
   },
   {
@@ -48,13 +48,13 @@ export const quotas: Check[] = [
       };
       await place.create('LimitRange', 'range', { spec: { limits: [{ ...limit, min: { memory: '4Mi' } }] } });
       const of = (memory: string) => ({
-        spec: pod([sleeping({ resources: { limits: { memory }, requests: { memory } } })]),
+        spec: pod([sleepContainer({ resources: { limits: { memory }, requests: { memory } } })]),
       });
       await place.untilRefused('Pod', 'much', of('65Mi'), 'maximum memory usage per Container is 64Mi');
       expect((await place.refusal('Pod', 'little', of('1Mi'))).message).toContain(
         'minimum memory usage per Container is 4Mi',
       );
-      const { spec } = await place.create('Pod', 'plain', { spec: pod([sleeping()]) });
+      const { spec } = await place.create('Pod', 'plain', { spec: pod([sleepContainer()]) });
       expect(spec?.containers[0]?.resources).toEqual({ limits: { memory: '32Mi' }, requests: { memory: '8Mi' } });
     },
   },

@@ -3,22 +3,26 @@ import { declaredNames, workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { isReady, pod, running, sleeping, unschedulable } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { isReady, pod, startPod, sleepContainer, createUnschedulablePod } from './pods.ts';
 import type { PodSpec } from './pods.ts';
 
 const [here = '', there = ''] = workerNames;
 const hostname = 'kubernetes.io/hostname';
 
-const nodeOf = async (place: Place, name: string, spec: Partial<PodSpec>, app = name): Promise<string> =>
-  (await running(place, name, pod([sleeping()], spec), { app })).spec?.nodeName ?? '';
+const startPodAndGetNode = async (
+  place: CheckNamespace,
+  name: string,
+  spec: Partial<PodSpec>,
+  app = name,
+): Promise<string> => (await startPod(place, name, pod([sleepContainer()], spec), { app })).spec?.nodeName ?? '';
 
-const beside = (app: string) => ({ labelSelector: { matchLabels: { app } }, topologyKey: hostname });
+const podAffinityTerm = (app: string) => ({ labelSelector: { matchLabels: { app } }, topologyKey: hostname });
 
 const onNode = (...values: string[]) => ({ matchExpressions: [{ key: hostname, operator: 'In', values }] });
 
 /** Gives a node two units of an extended resource that only this check uses. */
-async function withThings(place: Place, node: string, thing: string): Promise<void> {
+async function addExtendedResource(place: CheckNamespace, node: string, thing: string): Promise<void> {
   await place.api.json({
     method: 'PATCH',
     path: `/api/v1/nodes/${node}/status`,
@@ -28,7 +32,7 @@ async function withThings(place: Place, node: string, thing: string): Promise<vo
   await place.untilIs('Node', node, 'offers the resource', ({ status }) => status?.allocatable?.[thing] === '2');
 }
 
-const withoutThings = (place: Place, node: string, thing: string) =>
+const removeExtendedResource = (place: CheckNamespace, node: string, thing: string) =>
   place.api.ask({
     method: 'PATCH',
     path: `/api/v1/nodes/${node}/status`,
@@ -41,7 +45,12 @@ export const scheduling: Check[] = [
     what: 'an unschedulable pod reports the reason, and is scheduled once a node matches',
     run: async (place) => {
       const label = `check.example.com/${place.namespace}`;
-      await unschedulable(place, 'picky', pod([sleeping()], { nodeSelector: { [label]: 'yes' } }), 'affinity/selector');
+      await createUnschedulablePod(
+        place,
+        'picky',
+        pod([sleepContainer()], { nodeSelector: { [label]: 'yes' } }),
+        'affinity/selector',
+      );
       await place.patch('Node', there, { metadata: { labels: { [label]: 'yes' } } });
       try {
         const made = await place.untilIs('Pod', 'picky', 'Ready', isReady);
@@ -55,7 +64,7 @@ export const scheduling: Check[] = [
     what: 'a pod that requests more memory than any node has is reported as unschedulable',
     run: async (place) => {
       const resources = { requests: { memory: '900Gi' } };
-      await unschedulable(place, 'huge', pod([sleeping({ resources })]), 'Insufficient memory');
+      await createUnschedulablePod(place, 'huge', pod([sleepContainer({ resources })]), 'Insufficient memory');
     },
   },
   {
@@ -67,18 +76,18 @@ export const scheduling: Check[] = [
         requiredDuringSchedulingIgnoredDuringExecution: required,
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
       };
-      expect(await nodeOf(place, 'fond', { affinity: { nodeAffinity } })).toBe(there);
+      expect(await startPodAndGetNode(place, 'fond', { affinity: { nodeAffinity } })).toBe(there);
     },
   },
   {
     what: 'affinity between pods brings them together, anti-affinity keeps them apart',
     run: async (place) => {
-      const first = await nodeOf(place, 'first', {});
-      const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [beside('first')] };
-      const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [beside('first')] };
+      const first = await startPodAndGetNode(place, 'first', {});
+      const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [podAffinityTerm('first')] };
+      const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [podAffinityTerm('first')] };
       const [close, away] = await Promise.all([
-        nodeOf(place, 'close', { affinity: { podAffinity } }),
-        nodeOf(place, 'away', { affinity: { podAntiAffinity } }),
+        startPodAndGetNode(place, 'close', { affinity: { podAffinity } }),
+        startPodAndGetNode(place, 'away', { affinity: { podAntiAffinity } }),
       ]);
       expect(close).toBe(first);
       expect(away).not.toBe(first);
@@ -95,7 +104,8 @@ export const scheduling: Check[] = [
       };
       const topologySpreadConstraints = [{ ...spread, labelSelector: { matchLabels: { app: 'spread' } } }];
       const on: string[] = [];
-      for (const name of ['a', 'b', 'c']) on.push(await nodeOf(place, name, { topologySpreadConstraints }, 'spread'));
+      for (const name of ['a', 'b', 'c'])
+        on.push(await startPodAndGetNode(place, name, { topologySpreadConstraints }, 'spread'));
       expect(new Set(on).size).toBe(3);
     },
   },
@@ -103,9 +113,9 @@ export const scheduling: Check[] = [
     what: 'a scheduling gate keeps a pod from being scheduled until the gate is removed',
     run: async (place) => {
       await place.create('Pod', 'gated', {
-        spec: pod([sleeping()], { schedulingGates: [{ name: 'example.com/wait' }] }),
+        spec: pod([sleepContainer()], { schedulingGates: [{ name: 'example.com/wait' }] }),
       });
-      await running(place, 'later', pod([sleeping()]));
+      await startPod(place, 'later', pod([sleepContainer()]));
       const { spec, status } = await place.read('Pod', 'gated');
       expect([spec?.nodeName, status?.conditions?.[0]?.reason]).toEqual([undefined, 'SchedulingGated']);
       await place.patch('Pod', 'gated', { spec: { schedulingGates: [] } }, 'merge');
@@ -118,19 +128,19 @@ export const scheduling: Check[] = [
       const thing = `example.com/${place.namespace}`;
       await place.create('PriorityClass', place.named('high'), { value: 1000 });
       await place.create('PriorityClass', place.named('low'), { value: -1000, preemptionPolicy: 'Never' });
-      await withThings(place, here, thing);
+      await addExtendedResource(place, here, thing);
       try {
         const both = { limits: { [thing]: '2' }, requests: { [thing]: '2' } };
         const wanting = (priority: string) =>
-          pod([sleeping({ resources: both })], { priorityClassName: place.named(priority) });
+          pod([sleepContainer({ resources: both })], { priorityClassName: place.named(priority) });
         const first = () => place.create('Pod', 'low', { spec: wanting('low') });
         await until('the API server knows the priority classes', first, patience);
         await place.untilIs('Pod', 'low', 'Ready', isReady);
-        await running(place, 'high', wanting('high'));
+        await startPod(place, 'high', wanting('high'));
         await until('the other is gone', () => place.gone('Pod', 'low'), patience);
-        await unschedulable(place, 'last', wanting('low'), `Insufficient ${thing}`);
+        await createUnschedulablePod(place, 'last', wanting('low'), `Insufficient ${thing}`);
       } finally {
-        await withoutThings(place, here, thing);
+        await removeExtendedResource(place, here, thing);
       }
     },
   },
@@ -138,10 +148,10 @@ export const scheduling: Check[] = [
     what: 'an unknown priority class is refused; a pod without tolerations tolerates a lost node for five minutes',
     run: async (place) => {
       const refused = await place.refusal('Pod', 'classy', {
-        spec: pod([sleeping()], { priorityClassName: 'no-such' }),
+        spec: pod([sleepContainer()], { priorityClassName: 'no-such' }),
       });
       expect(refused.message).toContain('no PriorityClass with name no-such');
-      const { spec } = await place.create('Pod', 'plain', { spec: pod([sleeping()]) });
+      const { spec } = await place.create('Pod', 'plain', { spec: pod([sleepContainer()]) });
       const tolerated = (spec?.tolerations ?? []).map(({ key, tolerationSeconds }) => `${key} ${tolerationSeconds}`);
       expect(tolerated.sort()).toEqual(['node.kubernetes.io/not-ready 300', 'node.kubernetes.io/unreachable 300']);
     },

@@ -1,6 +1,16 @@
 import { expect } from 'vitest';
 import type { Check } from './check.ts';
-import { ended, output, pod, running, shell, sleeping, statusOf, waitingFor, within } from './pods.ts';
+import {
+  runPodToCompletion,
+  runInNewPod,
+  pod,
+  startPod,
+  shellContainer,
+  sleepContainer,
+  statusOf,
+  containerWaitingReason,
+  execInPod,
+} from './pods.ts';
 
 const memoryLimit = 'cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
 const cpuLimit = 'cut -d" " -f1 /sys/fs/cgroup/cpu.max 2>/dev/null || cat /sys/fs/cgroup/cpu/cpu.cfs_quota_us';
@@ -12,8 +22,8 @@ export const security: Check[] = [
       const securityContext = { runAsUser: 1234, runAsGroup: 2345, fsGroup: 3456, supplementalGroups: [4567] };
       const volumes = [{ name: 'disk', emptyDir: {} }];
       const script = 'id -u; id -g; id -G; touch /disk/file; stat -c "%u %g" /disk/file';
-      const main = shell(script, { volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      const { log } = await ended(place, 'somebody', pod([main], { securityContext, volumes }));
+      const main = shellContainer(script, { volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
+      const { log } = await runPodToCompletion(place, 'somebody', pod([main], { securityContext, volumes }));
       const [user, group, groups = '', file] = log.trim().split('\n');
       expect([user, group, file]).toEqual(['1234', '2345', '1234 3456']);
       expect(groups.split(' ').sort()).toEqual(['2345', '3456', '4567']);
@@ -22,12 +32,12 @@ export const security: Check[] = [
   {
     what: 'runAsNonRoot: an image that runs as root does not start',
     run: async (place) => {
-      await place.create('Pod', 'root', { spec: pod([sleeping()], { securityContext: { runAsNonRoot: true } }) });
+      await place.create('Pod', 'root', { spec: pod([sleepContainer()], { securityContext: { runAsNonRoot: true } }) });
       const made = await place.untilIs(
         'Pod',
         'root',
         'waits',
-        (now) => waitingFor(now) === 'CreateContainerConfigError',
+        (now) => containerWaitingReason(now) === 'CreateContainerConfigError',
       );
       expect(statusOf(made)?.state?.waiting?.message).toContain('runAsNonRoot');
     },
@@ -36,11 +46,15 @@ export const security: Check[] = [
     what: 'readOnlyRootFilesystem: only volumes are writable',
     run: async (place) => {
       const script = 'touch /file 2>&1 || true; touch /disk/file && echo written';
-      const main = shell(script, {
+      const main = shellContainer(script, {
         securityContext: { readOnlyRootFilesystem: true },
         volumeMounts: [{ name: 'disk', mountPath: '/disk' }],
       });
-      const { log } = await ended(place, 'fixed', pod([main], { volumes: [{ name: 'disk', emptyDir: {} }] }));
+      const { log } = await runPodToCompletion(
+        place,
+        'fixed',
+        pod([main], { volumes: [{ name: 'disk', emptyDir: {} }] }),
+      );
       expect(log).toMatch(/Read-only file system\nwritten\n$/u);
     },
   },
@@ -49,9 +63,9 @@ export const security: Check[] = [
     run: async (place) => {
       const read = 'grep -E "^(CapEff|NoNewPrivs)" /proc/self/status | tr -d "\\t"';
       const all = { securityContext: { capabilities: { drop: ['ALL'] }, allowPrivilegeEscalation: false } };
-      expect(await output(place, read, all)).toBe('CapEff:0000000000000000\nNoNewPrivs:1');
+      expect(await runInNewPod(place, read, all)).toBe('CapEff:0000000000000000\nNoNewPrivs:1');
       const one = { securityContext: { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } } };
-      expect(await output(place, read, one)).toBe('CapEff:0000000000000400\nNoNewPrivs:0');
+      expect(await runInNewPod(place, read, one)).toBe('CapEff:0000000000000400\nNoNewPrivs:0');
     },
   },
   {
@@ -59,8 +73,8 @@ export const security: Check[] = [
     run: async (place) => {
       const count = 'ls /dev | wc -l';
       const [plain, privileged] = await Promise.all([
-        output(place, count),
-        output(place, count, { securityContext: { privileged: true } }),
+        runInNewPod(place, count),
+        runInNewPod(place, count, { securityContext: { privileged: true } }),
       ]);
       expect(Number(privileged)).toBeGreaterThan(Number(plain));
     },
@@ -70,38 +84,38 @@ export const security: Check[] = [
     run: async (place) => {
       const securityContext = { seccompProfile: { type: 'RuntimeDefault' } };
       const read = 'grep "^Seccomp:" /proc/self/status | tr -d "\\t"';
-      expect(await output(place, read, { securityContext })).toBe('Seccomp:2');
+      expect(await runInNewPod(place, read, { securityContext })).toBe('Seccomp:2');
       const unconfined = { securityContext: { seccompProfile: { type: 'Unconfined' } } };
-      expect(await output(place, read, unconfined)).toBe('Seccomp:0');
+      expect(await runInNewPod(place, read, unconfined)).toBe('Seccomp:0');
     },
   },
   {
     what: 'containers see each other’s processes only with shareProcessNamespace',
     run: async (place) => {
-      const both = [sleeping(), shell('exec sleep 1234567', { name: 'other' })];
+      const both = [sleepContainer(), shellContainer('exec sleep 1234567', { name: 'other' })];
       const others = 'ps | grep -c "[s]leep 1234567" || true';
       await Promise.all([
-        running(place, 'shared', pod(both, { shareProcessNamespace: true })),
-        running(place, 'own', pod(both)),
+        startPod(place, 'shared', pod(both, { shareProcessNamespace: true })),
+        startPod(place, 'own', pod(both)),
       ]);
-      expect([await within(place, 'shared', others), await within(place, 'own', others)]).toEqual(['1', '0']);
+      expect([await execInPod(place, 'shared', others), await execInPod(place, 'own', others)]).toEqual(['1', '0']);
     },
   },
   {
     what: 'memory and CPU limits are set on the container’s cgroup, and determine the QoS class',
     run: async (place) => {
       const resources = { limits: { memory: '32Mi', cpu: '200m' } };
-      const { log, pod: made } = await ended(
+      const { log, pod: made } = await runPodToCompletion(
         place,
         'limited',
-        pod([shell(`${memoryLimit}; ${cpuLimit}`, { resources })]),
+        pod([shellContainer(`${memoryLimit}; ${cpuLimit}`, { resources })]),
       );
       expect(log.trim().split('\n')).toEqual([String(32 * 1024 * 1024), '20000']);
       expect(made.status?.qosClass).toBe('Guaranteed');
-      const burstable = await ended(
+      const burstable = await runPodToCompletion(
         place,
         'burstable',
-        pod([shell('true', { resources: { requests: { cpu: '1m' } } })]),
+        pod([shellContainer('true', { resources: { requests: { cpu: '1m' } } })]),
       );
       expect(burstable.pod.status?.qosClass).toBe('Burstable');
     },
@@ -110,7 +124,11 @@ export const security: Check[] = [
     what: 'a container that exceeds its memory limit is OOM-killed',
     run: async (place) => {
       const resources = { limits: { memory: '20Mi' } };
-      const { pod: made } = await ended(place, 'greedy', pod([shell('exec tail /dev/zero', { resources })]));
+      const { pod: made } = await runPodToCompletion(
+        place,
+        'greedy',
+        pod([shellContainer('exec tail /dev/zero', { resources })]),
+      );
       expect(statusOf(made)?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
     },
   },
@@ -119,13 +137,13 @@ export const security: Check[] = [
     run: async (place) => {
       const sysctl = (name: string, value: string) => ({ securityContext: { sysctls: [{ name, value }] } });
       const script = 'cat /proc/sys/net/ipv4/ip_unprivileged_port_start';
-      const { log } = await ended(
+      const { log } = await runPodToCompletion(
         place,
         'safe',
-        pod([shell(script)], sysctl('net.ipv4.ip_unprivileged_port_start', '77')),
+        pod([shellContainer(script)], sysctl('net.ipv4.ip_unprivileged_port_start', '77')),
       );
       expect(log).toBe('77\n');
-      await place.create('Pod', 'unsafe', { spec: pod([sleeping()], sysctl('net.ipv4.ip_forward', '1')) });
+      await place.create('Pod', 'unsafe', { spec: pod([sleepContainer()], sysctl('net.ipv4.ip_forward', '1')) });
       const made = await place.untilIs('Pod', 'unsafe', 'failed', ({ status }) => status?.phase === 'Failed');
       expect(made.status?.reason).toBe('SysctlForbidden');
     },

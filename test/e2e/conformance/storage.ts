@@ -1,7 +1,18 @@
 import { expect } from 'vitest';
 import { workerNames } from '../declaration.ts';
 import type { Check } from './check.ts';
-import { ended, output, pod, running, shell, sleeping, statusOf, untilWithin, waitingFor, within } from './pods.ts';
+import {
+  runPodToCompletion,
+  runInNewPod,
+  pod,
+  startPod,
+  shellContainer,
+  sleepContainer,
+  statusOf,
+  untilExecOutput,
+  containerWaitingReason,
+  execInPod,
+} from './pods.ts';
 
 const [node = ''] = workerNames;
 
@@ -18,8 +29,12 @@ export const storage: Check[] = [
         { name: 'memory', emptyDir: { medium: 'Memory', sizeLimit: '4Mi' } },
       ];
       const reading = 'until [ -e /disk/file ]; do sleep 0.2; done; cat /disk/file; grep " /memory " /proc/mounts';
-      const writing = shell('echo written >/disk/file', { name: 'writer', volumeMounts });
-      const { log } = await ended(place, 'shared', pod([shell(reading, { volumeMounts }), writing], { volumes }));
+      const writing = shellContainer('echo written >/disk/file', { name: 'writer', volumeMounts });
+      const { log } = await runPodToCompletion(
+        place,
+        'shared',
+        pod([shellContainer(reading, { volumeMounts }), writing], { volumes }),
+      );
       expect(log).toMatch(/^written\ntmpfs \/memory tmpfs .*size=4096k/u);
     },
   },
@@ -29,8 +44,8 @@ export const storage: Check[] = [
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const script = 'if [ -e /disk/seen ]; then echo again; exit 0; fi; touch /disk/seen; exit 1';
       const volumes = [{ name: 'disk', emptyDir: {} }];
-      const spec = pod([shell(script, { volumeMounts })], { volumes, restartPolicy: 'OnFailure' });
-      const { log, pod: made } = await ended(place, 'twice', spec);
+      const spec = pod([shellContainer(script, { volumeMounts })], { volumes, restartPolicy: 'OnFailure' });
+      const { log, pod: made } = await runPodToCompletion(place, 'twice', spec);
       expect(log).toBe('again\n');
       expect(statusOf(made)?.restartCount).toBe(1);
     },
@@ -45,25 +60,32 @@ export const storage: Check[] = [
         { name: 'some', configMap: { name: 'settings', items } },
       ];
       const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-      await running(place, 'reader', pod([sleeping({ volumeMounts })], { volumes }));
+      await startPod(place, 'reader', pod([sleepContainer({ volumeMounts })], { volumes }));
       const script = 'ls /all; stat -L -c %a /some/deep/renamed; wc -c </all/c; touch /all/new 2>&1 || true';
-      const printed = await within(place, 'reader', script);
+      const printed = await execInPod(place, 'reader', script);
       expect(printed.split('\n').slice(0, 5)).toEqual(['a', 'b', 'c', '400', '3']);
       expect(printed).toContain('Read-only file system');
       await place.patch('ConfigMap', 'settings', { data: { a: 'second' } });
-      await untilWithin(place, 'reader', 'cat /all/a', (text) => text === 'second');
+      await untilExecOutput(place, 'reader', 'cat /all/a', (text) => text === 'second');
     },
   },
   {
     what: 'a pod waits for a missing ConfigMap, unless the ConfigMap is optional',
     run: async (place) => {
       const reference = (name: string, optional: boolean) => ({ configMapRef: { name, optional } });
-      const optional = pod([shell('echo "got ${A:-nothing}"', { envFrom: [reference('late', true)] })]);
-      expect((await ended(place, 'optional', optional)).log).toBe('got nothing\n');
+      const optional = pod([shellContainer('echo "got ${A:-nothing}"', { envFrom: [reference('late', true)] })]);
+      expect((await runPodToCompletion(place, 'optional', optional)).log).toBe('got nothing\n');
       await place.create('Pod', 'needs', {
-        spec: pod([shell('echo "got $A"', { envFrom: [reference('late', false)] })], { restartPolicy: 'Never' }),
+        spec: pod([shellContainer('echo "got $A"', { envFrom: [reference('late', false)] })], {
+          restartPolicy: 'Never',
+        }),
       });
-      await place.untilIs('Pod', 'needs', 'waits', (made) => waitingFor(made) === 'CreateContainerConfigError');
+      await place.untilIs(
+        'Pod',
+        'needs',
+        'waits',
+        (made) => containerWaitingReason(made) === 'CreateContainerConfigError',
+      );
       await place.create('ConfigMap', 'late', { data: { A: 'it' } });
       await place.untilIs('Pod', 'needs', 'goes on', ({ status }) => status?.phase === 'Succeeded');
     },
@@ -77,7 +99,11 @@ export const storage: Check[] = [
       const volumeMounts = [{ name: 'door', mountPath: '/door' }];
       const env = [{ name: 'WORD', valueFrom: { secretKeyRef: { name: 'door', key: 'password' } } }];
       const script = 'cat /door/password; echo " $WORD"; stat -L -c %a /door/password; grep " /door " /proc/mounts';
-      const { log } = await ended(place, 'reader', pod([shell(script, { volumeMounts, env })], { volumes }));
+      const { log } = await runPodToCompletion(
+        place,
+        'reader',
+        pod([shellContainer(script, { volumeMounts, env })], { volumes }),
+      );
       expect(log).toMatch(/^swordfish swordfish\n440\ntmpfs /u);
       await expect(place.patch('Secret', 'door', { stringData: { password: 'other' } })).rejects.toThrow(/immutable/u);
     },
@@ -96,7 +122,11 @@ export const storage: Check[] = [
       const volumes = [{ name: 'all', projected: { sources } }];
       const volumeMounts = [{ name: 'all', mountPath: '/all' }];
       const script = 'for file in a b name token; do cat /all/$file; echo; done';
-      const { log } = await ended(place, 'reader', pod([shell(script, { volumeMounts })], { volumes }));
+      const { log } = await runPodToCompletion(
+        place,
+        'reader',
+        pod([shellContainer(script, { volumeMounts })], { volumes }),
+      );
       const [a, b, name, token = ''] = log.split('\n');
       expect([a, b, name]).toEqual(['of the map', 'of the secret', 'reader']);
       const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
@@ -111,14 +141,14 @@ export const storage: Check[] = [
         { path: 'cpu', resourceFieldRef: { containerName: 'main', resource: 'limits.cpu', divisor: '1m' } },
       ];
       const volumes = [{ name: 'own', downwardAPI: { items } }];
-      const limited = sleeping({
+      const limited = sleepContainer({
         volumeMounts: [{ name: 'own', mountPath: '/own' }],
         resources: { limits: { cpu: '250m' } },
       });
-      await running(place, 'self', pod([limited], { volumes }), { colour: 'red' });
-      expect(await within(place, 'self', 'cat /own/labels; echo; cat /own/cpu')).toBe('colour="red"\n250');
+      await startPod(place, 'self', pod([limited], { volumes }), { colour: 'red' });
+      expect(await execInPod(place, 'self', 'cat /own/labels; echo; cat /own/cpu')).toBe('colour="red"\n250');
       await place.patch('Pod', 'self', { metadata: { labels: { colour: 'blue' } } });
-      await untilWithin(place, 'self', 'cat /own/labels', (text) => text.includes('colour="blue"'));
+      await untilExecOutput(place, 'self', 'cat /own/labels', (text) => text.includes('colour="blue"'));
     },
   },
   {
@@ -131,14 +161,18 @@ export const storage: Check[] = [
         volumes: [{ name: 'host', hostPath: { path, type } }],
       });
       const volumeMounts = [{ name: 'host', mountPath: '/host' }];
-      await ended(
+      await runPodToCompletion(
         place,
         'writer',
-        pod([shell('echo kept >/host/file', { volumeMounts })], mounted('DirectoryOrCreate')),
+        pod([shellContainer('echo kept >/host/file', { volumeMounts })], mounted('DirectoryOrCreate')),
       );
-      await place.create('Pod', 'wrong', { spec: pod([sleeping({ volumeMounts })], mounted('Socket')) });
+      await place.create('Pod', 'wrong', { spec: pod([sleepContainer({ volumeMounts })], mounted('Socket')) });
       const script = 'cat /host/file; rm /host/file';
-      const { log } = await ended(place, 'reader', pod([shell(script, { volumeMounts })], mounted('Directory')));
+      const { log } = await runPodToCompletion(
+        place,
+        'reader',
+        pod([shellContainer(script, { volumeMounts })], mounted('Directory')),
+      );
       expect(log).toBe('kept\n');
       await place.untilEvent('wrong', 'hostPath type check failed');
       expect((await place.read('Pod', 'wrong')).status?.phase).toBe('Pending');
@@ -156,7 +190,11 @@ export const storage: Check[] = [
       const env = [{ name: 'NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }];
       const script = 'touch /part/x /own/y; cd /whole; find . -type f | sort; touch /fixed/z 2>&1 || true';
       const volumes = [{ name: 'disk', emptyDir: {} }];
-      const { log } = await ended(place, 'parts', pod([shell(script, { volumeMounts, env })], { volumes }));
+      const { log } = await runPodToCompletion(
+        place,
+        'parts',
+        pod([shellContainer(script, { volumeMounts, env })], { volumes }),
+      );
       expect(log).toMatch(/^\.\/a\/b\/x\n\.\/of\/parts\/y\n/u);
       expect(log).toContain('Read-only file system');
     },
@@ -167,7 +205,7 @@ export const storage: Check[] = [
       await place.create('ConfigMap', 'settings', { data: { COLOUR: 'red' } });
       const envFrom = [{ prefix: 'MY_', configMapRef: { name: 'settings' } }];
       const env = [{ name: 'WHOLE', value: 'it is $(MY_COLOUR), $$(MY_COLOUR)' }];
-      expect(await output(place, 'echo "$WHOLE"', { envFrom, env })).toBe('it is red, $(MY_COLOUR)');
+      expect(await runInNewPod(place, 'echo "$WHOLE"', { envFrom, env })).toBe('it is red, $(MY_COLOUR)');
     },
   },
 ];

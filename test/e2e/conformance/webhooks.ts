@@ -6,30 +6,30 @@ import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import { outsideAddress, serveOutside } from '../outside-server.ts';
 import { until } from '../story.ts';
-import { configMaps, here } from './admission.ts';
+import { configMapCreateRule, inCheckNamespace } from './admission.ts';
 import type { Check } from './check.ts';
-import { defined } from './definitions.ts';
+import { createWidgetCrd } from './definitions.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
+import type { CheckNamespace } from './place.ts';
 
 interface Review {
   apiVersion: string;
   kind: string;
-  request: Asked;
+  request: WebhookRequest;
 }
 
-interface Asked {
+interface WebhookRequest {
   uid: string;
   object: { data?: Record<string, string> };
   desiredAPIVersion: string;
   objects: { apiVersion: string }[];
 }
 
-type Verdict = (asked: Asked) => object;
+type WebhookHandler = (asked: WebhookRequest) => object;
 
 /** Serves webhooks over TLS while `use` runs. `verdicts` has the handler for each path; `use` gets the clientConfig of a path. */
 async function withWebhooks(
-  verdicts: Readonly<Record<string, Verdict>>,
+  verdicts: Readonly<Record<string, WebhookHandler>>,
   use: (at: (path: string) => { url: string; caBundle: string }) => Promise<void>,
 ): Promise<void> {
   const tls = certificate();
@@ -61,21 +61,21 @@ function certificate(): { cert: string; key: string } {
 }
 
 /** Adds a colour to every ConfigMap that has none. */
-const colour: Verdict = ({ object }) => {
+const addDefaultColour: WebhookHandler = ({ object }) => {
   const patch = [{ op: 'add', path: '/data', value: { ...object.data, colour: object.data?.['colour'] ?? 'red' } }];
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
 };
 
-const noRed: Verdict = ({ object }) =>
+const noRed: WebhookHandler = ({ object }) =>
   object.data?.['colour'] === 'red'
     ? { allowed: false, status: { code: 418, message: 'no more red' } }
     : { allowed: true, warnings: ['a colour of one’s own'] };
 
-const hook = (place: Place, clientConfig: { url: string; caBundle: string }) => ({
+const hook = (place: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
   name: 'colours.example.com',
   clientConfig,
-  rules: [configMaps],
-  ...here(place),
+  rules: [configMapCreateRule],
+  ...inCheckNamespace(place),
   matchConditions: [{ name: 'not-the-cluster', expression: "object.metadata.name != 'kube-root-ca.crt'" }],
   failurePolicy: 'Fail',
   sideEffects: 'None',
@@ -83,7 +83,7 @@ const hook = (place: Place, clientConfig: { url: string; caBundle: string }) => 
   admissionReviewVersions: ['v1'],
 });
 
-const made = (place: Place, data: Record<string, string>) =>
+const dryRunCreateConfigMap = (place: CheckNamespace, data: Record<string, string>) =>
   place.api.ask({
     method: 'POST',
     path: `/api/v1/namespaces/${place.namespace}/configmaps?dryRun=All`,
@@ -94,21 +94,21 @@ export const webhooks: Check[] = [
   {
     what: 'a mutating webhook changes a new object, and a validating webhook refuses the result with its own message',
     run: (place) =>
-      withWebhooks({ '/colour': colour, '/judge': noRed }, async (at) => {
+      withWebhooks({ '/colour': addDefaultColour, '/judge': noRed }, async (at) => {
         const name = place.named('colours');
         await place.create('MutatingWebhookConfiguration', name, { webhooks: [hook(place, at('/colour'))] });
         await until(
           'the mutating webhook adds a colour',
-          async () => (await made(place, { size: '1' })).text.includes('"colour":"red"') || undefined,
+          async () => (await dryRunCreateConfigMap(place, { size: '1' })).text.includes('"colour":"red"') || undefined,
           patience,
         );
         await place.create('ValidatingWebhookConfiguration', name, { webhooks: [hook(place, at('/judge'))] });
         const refused = async () => {
-          const { status, text } = await made(place, { size: '1' });
+          const { status, text } = await dryRunCreateConfigMap(place, { size: '1' });
           return (status === 418 && text.includes('no more red')) || undefined;
         };
         await until('the validating webhook refuses the added colour', refused, patience);
-        const blue = await made(place, { colour: 'blue' });
+        const blue = await dryRunCreateConfigMap(place, { colour: 'blue' });
         expect(blue.status).toBe(201);
         expect(String(blue.headers['warning'])).toContain('of one');
       }),
@@ -116,8 +116,8 @@ export const webhooks: Check[] = [
   {
     what: 'a conversion webhook converts custom resources between versions',
     run: (place) =>
-      withWebhooks({ '/convert': converted }, async (at) => {
-        const path = await defined(place, ['v1', 'v2']);
+      withWebhooks({ '/convert': convertWidgets }, async (at) => {
+        const path = await createWidgetCrd(place, ['v1', 'v2']);
         const [, , group = ''] = path.split('/');
         const body = { apiVersion: `${group}/v1`, kind: 'Widget', metadata: { name: 'one' }, spec: { size: 2 } };
         expect((await place.api.ask({ method: 'POST', path, body })).status).toBe(201);
@@ -137,7 +137,7 @@ export const webhooks: Check[] = [
 ];
 
 /** Conversion to v2 sets `most` to 7, so the test can see that the webhook was called. */
-const converted: Verdict = ({ desiredAPIVersion, objects }) => ({
+const convertWidgets: WebhookHandler = ({ desiredAPIVersion, objects }) => ({
   result: { status: 'Success' },
   convertedObjects: objects.map((object) => ({
     ...object,

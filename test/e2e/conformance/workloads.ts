@@ -4,16 +4,16 @@ import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import { patience } from './place.ts';
-import type { Place } from './place.ts';
-import { busybox, echoing, isReady, pod, selecting, sleeping, template } from './pods.ts';
+import type { CheckNamespace } from './place.ts';
+import { busybox, echoContainer, isReady, pod, selecting, sleepContainer, template } from './pods.ts';
 
-const colour = (value: string) => [echoing({ env: [{ name: 'COLOUR', value }] })];
+const containersWithColour = (value: string) => [echoContainer({ env: [{ name: 'COLOUR', value }] })];
 
-const namesOf = async (place: Place, app: string): Promise<string[]> =>
+const namesOf = async (place: CheckNamespace, app: string): Promise<string[]> =>
   (await place.list('Pod', `app=${app}`)).map(({ metadata }) => metadata?.name ?? '').sort();
 
 /** Waits until exactly `count` pods exist, all Ready. Lists the pods, because a controller's status may still count old pods. */
-const untilPods = (place: Place, app: string, count: number) =>
+const untilPods = (place: CheckNamespace, app: string, count: number) =>
   until(
     `${count} pods of ${app}, all Ready`,
     async () => {
@@ -23,7 +23,7 @@ const untilPods = (place: Place, app: string, count: number) =>
     patience,
   );
 
-const rolledOut = (place: Place, name: string, replicas: number) =>
+const untilRolledOut = (place: CheckNamespace, name: string, replicas: number) =>
   place.untilIs(
     'Deployment',
     name,
@@ -37,7 +37,7 @@ const rolledOut = (place: Place, name: string, replicas: number) =>
  * Watches the namespace's pods from before `act` until a pod is added, and returns the types of the events in order. Polling could miss
  * a short overlap of two pods; a watch delivers every change.
  */
-async function podEventsUntilAdded(place: Place, act: () => Promise<unknown>): Promise<string[]> {
+async function podEventsUntilAdded(place: CheckNamespace, act: () => Promise<unknown>): Promise<string[]> {
   const path = `/api/v1/namespaces/${place.namespace}/pods`;
   const { metadata } = await place.api.json<{ metadata: { resourceVersion: string } }>({ path });
   const typesOf = (text: string) =>
@@ -58,12 +58,19 @@ export const workloads: Check[] = [
     what: 'a Deployment rolls a change out and back without dropping below its required availability',
     run: async (place) => {
       const strategy = { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
-      const spec = { replicas: 2, strategy, selector: selecting('web'), template: template('web', colour('red')) };
+      const spec = {
+        replicas: 2,
+        strategy,
+        selector: selecting('web'),
+        template: template('web', containersWithColour('red')),
+      };
       await place.create('Deployment', 'web', { spec });
-      await rolledOut(place, 'web', 2);
+      await untilRolledOut(place, 'web', 2);
       const before = await place.list('ReplicaSet');
       for (const value of ['blue', 'red']) {
-        await place.patch('Deployment', 'web', { spec: { template: { spec: { containers: colour(value) } } } });
+        await place.patch('Deployment', 'web', {
+          spec: { template: { spec: { containers: containersWithColour(value) } } },
+        });
         const least = await leastAvailable(place, 'web', 2);
         expect(least, 'available while it rolls').toBeGreaterThanOrEqual(2);
       }
@@ -81,11 +88,11 @@ export const workloads: Check[] = [
         progressDeadlineSeconds: 4,
         strategy,
         selector: selecting('web'),
-        template: template('web', [sleeping()]),
+        template: template('web', [sleepContainer()]),
       };
       await place.create('Deployment', 'web', { spec });
-      await rolledOut(place, 'web', 1);
-      const bad = [sleeping({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
+      await untilRolledOut(place, 'web', 1);
+      const bad = [sleepContainer({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
       const events = await podEventsUntilAdded(place, () =>
         place.patch('Deployment', 'web', { spec: { template: { spec: { containers: bad } } } }),
       );
@@ -109,7 +116,7 @@ export const workloads: Check[] = [
     what: 'a Deployment is scaled through its scale subresource, and rolls nothing out while paused',
     run: async (place) => {
       await place.create('Deployment', 'web', {
-        spec: { replicas: 1, selector: selecting('web'), template: template('web', [sleeping()]) },
+        spec: { replicas: 1, selector: selecting('web'), template: template('web', [sleepContainer()]) },
       });
       await place.api.json({
         method: 'PATCH',
@@ -117,7 +124,7 @@ export const workloads: Check[] = [
         body: { spec: { replicas: 2 } },
         contentType: 'application/merge-patch+json',
       });
-      await rolledOut(place, 'web', 2);
+      await untilRolledOut(place, 'web', 2);
       const labels = { app: 'web', changed: 'yes' };
       await place.patch('Deployment', 'web', { spec: { paused: true, template: { metadata: { labels } } } });
       await place.untilIs(
@@ -137,11 +144,11 @@ export const workloads: Check[] = [
       const annotations = { 'controller.kubernetes.io/pod-deletion-cost': '1' };
       await place.create('Pod', 'first', {
         metadata: { labels: { app: 'set' }, annotations },
-        spec: pod([sleeping()]),
+        spec: pod([sleepContainer()]),
       });
       await place.untilIs('Pod', 'first', 'Ready', isReady);
       await place.create('ReplicaSet', 'set', {
-        spec: { replicas: 1, selector: selecting('set'), template: template('set', [sleeping()]) },
+        spec: { replicas: 1, selector: selecting('set'), template: template('set', [sleepContainer()]) },
       });
       await place.untilIs(
         'Pod',
@@ -158,7 +165,7 @@ export const workloads: Check[] = [
     what: 'a ReplicationController runs its pod',
     run: async (place) => {
       await place.create('ReplicationController', 'old', {
-        spec: { replicas: 1, selector: { app: 'old' }, template: template('old', [sleeping()]) },
+        spec: { replicas: 1, selector: { app: 'old' }, template: template('old', [sleepContainer()]) },
       });
       await place.untilIs('ReplicationController', 'old', 'ready', ({ status }) => status?.readyReplicas === 1);
     },
@@ -167,7 +174,12 @@ export const workloads: Check[] = [
     what: 'a StatefulSet creates its pods in order, keeps their names, and updates the highest ordinals first',
     run: async (place) => {
       await place.create('StatefulSet', 'db', {
-        spec: { serviceName: 'db', replicas: 2, selector: selecting('db'), template: template('db', colour('red')) },
+        spec: {
+          serviceName: 'db',
+          replicas: 2,
+          selector: selecting('db'),
+          template: template('db', containersWithColour('red')),
+        },
       });
       const ready = (count: number) =>
         place.untilIs('StatefulSet', 'db', `${count} ready`, ({ status }) => status?.readyReplicas === count);
@@ -178,10 +190,10 @@ export const workloads: Check[] = [
       expect(started(first) <= started(second)).toBe(true);
       await place.remove('Pod', 'db-1');
       const uid = second?.metadata?.uid;
-      await until('db-1 again', async () => (await anew(place, 'db-1', uid)) || undefined, patience);
+      await until('db-1 again', async () => (await isRecreatedAndReady(place, 'db-1', uid)) || undefined, patience);
       const rollingUpdate = { partition: 1 };
       await place.patch('StatefulSet', 'db', {
-        spec: { updateStrategy: { rollingUpdate }, template: { spec: { containers: colour('blue') } } },
+        spec: { updateStrategy: { rollingUpdate }, template: { spec: { containers: containersWithColour('blue') } } },
       });
       const spec = async (name: string) => (await place.read('Pod', name)).spec?.containers[0]?.env?.[0]?.value;
       await until('the last one is updated', async () => (await spec('db-1')) === 'blue' || undefined, patience);
@@ -200,7 +212,7 @@ export const workloads: Check[] = [
     run: async (place) => {
       const tolerations = [{ operator: 'Exists' }];
       await place.create('DaemonSet', 'all', {
-        spec: { selector: selecting('all'), template: template('all', [sleeping()], { tolerations }) },
+        spec: { selector: selecting('all'), template: template('all', [sleepContainer()], { tolerations }) },
       });
       const onNodes = async () => (await place.list('Pod', 'app=all')).map(({ spec }) => spec?.nodeName ?? '').sort();
       await place.untilIs(
@@ -230,10 +242,10 @@ export const workloads: Check[] = [
     what: 'a PodDisruptionBudget refuses an eviction that would violate it, and allows the eviction once relaxed',
     run: async (place) => {
       await place.create('Deployment', 'web', {
-        spec: { replicas: 2, selector: selecting('web'), template: template('web', [sleeping()]) },
+        spec: { replicas: 2, selector: selecting('web'), template: template('web', [sleepContainer()]) },
       });
       await place.create('PodDisruptionBudget', 'web', { spec: { minAvailable: 2, selector: selecting('web') } });
-      await rolledOut(place, 'web', 2);
+      await untilRolledOut(place, 'web', 2);
       await place.untilIs('PodDisruptionBudget', 'web', 'counted', ({ status }) => status?.currentHealthy === 2);
       const [name = ''] = await namesOf(place, 'web');
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace: place.namespace } };
@@ -258,9 +270,9 @@ export const workloads: Check[] = [
       await done('rollout', 'status', 'deployment/web', `--timeout=${patience.seconds}s`);
       await done('set', 'env', 'deployment/web', 'COLOUR=blue');
       // There is nothing to undo until the controller has created the ReplicaSet of the second revision.
-      await rolledOut(place, 'web', 1);
+      await untilRolledOut(place, 'web', 1);
       await done('rollout', 'undo', 'deployment/web');
-      await rolledOut(place, 'web', 1);
+      await untilRolledOut(place, 'web', 1);
       expect(await done('rollout', 'history', 'deployment/web')).toMatch(/^3\s/mu);
       await done('scale', 'deployment/web', '--replicas=0');
       await untilPods(place, 'web', 0);
@@ -269,7 +281,7 @@ export const workloads: Check[] = [
 ];
 
 /** Waits for the rollout, and returns the lowest number of available pods seen meanwhile. */
-async function leastAvailable(place: Place, name: string, replicas: number): Promise<number> {
+async function leastAvailable(place: CheckNamespace, name: string, replicas: number): Promise<number> {
   let least = replicas;
   await place.untilIs('Deployment', name, 'rolled out', ({ metadata, status }) => {
     least = Math.min(least, status?.availableReplicas ?? 0);
@@ -282,7 +294,11 @@ async function leastAvailable(place: Place, name: string, replicas: number): Pro
   return least;
 }
 
-async function anew(place: Place, name: string, formerUid: string | undefined): Promise<boolean> {
+async function isRecreatedAndReady(
+  place: CheckNamespace,
+  name: string,
+  formerUid: string | undefined,
+): Promise<boolean> {
   const made = await place.read('Pod', name);
   return made.metadata?.uid !== formerUid && isReady(made);
 }

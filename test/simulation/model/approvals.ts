@@ -1,30 +1,30 @@
 import {
   approvalRecordOf,
   asSpent,
-  whyNoAnswer,
+  whyNotAnswerable,
   withAnswer,
   type AnswerInput,
 } from '../../../activities/store/approvals.ts';
 import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
 import { describeSubject, type PendingApproval } from '../../../cluster/approval.ts';
-import { latest, say, type World } from './world.ts';
+import { latest, logTrace, type World } from './world.ts';
 
 /** The model's current time as a `Date`, for the real code. */
 export const timeIn = ({ now }: World): Date => new Date(now * 1000);
 
 /** Records approval requests, as activities/operation.ts does after each decision. */
-export function ask(world: World, questions: PendingApproval[]): void {
+export function recordApprovalRequests(world: World, questions: PendingApproval[]): void {
   const { expire_after_hours: expireAfterHours } = latest(world).approvals;
   for (const question of questions) {
     const found = world.approvals.find(({ fingerprint }) => fingerprint === question.fingerprint);
     const record = approvalRecordOf(question, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
     if (record === found) continue;
     put(world, record);
-    say(world, `asked: ${describeSubject(question)}`);
+    logTrace(world, `asked: ${describeSubject(question)}`);
   }
 }
 
-export function spend(world: World, fingerprints: string[]): void {
+export function markApprovalsSpent(world: World, fingerprints: string[]): void {
   for (const record of world.approvals.filter(({ fingerprint }) => fingerprints.includes(fingerprint))) {
     const spent = asSpent(record, timeIn(world));
     if (spent !== undefined) put(world, spent);
@@ -34,23 +34,23 @@ export function spend(world: World, fingerprints: string[]): void {
 /** A person answers a request. If the request can't be answered, nothing changes. */
 export function answer(world: World, record: ApprovalRecord, given: Omit<AnswerInput, 'fingerprint'>): void {
   const input = { ...given, fingerprint: record.fingerprint };
-  if (whyNoAnswer({ value: record }, input, timeIn(world)) !== undefined) return;
-  say(world, `${given.answer}: ${describeSubject(record)}`);
+  if (whyNotAnswerable({ value: record }, input, timeIn(world)) !== undefined) return;
+  logTrace(world, `${given.answer}: ${describeSubject(record)}`);
   put(world, withAnswer(record, input, timeIn(world)));
 }
 
 /** Expires a request, whether or not it was answered. */
 export function expire(world: World, record: ApprovalRecord): void {
-  say(world, `expired: ${describeSubject(record)}`);
+  logTrace(world, `expired: ${describeSubject(record)}`);
   put(world, { ...record, expiresAt: timeIn(world).toISOString() });
 }
 
 /** The approvals that were granted and are still valid, computed without the code under test. */
 export function approvedIn(world: World): ApprovalRecord[] {
-  return world.approvals.filter((record) => record.answer?.answer === 'approved' && stands(world, record));
+  return world.approvals.filter((record) => record.answer?.answer === 'approved' && isApprovalLive(world, record));
 }
 
-export function stands(world: World, { expiresAt, spentAt }: ApprovalRecord): boolean {
+export function isApprovalLive(world: World, { expiresAt, spentAt }: ApprovalRecord): boolean {
   return spentAt === undefined && Date.parse(expiresAt) / 1000 > world.now;
 }
 

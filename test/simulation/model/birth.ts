@@ -2,31 +2,33 @@ import type { Component } from '../../../cluster/components/component.ts';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import { cniConfiguration } from '../../../cluster/components/cni.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
-import { enrolled } from '../../../cluster/declaration/enrolled.ts';
+import { toEnrolledNode } from '../../../cluster/declaration/enrolled.ts';
 import { controlPlanes, nodeNamed, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
 import { attributeChanges } from '../../../cluster/node-attributes/attribute-changes.ts';
 import type { OwnedAttributes } from '../../../cluster/observation.ts';
 import { containerLabels } from '../../../activities/labels.ts';
 import { create } from './engine.ts';
-import type { Memory } from '../memory.ts';
-import { spareMaster, spareWorker, type Shape } from './fleet.ts';
+import type { SpecCache } from '../memory.ts';
+import { spareControlPlane, spareWorker, type FleetShape } from './fleet.ts';
 import { hostOf, seeded, type Host, type World } from './world.ts';
 
 const objects = ['ClusterRole//system:kube-apiserver-to-kubelet', 'ClusterRoleBinding//system:kube-apiserver'];
 
 const noAttributes: OwnedAttributes = { labels: [], annotations: [], taints: [] };
 
-interface Birth {
-  shape: Shape;
+interface WorldOptions {
+  shape: FleetShape;
   seed: number;
-  memory: Memory;
+  memory: SpecCache;
 }
 
 /** A world with a declaration and with machines on which nothing is installed yet. */
-export function freshWorld({ shape, seed, memory }: Birth): World {
+export function freshWorld({ shape, seed, memory }: WorldOptions): World {
   const declaration = memory.declare(shape);
   const spare = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));
-  const spareMasters = Array.from({ length: shape.spareMasters }, (_, index) => spareMaster(declaration, shape, index));
+  const spareMasters = Array.from({ length: shape.spareMasters }, (_, index) =>
+    spareControlPlane(declaration, shape, index),
+  );
   const hosts = [...declaration.nodes, ...spare, ...spareMasters].map(
     ({ name, address }) => [name, bareHost(name, address)] as const,
   );
@@ -67,17 +69,18 @@ function bareHost(name: string, address: string): Host {
 }
 
 /** A fleet that has converged and run for a while. */
-export function convergedWorld(birth: Birth): World {
+export function convergedWorld(birth: WorldOptions): World {
   const world = freshWorld(birth);
   const [declaration] = world.declarations;
   if (declaration === undefined) return world;
   world.now = 1000;
   world.epoch = 1;
-  bearEtcd(world, declaration);
+  seedBootstrappedEtcd(world, declaration);
   for (const node of declaration.nodes) {
     hostOf(world, node.name).prepared = 'yes';
-    world.records.nodes = { ...world.records.nodes, [node.name]: enrolled(node) };
-    for (const component of componentsOf(declaration, node)) run(birth.memory, world, { declaration, node, component });
+    world.records.nodes = { ...world.records.nodes, [node.name]: toEnrolledNode(node) };
+    for (const component of componentsOf(declaration, node))
+      seedRunningContainer(birth.memory, world, { declaration, node, component });
   }
   const addresses = controlPlanes(declaration).map(({ address }) => address);
   const serving = { ready: addresses, notReady: [] };
@@ -86,7 +89,7 @@ export function convergedWorld(birth: Birth): World {
   return world;
 }
 
-function bearEtcd(world: World, declaration: Declaration): void {
+function seedBootstrappedEtcd(world: World, declaration: Declaration): void {
   const token = 'first';
   const names = controlPlaneNames(declaration);
   const memberId = (name: string) => `${token}/${name}`;
@@ -114,8 +117,8 @@ function bearEtcd(world: World, declaration: Declaration): void {
   world.etcd = { token, members, leader: names[0], acknowledged: 1, authentication: 'enabled' };
 }
 
-function run(
-  memory: Memory,
+function seedRunningContainer(
+  memory: SpecCache,
   world: World,
   place: { declaration: Declaration; node: NodeDeclaration; component: Component },
 ): void {

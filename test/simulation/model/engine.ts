@@ -3,7 +3,7 @@ import type { ComponentSpec } from '../../../cluster/components/spec.ts';
 import { badFlag } from './fleet.ts';
 import { endMember } from './etcd.ts';
 import { startMember, type MemberStart } from './etcd-process.ts';
-import { say, type Host, type ModelContainer, type World } from './world.ts';
+import { logTrace, type Host, type ModelContainer, type World } from './world.ts';
 
 /** Finds a container by name or id, as `docker inspect` does. */
 export function findContainer(host: Host, idOrName: string): ModelContainer | undefined {
@@ -53,25 +53,25 @@ export function create(
 
 /** Starts the container's process. If the process exits immediately, Docker restarts it later according to its restart policy. */
 export function start(world: World, host: Host, container: ModelContainer): 'started' | 'no mount source' {
-  const outcome = begin(world, host, container);
+  const outcome = launchProcess(world, host, container);
   container.startedAt = world.now;
   container.registered = 'no';
   container.stoppedBy = 'nobody';
   container.loaded = host.fileSets.get(container.component);
   if (outcome.state === 'no directory') return 'no mount source';
   if (outcome.state === 'up') container.state = 'running';
-  else dies(world, host, container, outcome.words);
+  else crashContainer(world, host, container, outcome.words);
   return 'started';
 }
 
-function begin(world: World, host: Host, container: ModelContainer): MemberStart {
+function launchProcess(world: World, host: Host, container: ModelContainer): MemberStart {
   const spec = specOf(world, container);
   if (spec.container.command.includes(badFlag)) return { state: 'ends', words: `unknown flag: ${badFlag}` };
   return container.component === 'etcd' ? startMember(world, host, spec) : { state: 'up' };
 }
 
 /** The process exits with an error. */
-export function dies(world: World, host: Host, container: ModelContainer, words: string): void {
+export function crashContainer(world: World, host: Host, container: ModelContainer, words: string): void {
   const restart = specOf(world, container).container.restart === 'always';
   Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [words] });
   if (container.component === 'etcd') endMember(world, host);
@@ -98,14 +98,14 @@ export function powerOff(world: World, host: Host): void {
   for (const container of host.containers.values()) {
     if (container.state === 'running' && container.component === 'etcd') endMember(world, host);
   }
-  say(world, `${host.name} is powered off`);
+  logTrace(world, `${host.name} is powered off`);
 }
 
 /** At boot, Docker restarts the containers that were running and whose restart policy is `always`. */
 export function powerOn(world: World, host: Host): void {
   if (host.power === 'on') return;
   host.power = 'on';
-  say(world, `${host.name} is powered on`);
+  logTrace(world, `${host.name} is powered on`);
   for (const container of host.containers.values()) {
     if (container.state !== 'running' && container.state !== 'restarting') continue;
     container.restarts = 0;

@@ -18,22 +18,22 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
   const { agreedVersion } = world.etcd;
   const version = knownVersion(spec.container.image);
   if (agreedVersion && version && minorsAhead(agreedVersion, version) > 0)
-    return ends('cluster version is newer than the version of this member');
+    return exitsWith('cluster version is newer than the version of this member');
   if (disk.content === 'data') {
     const listed = world.etcd.members.some(({ memberId }) => memberId === disk.memberId);
-    return listed ? { state: 'up' } : ends('the member has been permanently removed from the cluster');
+    return listed ? { state: 'up' } : exitsWith('the member has been permanently removed from the cluster');
   }
   const flag = (name: string) =>
     spec.container.command.find((one) => one.startsWith(`--${name}=`))?.slice(name.length + 3);
   const token = flag('initial-cluster-token');
-  if (token === undefined) return ends('couldn’t find local name in the initial cluster configuration');
+  if (token === undefined) return exitsWith('couldn’t find local name in the initial cluster configuration');
   if (flag('initial-cluster-state') === 'existing') return join(world, host, disk, token);
   const known = world.etcd.token === token && memberOn(world, host.name) !== undefined;
   const wasUp = disk.memberId !== '';
-  if (known && wasUp && hasQuorum(world)) return ends('member has already been bootstrapped');
+  if (known && wasUp && hasQuorum(world)) return exitsWith('member has already been bootstrapped');
   if (wasUp && world.records.etcd.state === 'done')
     violate(world, 'W-05', `the voter on ${host.name} came up on an emptied directory`);
-  found(world, token, flag('initial-cluster') ?? '');
+  foundEtcdCluster(world, token, flag('initial-cluster') ?? '');
   Object.assign(disk, { content: 'data', memberId: `${token}/${host.name}`, token, index: 0, emptied: 'no' });
   return { state: 'up' };
 }
@@ -45,17 +45,17 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
 function join(world: World, host: Host, disk: EtcdDisk, token: string): MemberStart {
   const member = memberOn(world, host.name);
   if (world.etcd.token !== token || member === undefined)
-    return ends('couldn’t find local name in the initial cluster configuration');
-  if (!hasQuorum(world)) return ends('could not get cluster response from its members');
+    return exitsWith('couldn’t find local name in the initial cluster configuration');
+  if (!hasQuorum(world)) return exitsWith('could not get cluster response from its members');
   if (member.role === 'voter') violate(world, 'W-05', `the voter on ${host.name} came up on an empty directory`);
   Object.assign(member, { started: 'yes' });
   Object.assign(disk, { content: 'data', memberId: member.memberId, token, index: 0, emptied: 'no' });
   return { state: 'up' };
 }
 
-const ends = (words: string): MemberStart => ({ state: 'ends', words });
+const exitsWith = (words: string): MemberStart => ({ state: 'ends', words });
 
-function found(world: World, token: string, initialCluster: string): void {
+function foundEtcdCluster(world: World, token: string, initialCluster: string): void {
   const { etcd } = world;
   if (etcd.token === token) return;
   if (etcd.token !== undefined) violate(world, 'one cluster', 'a second etcd cluster was founded beside the first');

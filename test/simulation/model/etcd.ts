@@ -1,5 +1,5 @@
 import { minorsAhead, versionOf } from './versions.ts';
-import { say, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
+import { logTrace, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
 
 export function memberOn(world: World, name: string): ModelMember | undefined {
   return world.etcd.members.find(({ node }) => node === name);
@@ -112,7 +112,7 @@ function elect(world: World): void {
   const indexOf = (name: string) => memberDisk(world, name)?.index ?? 0;
   const [winner] = electors.toSorted((a, b) => indexOf(b) - indexOf(a));
   world.etcd.leader = winner;
-  say(world, `etcd: ${winner} leads`);
+  logTrace(world, `etcd: ${winner} leads`);
 }
 
 function write(world: World, leader: string): void {

@@ -3,7 +3,7 @@ import { parseDeclaration } from '../../../cluster/declaration/parse.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 
 /** How many nodes a model fleet has. Spare workers exist from the start, and may be added to the declaration later. */
-export interface Shape {
+export interface FleetShape {
   controlPlanes: number;
   workers: number;
   spares: number;
@@ -26,7 +26,7 @@ export function declare({
   etcd,
   drains = 0,
   approvals = ['data-loss'],
-}: Shape): Declaration {
+}: FleetShape): Declaration {
   const lines = [
     ...Array.from({ length: controlPlanes }, (_, index) =>
       nodeLine(`cp-${index + 1}`, 11 + index, ', control_plane: true'),
@@ -58,7 +58,7 @@ function nodeLine(name: string, octet: number, more: string): string {
 }
 
 /** The spare worker with this number, as a node of a declaration. */
-export function spareWorker(declaration: Declaration, shape: Shape, number: number): NodeDeclaration {
+export function spareWorker(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
   const [like] = declaration.nodes;
   if (like === undefined) throw new Error('the declaration has no nodes');
   const octet = 31 + shape.workers + number;
@@ -67,7 +67,7 @@ export function spareWorker(declaration: Declaration, shape: Shape, number: numb
 }
 
 /** The spare control plane with this number. */
-export function spareMaster(declaration: Declaration, shape: Shape, number: number): NodeDeclaration {
+export function spareControlPlane(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
   const [like] = declaration.nodes;
   if (like === undefined) throw new Error('the declaration has no nodes');
   const index = shape.controlPlanes + number;

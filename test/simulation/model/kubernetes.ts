@@ -1,5 +1,5 @@
 import { serves, servingApiServers } from './serving.ts';
-import { sayVersion, versionOf } from './versions.ts';
+import { kubeletVersionText, versionOf } from './versions.ts';
 import { hostOf, latest, type Host, type World } from './world.ts';
 import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 
@@ -23,7 +23,7 @@ function register(world: World, host: Host): void {
   if (kubelet === undefined || kubelet.registered === 'yes' || !serves(world, host, 'kubelet')) return;
   if (host.containers.get('rivers')?.state !== 'running' || nodeNamed(latest(world), host.name) === undefined) return;
   kubelet.registered = 'yes';
-  const kubeletVersion = sayVersion(versionOf(world, kubelet));
+  const kubeletVersion = kubeletVersionText(versionOf(world, kubelet));
   const known = world.kubernetes.nodes.get(host.name);
   if (known !== undefined) {
     known.kubeletVersion = kubeletVersion;

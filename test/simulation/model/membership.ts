@@ -1,19 +1,19 @@
 import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import { quorum } from '../../../cluster/etcd/quorum.ts';
 import { CkeError } from '../../../cluster/errors.ts';
-import { dies } from './engine.ts';
+import { crashContainer } from './engine.ts';
 import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
-import { hostOf, isReachable, latest, say, violate, type ModelMember, type World } from './world.ts';
+import { hostOf, isReachable, latest, logTrace, violate, type ModelMember, type World } from './world.ts';
 
 /** This file simulates membership changes on an etcd that has its own strict reconfiguration checks turned off. */
-function withQuorum(world: World): void {
+function throwUnlessQuorum(world: World): void {
   if (hasQuorum(world) && world.etcd.leader !== undefined) return;
   throw new CkeError({ code: 'EtcdUnavailable', message: 'etcd does not answer', remedy: 'retry' });
 }
 
 export function addLearner(world: World, node: string): ModelMember {
-  withQuorum(world);
+  throwUnlessQuorum(world);
   if (world.etcd.members.some((member) => member.role === 'learner'))
     violate(world, 'I-04', `a second learner was added, on ${node}`);
   const sick = voters(world).filter((voter) => !isSynced(world, voter.node));
@@ -26,7 +26,7 @@ export function addLearner(world: World, node: string): ModelMember {
 }
 
 export function promote(world: World, memberId: string): void {
-  withQuorum(world);
+  throwUnlessQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member === undefined || member.role === 'voter') return;
   const index = memberDisk(world, member.node)?.index ?? 0;
@@ -45,7 +45,7 @@ export function promote(world: World, memberId: string): void {
 
 /** Removes a member, and checks P2, P3, I-03, I-08, I-09 and I-10. */
 export function remove(world: World, memberId: string): void {
-  withQuorum(world);
+  throwUnlessQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member === undefined) return;
   if (member.role === 'voter') judgeRemoval(world, member);
@@ -54,8 +54,8 @@ export function remove(world: World, memberId: string): void {
   const host = hostOf(world, member.node);
   const container = host.containers.get('etcd');
   if (container?.state === 'running' && host.power === 'on')
-    dies(world, host, container, 'the member has been permanently removed from the cluster');
-  say(world, `etcd: ${member.node} is no longer a member`);
+    crashContainer(world, host, container, 'the member has been permanently removed from the cluster');
+  logTrace(world, `etcd: ${member.node} is no longer a member`);
 }
 
 function judgeRemoval(world: World, leaver: ModelMember): void {

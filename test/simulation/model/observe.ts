@@ -13,11 +13,11 @@ import type {
 import { readLabels } from '../../../activities/labels.ts';
 import { diskOf, isSynced, memberDisk } from './etcd.ts';
 import { healthOf, servingApiServers } from './serving.ts';
-import { sayVersion, versionOf } from './versions.ts';
+import { kubeletVersionText, versionOf } from './versions.ts';
 import { hostOf, isReachable, latest, type Host, type ModelContainer, type ModelMember, type World } from './world.ts';
 
 /** Something that a single observation fails to see, even though it may be reachable. */
-export type Blur =
+export type BlindSpot =
   | { kind: 'node'; node: string }
   | { kind: 'health'; node: string; component: Component }
   | { kind: 'etcd' }
@@ -28,8 +28,8 @@ export type Blur =
  * Observes the fleet, and reports nothing false. The result is used immediately, so it shares objects with the world instead of copying
  * them.
  */
-export function observe(world: World, blurs: Blur[] = []): Observation {
-  const isBlurred = (kind: Blur['kind'], node?: string) =>
+export function observe(world: World, blurs: BlindSpot[] = []): Observation {
+  const isBlurred = (kind: BlindSpot['kind'], node?: string) =>
     blurs.some((blur) => blur.kind === kind && (node === undefined || ('node' in blur && blur.node === node)));
   const nodes = latest(world).nodes.map(({ name }) => {
     const hidden = blurs.flatMap((blur) => (blur.kind === 'health' && blur.node === name ? [blur.component] : []));
@@ -145,7 +145,7 @@ function observeMember(
   const leader = world.etcd.leader === node ? 'leader' : 'follower';
   const appliedIndex = String(memberDisk(world, node)?.index ?? 0);
   const container = host.containers.get('etcd');
-  const version = sayVersion(container && versionOf(world, container)).slice(1);
+  const version = kubeletVersionText(container && versionOf(world, container)).slice(1);
   return { ...base, sync: 'synced', leader, appliedIndex, version };
 }
 

@@ -23,14 +23,14 @@ export function healthOf(world: World, host: Host, component: Component): Health
   if (host.power === 'off' || container?.state !== 'running')
     return { state: 'unhealthy', because: container === undefined ? 'it is not there' : `it is ${container.state}` };
   if (world.now - container.startedAt < startUp[component]) return { state: 'unhealthy', because: 'it is starting' };
-  const lack = lacks(world, host, component);
+  const lack = whyDependencyFails(world, host, component);
   return lack === undefined ? { state: 'healthy' } : { state: 'unhealthy', because: lack };
 }
 
 export const serves = (world: World, host: Host, component: Component): boolean =>
   healthOf(world, host, component).state === 'healthy';
 
-function lacks(world: World, host: Host, component: Component): string | undefined {
+function whyDependencyFails(world: World, host: Host, component: Component): string | undefined {
   if (component === 'etcd') return isSynced(world, host.name) ? undefined : 'it is not in sync';
   if (component !== 'kube-apiserver') return undefined;
   if (host.containers.get('etcd-rivers')?.state !== 'running') return 'etcd-rivers does not run';

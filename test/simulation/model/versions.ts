@@ -19,7 +19,7 @@ export const versionOf = (world: World, { spec }: ModelContainer): Version | und
   knownVersion(imageOf(world, spec));
 
 /** Formats a version as a kubelet reports it: `v1.34.4`. */
-export const sayVersion = (version: Version | undefined): string =>
+export const kubeletVersionText = (version: Version | undefined): string =>
   version === undefined ? '' : `v${version.major}.${version.minor}.${version.patch}`;
 
 /** The difference in minor versions, positive if the first version is newer. Major versions don't change in the model. */

@@ -142,14 +142,14 @@ export function hostOf(world: World, name: string): Host {
 
 export const isReachable = ({ power, link }: Host): boolean => power === 'on' && link === 'up';
 
-export function say(world: World, text: string): void {
+export function logTrace(world: World, text: string): void {
   world.trace.push(`${String(world.now).padStart(4)}s  ${text}`);
 }
 
 export function violate(world: World, property: string, because: string): void {
   if (world.violations.some((known) => known.property === property)) return;
   world.violations.push({ property, because });
-  say(world, `VIOLATION ${property}: ${because}`);
+  logTrace(world, `VIOLATION ${property}: ${because}`);
 }
 
 /** A small seeded random number generator (mulberry32), so that a schedule runs identically on every machine. */

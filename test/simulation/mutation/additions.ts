@@ -1,4 +1,4 @@
-import { gone, inStates, type Mutant } from './mutant.ts';
+import { deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
 const addition = 'cluster/etcd/addition.ts';
 const members = 'activities/etcd/members.ts';
@@ -6,22 +6,26 @@ const adding = { file: addition, after: 'export function mayAddLearner' };
 const promoting = { file: addition, after: 'export function mayPromote' };
 
 /** Mutants of the guards on adding learners and promoting them. */
-export const additions: Mutant[] = inStates([
+export const additions: Mutant[] = caughtBySmallStates([
   [
     'I-01',
     'a quorum to commit an addition, and all voters in sync (I-06)',
-    gone({ ...adding, find: 'hasQuorum(etcd),' }),
-    gone({ ...adding, find: 'allVotersSynced(etcd),' }),
+    deletionEdit({ ...adding, find: 'hasQuorum(etcd),' }),
+    deletionEdit({ ...adding, find: 'allVotersSynced(etcd),' }),
   ],
   [
     'I-02',
     'a quorum of the grown cluster without the learner',
     { ...promoting, find: 'voters.total === 1 ? 1 : quorum(voters.total + 1)', put: '0' },
   ],
-  ['I-04', 'no addition while a learner exists', gone({ ...adding, find: 'hasNoLearner(etcd),' })],
-  ['I-04', 'no addition before the last change has settled', gone({ ...adding, find: 'isStable(stableSeconds),' })],
-  ['I-06', 'no addition while a voter is out of sync', gone({ ...adding, find: 'allVotersSynced(etcd),' })],
-  ['I-07', 'no promotion of a learner that lags', gone({ ...promoting, find: 'isCaughtUp(etcd, learner),' })],
+  ['I-04', 'no addition while a learner exists', deletionEdit({ ...adding, find: 'hasNoLearner(etcd),' })],
+  [
+    'I-04',
+    'no addition before the last change has settled',
+    deletionEdit({ ...adding, find: 'isStable(stableSeconds),' }),
+  ],
+  ['I-06', 'no addition while a voter is out of sync', deletionEdit({ ...adding, find: 'allVotersSynced(etcd),' })],
+  ['I-07', 'no promotion of a learner that lags', deletionEdit({ ...promoting, find: 'isCaughtUp(etcd, learner),' })],
   [
     'I-07',
     'no promotion of a learner that was never started',
@@ -56,17 +60,17 @@ export const additions: Mutant[] = inStates([
   [
     'I-15',
     'no addition while an alarm is active or versions differ',
-    gone({ ...adding, find: 'isUndisturbed(etcd, staying),' }),
+    deletionEdit({ ...adding, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-15',
     'no promotion while an alarm is active or versions differ',
-    gone({ ...promoting, find: 'isUndisturbed(etcd, staying),' }),
+    deletionEdit({ ...promoting, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-18',
     'no more members than are wanted',
-    gone({ ...adding, find: 'isSizeWanted(votersOf(etcd), wantedSize, staying),' }),
+    deletionEdit({ ...adding, find: 'isSizeWanted(votersOf(etcd), wantedSize, staying),' }),
   ],
   [
     'P10',
@@ -80,11 +84,19 @@ export const additions: Mutant[] = inStates([
   [
     'asked twice',
     'the second look right before an addition',
-    { file: members, find: 'demand(mayAddLearner({ ...add, etcd: before }),', put: 'demand({ kind: "allowed" },' },
+    {
+      file: members,
+      find: 'requireAllowed(mayAddLearner({ ...add, etcd: before }),',
+      put: 'requireAllowed({ kind: "allowed" },',
+    },
   ],
   [
     'asked twice',
     'the second look right before a promotion',
-    { file: members, find: 'demand(mayPromote({ ...promotion, etcd: before }),', put: 'demand({ kind: "allowed" },' },
+    {
+      file: members,
+      find: 'requireAllowed(mayPromote({ ...promotion, etcd: before }),',
+      put: 'requireAllowed({ kind: "allowed" },',
+    },
   ],
 ]);

@@ -1,4 +1,4 @@
-import { inSchedules, inTest, type Mutant } from './mutant.ts';
+import { caughtBySchedules, caughtByTest, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
 const policy = 'cluster/decide/decide.ts';
@@ -6,7 +6,7 @@ const recovering = 'cluster/decide/recovering-api-servers.ts';
 
 /** Mutants of the guards on API servers and rollouts. */
 export const apiServerGuards: Mutant[] = [
-  ...inSchedules([
+  ...caughtBySchedules([
     [
       'A-01',
       'an API server stops only while all others serve',
@@ -48,11 +48,16 @@ export const apiServerGuards: Mutant[] = [
     [
       'canary',
       'a spec that was not seen healthy goes to one node only',
-      { file: 'cluster/decide/rollout.ts', after: 'function takeTurns', find: 'proven ? atOnce : 1', put: 'atOnce' },
+      {
+        file: 'cluster/decide/rollout.ts',
+        after: 'function selectReplacements',
+        find: 'proven ? atOnce : 1',
+        put: 'atOnce',
+      },
       {
         file: 'cluster/decide/rollout.ts',
         after: 'export function whyUnproven',
-        find: 'if (placements.some(isProof)) return undefined;',
+        find: 'if (placements.some(isHealthyWithWantedSpec)) return undefined;',
         put: 'if (placements.length > 0) return undefined;',
       },
     ],
@@ -66,7 +71,7 @@ export const apiServerGuards: Mutant[] = [
       },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'cluster/decide/departing.test.ts',
@@ -78,14 +83,14 @@ export const apiServerGuards: Mutant[] = [
         'a departing control plane stops only after it has left the endpoints and all declared API servers serve',
         {
           file: 'cluster/decide/unexpected-components.ts',
-          find: 'seen.containers[component]) && mayGo(facts, node)',
+          find: 'seen.containers[component]) && mayRemoveApiServer(facts, node)',
           put: 'seen.containers[component])',
         },
       ],
     ],
   ),
   // Schedules caught this only once in millions of runs: both API servers must recover at the very moment they are stopped.
-  ...inTest(
+  ...caughtByTest(
     { project: 'unit', file: 'cluster/decide/api-servers.test.ts', name: 'two are outdated and in a crash loop' },
     [
       [

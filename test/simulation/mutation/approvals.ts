@@ -1,10 +1,10 @@
-import { inUpkeep, type Mutant } from './mutant.ts';
+import { caughtByUpkeep, type Mutant } from './mutant.ts';
 
 const approvals = 'cluster/decide/approvals.ts';
 const store = 'activities/store/approvals.ts';
 
 /** Mutants of the guards on actions that need a person's approval (D-17). */
-export const approvalGuards: Mutant[] = inUpkeep([
+export const approvalGuards: Mutant[] = caughtByUpkeep([
   [
     'P11',
     'a step that needs approval waits for the answer',

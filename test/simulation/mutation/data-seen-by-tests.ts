@@ -1,4 +1,4 @@
-import { inTest, type Mutant } from './mutant.ts';
+import { caughtByTest, type Mutant } from './mutant.ts';
 
 const retire = 'activities/steps/membership/retire.ts';
 const snapshot = 'cluster/etcd/snapshot.ts';
@@ -9,7 +9,7 @@ const specs = { project: 'unit', file: 'cluster/components/component-spec.test.t
 
 /** Mutants of the data guards that the model is too coarse to check: file operations, and the requirements on a snapshot. */
 export const dataSeenByTests: Mutant[] = [
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'cluster/destruction.test.ts',
@@ -23,14 +23,14 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...leftovers, name: 'its directory is renamed into the trash, and nothing is deleted (W-02)' }, [
+  ...caughtByTest({ ...leftovers, name: 'its directory is renamed into the trash, and nothing is deleted (W-02)' }, [
     [
       'W-02',
       'a directory is renamed, and not deleted',
       { file: retire, find: 'place.files.renamePath({ from,', put: 'place.files.removeTree(from); void ({ from,' },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     { project: 'unit', file: 'activities/steps/destruction.test.ts', name: 'the data of a destroyed cluster' },
     [
       [
@@ -40,7 +40,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'activities/steps/etcd-restart.test.ts',
@@ -58,40 +58,44 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...specs, name: 'etcd does not start without its data directory' }, [
+  ...caughtByTest({ ...specs, name: 'etcd does not start without its data directory' }, [
     [
       'W-06',
       'a member does not start without its directory',
       { file: etcd, find: "source_kind: 'required'", put: "source_kind: 'created'" },
     ],
   ]),
-  ...inTest({ ...specs, name: 'after its first start, a member’s --initial-cluster does not list the member' }, [
+  ...caughtByTest({ ...specs, name: 'after its first start, a member’s --initial-cluster does not list the member' }, [
     [
       'W-06',
       'a settled member can’t come up on an empty directory',
       { file: etcd, find: 'peerUrl(loopback(address))', put: 'peerUrl(address)' },
     ],
   ]),
-  ...inTest({ ...leftovers, name: 'its process is not stopped while the member is listed (W-08)' }, [
+  ...caughtByTest({ ...leftovers, name: 'its process is not stopped while the member is listed (W-08)' }, [
     [
       'W-08',
       'the process of a listed member is not stopped',
       {
         file: retire,
         after: 'export async function stopRemovedMember',
-        find: 'isNoMember(await',
+        find: 'checkMemberRemoved(await',
         put: '((..._: unknown[]) => allowed)(await',
       },
     ],
   ]),
-  ...inTest({ ...leftovers, name: 'it is not recorded as removed while the member is listed (W-08)' }, [
+  ...caughtByTest({ ...leftovers, name: 'it is not recorded as removed while the member is listed (W-08)' }, [
     [
       'W-08',
       'a listed member is not recorded as removed',
-      { file: retire, find: 'demand(isNoMember(etcd, mandate.node, membership),', put: 'demand(allowed,' },
+      {
+        file: retire,
+        find: 'requireAllowed(checkMemberRemoved(etcd, mandate.node, membership),',
+        put: 'requireAllowed(allowed,',
+      },
     ],
   ]),
-  ...inTest({ ...leftovers, name: 'when its member is not recorded as removed (W-08)' }, [
+  ...caughtByTest({ ...leftovers, name: 'when its member is not recorded as removed (W-08)' }, [
     [
       'W-08',
       'a directory goes to the trash only after its member is recorded as removed',
@@ -102,7 +106,7 @@ export const dataSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'activities/steps/etcd-restore.test.ts',
@@ -120,7 +124,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest(
+  ...caughtByTest(
     { project: 'unit', file: 'test/unit/etcd-calls.test.ts', name: 'no cluster is created from one member’s data' },
     [
       [
@@ -134,7 +138,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...taking, name: 'is rejected and not kept (W-10)' }, [
+  ...caughtByTest({ ...taking, name: 'is rejected and not kept (W-10)' }, [
     [
       'W-10',
       'an unreliable snapshot is rejected',

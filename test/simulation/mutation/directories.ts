@@ -1,9 +1,9 @@
-import { inStates, type Mutant } from './mutant.ts';
+import { caughtBySmallStates, type Mutant } from './mutant.ts';
 
 const directory = 'cluster/etcd/directory.ts';
 
 /** Mutants of the guards on etcd data directories. */
-export const directories: Mutant[] = inStates([
+export const directories: Mutant[] = caughtBySmallStates([
   [
     'W-01',
     'the directory of a current member is not discarded',
@@ -28,7 +28,7 @@ export const directories: Mutant[] = inStates([
     'an unreadable directory is discarded only on a person’s order',
     {
       file: directory,
-      after: 'function mayWipeUnread',
+      after: 'function mayWipeUnidentified',
       find: "if (condemned === 'yes')",
       put: 'if (condemned !== undefined)',
     },

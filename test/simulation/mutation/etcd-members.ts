@@ -1,11 +1,11 @@
-import { gone, inSchedules, type Mutant } from './mutant.ts';
+import { deletionEdit, caughtBySchedules, type Mutant } from './mutant.ts';
 
 const steps = 'cluster/steps/membership-steps.ts';
 const directory = 'cluster/etcd/directory.ts';
 const etcdSteps = 'activities/steps/etcd-restart.ts';
 
 /** Mutants of the guards in the multi-step sequences that stop, start, add and remove etcd members. */
-export const etcdMembers: Mutant[] = inSchedules([
+export const etcdMembers: Mutant[] = caughtBySchedules([
   [
     'I-03',
     'no voter is stopped while another is out of sync, checked in decide() and right before the stop',
@@ -43,12 +43,12 @@ export const etcdMembers: Mutant[] = inSchedules([
   [
     'W-10',
     'a snapshot before a member is added',
-    gone({ file: steps, find: 'await activities.takeEtcdSnapshot(place);' }),
+    deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(place);' }),
   ],
   [
     'W-10',
     'a snapshot before a member is removed',
-    gone({ file: steps, find: 'await activities.takeEtcdSnapshot(removal);' }),
+    deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(removal);' }),
   ],
   [
     'W-05',
@@ -60,8 +60,8 @@ export const etcdMembers: Mutant[] = inSchedules([
     'the second look at the directory, right before a start',
     {
       file: etcdSteps,
-      find: "if (verdict.kind !== 'allowed') throw atRisk(node",
-      put: "if (node === '') throw atRisk(node",
+      find: "if (verdict.kind !== 'allowed') throw restartRefusedError(node",
+      put: "if (node === '') throw restartRefusedError(node",
     },
   ],
   [
@@ -86,7 +86,7 @@ export const etcdMembers: Mutant[] = inSchedules([
   [
     'W-08',
     'a member is out of the list before its node is cleaned',
-    { file: 'cluster/decide/departing.ts', find: '?? whyEtcdStays(observation, name)', put: '' },
+    { file: 'cluster/decide/departing.ts', find: '?? whyEtcdBlocksRemoval(observation, name)', put: '' },
     {
       file: 'activities/steps/departure.ts',
       find: "if (record.state === 'never' || record.memberships[node] === undefined) return;",

@@ -1,7 +1,7 @@
-import { isUpkept } from '../fleets.ts';
-import { createMemory } from '../memory.ts';
+import { isUpkeepSeed } from '../fleets.ts';
+import { createSpecCache } from '../memory.ts';
 import { rotationScheduleOf, runRotationSchedule } from '../rotations/run-rotation-schedule.ts';
-import { playTurnedAround, turnedAround } from '../rotations/turned-around.ts';
+import { playReversedRotation, reversedRotations } from '../rotations/turned-around.ts';
 import { regressions } from '../regressions.ts';
 import { runSchedule } from '../run-schedule.ts';
 import { scheduleOf } from '../schedules.ts';
@@ -9,7 +9,7 @@ import { brokenDirectoryRules } from '../small-states/directories.ts';
 import { unsafeMembershipCalls } from '../small-states/membership.ts';
 
 /** How the simulation tries to catch a mutant: by checking all small states, or by running up to `most` schedules. */
-export type Hunt =
+export type MutantSearch =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
 
 export interface Catch {
@@ -20,33 +20,33 @@ export interface Catch {
 }
 
 /** The first violation caused by the missing guard, or undefined if none is found. */
-export async function firstCatch(hunt: Hunt): Promise<Catch | undefined> {
+export async function firstCatch(hunt: MutantSearch): Promise<Catch | undefined> {
   switch (hunt.in) {
     case 'schedules':
-      return inSchedules(hunt);
+      return searchSchedules(hunt);
     case 'rotations':
-      return (await inStories()) ?? inRotations(hunt.most);
+      return (await searchReversedRotations()) ?? searchRotationSchedules(hunt.most);
     case 'small states':
-      return (await inStates()) ?? inDirectories();
+      return (await searchSmallStates()) ?? searchDirectoryStates();
   }
 }
 
-async function inStates(): Promise<Catch | undefined> {
+async function searchSmallStates(): Promise<Catch | undefined> {
   const { states, unsafe } = await unsafeMembershipCalls({ enough: 1 });
   const [found] = unsafe;
   return found && { property: found.rule, after: `${states} states` };
 }
 
-function inDirectories(): Catch | undefined {
+function searchDirectoryStates(): Catch | undefined {
   const { states, broken } = brokenDirectoryRules();
   const [rule] = broken;
   return rule === undefined ? undefined : { property: rule, after: `${states} states of directories` };
 }
 
 /** Runs the regression seeds first, because random seeds rarely reach the same situations. */
-async function inSchedules({ most, from }: Extract<Hunt, { in: 'schedules' }>): Promise<Catch | undefined> {
-  const memory = createMemory();
-  const known = regressions.map(([seed]) => seed).filter((seed) => isUpkept(seed) === isUpkept(from));
+async function searchSchedules({ most, from }: Extract<MutantSearch, { in: 'schedules' }>): Promise<Catch | undefined> {
+  const memory = createSpecCache();
+  const known = regressions.map(([seed]) => seed).filter((seed) => isUpkeepSeed(seed) === isUpkeepSeed(from));
   const seeds = [...known, ...Array.from({ length: most }, (_, index) => from + index)];
   for (const [played, seed] of seeds.entries()) {
     const { violations } = await runSchedule({ schedule: scheduleOf(seed, 120), memory });
@@ -57,18 +57,18 @@ async function inSchedules({ most, from }: Extract<Hunt, { in: 'schedules' }>): 
 }
 
 /** Runs scripted rotations that are reversed at the worst moment. Random schedules hit that moment too rarely. */
-async function inStories(): Promise<Catch | undefined> {
-  const memory = createMemory();
-  for (const [played, story] of turnedAround.entries()) {
-    const { violations } = (await playTurnedAround(story, memory)).simulation.world;
+async function searchReversedRotations(): Promise<Catch | undefined> {
+  const memory = createSpecCache();
+  for (const [played, story] of reversedRotations.entries()) {
+    const { violations } = (await playReversedRotation(story, memory)).simulation.world;
     const [found] = violations;
     if (found) return { property: found.property, after: `${played + 1} stories` };
   }
   return undefined;
 }
 
-async function inRotations(most: number): Promise<Catch | undefined> {
-  const memory = createMemory();
+async function searchRotationSchedules(most: number): Promise<Catch | undefined> {
+  const memory = createSpecCache();
   for (let seed = 1; seed <= most; seed += 1) {
     const { violations } = await runRotationSchedule({ schedule: rotationScheduleOf(seed, 240), memory });
     const [found] = violations;

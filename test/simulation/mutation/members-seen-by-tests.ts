@@ -1,4 +1,4 @@
-import { inTest, type Mutant } from './mutant.ts';
+import { caughtByTest, type Mutant } from './mutant.ts';
 
 const gateway = 'activities/etcd/gateway.ts';
 const observe = 'activities/etcd/observe.ts';
@@ -12,10 +12,10 @@ const looks = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as co
 
 /** Mutants of the membership guards that the model does not simulate: how etcd is called, and how its responses are interpreted. */
 export const membersSeenByTests: Mutant[] = [
-  ...inTest({ ...calls, name: 'members are only ever added as learners (I-05)' }, [
+  ...caughtByTest({ ...calls, name: 'members are only ever added as learners (I-05)' }, [
     ['I-05', 'nothing can add a voter', { file: gateway, find: 'isLearner: true', put: 'isLearner: false' }],
   ]),
-  ...inTest({ ...removals, name: 'when its node is declared again (I-09)' }, [
+  ...caughtByTest({ ...removals, name: 'when its node is declared again (I-09)' }, [
     [
       'I-09',
       'a declared control plane’s member is not removed just for being down',
@@ -26,14 +26,14 @@ export const membersSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...removals, name: 'when the id belongs to a member on another node (I-11)' }, [
+  ...caughtByTest({ ...removals, name: 'when the id belongs to a member on another node (I-11)' }, [
     [
       'I-11',
       'the member to remove belongs to the intended node',
       { file: remove, find: 'member.node !== node', put: "node === ''" },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'activities/etcd/steadiness.test.ts',
@@ -51,26 +51,26 @@ export const membersSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
+  ...caughtByTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
     [
       'I-13',
       'decide() leaves a learner that somebody else added to a person',
       {
         file: 'cluster/decide/membership-learner.ts',
         find: 'return blocked(learner.node, {',
-        put: "return removal(input, learner, { manner: 'learner', because: label }) ?? blocked(learner.node, {",
+        put: "return planMemberRemoval(input, learner, { manner: 'learner', because: label }) ?? blocked(learner.node, {",
       },
       { file: 'cluster/etcd/removal.ts', find: 'isOurs(member, recorded), ', put: '' },
     ],
   ]),
-  ...inTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
+  ...caughtByTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
       'decide() leaves a voter that somebody else added to a person',
       { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
-  ...inTest({ ...looks, name: 'one member reports a different member list' }, [
+  ...caughtByTest({ ...looks, name: 'one member reports a different member list' }, [
     [
       'I-14',
       'etcd is unobservable while members report different member lists',
@@ -86,21 +86,21 @@ export const membersSeenByTests: Mutant[] = [
       { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
     ],
   ]),
-  ...inTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
+  ...caughtByTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
     [
       'I-14',
       'if two clusters tie, neither counts as ours',
       { file: observe, find: 'if (rival === undefined)', put: 'if (best !== undefined)' },
     ],
   ]),
-  ...inTest({ ...looks, name: 'the only cluster that answers has none of our members' }, [
+  ...caughtByTest({ ...looks, name: 'the only cluster that answers has none of our members' }, [
     [
       'I-14',
       'a cluster without our members is not ours',
       { file: observe, find: 'knownMembers === undefined || ', put: 'true || ' },
     ],
   ]),
-  ...inTest({ ...rules, name: 'when one belongs to another cluster?' }, [
+  ...caughtByTest({ ...rules, name: 'when one belongs to another cluster?' }, [
     [
       'I-14',
       'ids of clusters are compared',
@@ -108,18 +108,21 @@ export const membersSeenByTests: Mutant[] = [
       { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
     ],
   ]),
-  ...inTest({ ...calls, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' }, [
+  ...caughtByTest(
+    { ...calls, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' },
     [
-      'I-15',
-      'members are never defragmented (the mutant adds the call)',
-      {
-        file: gateway,
-        find: 'close: () => client.close(),',
-        put: 'close: () => void client.maintenance.defragment(),',
-      },
+      [
+        'I-15',
+        'members are never defragmented (the mutant adds the call)',
+        {
+          file: gateway,
+          find: 'close: () => client.close(),',
+          put: 'close: () => void client.maintenance.defragment(),',
+        },
+      ],
     ],
-  ]),
-  ...inTest({ ...calls, name: 'on older servers the change would promote a learner (I-16)' }, [
+  ),
+  ...caughtByTest({ ...calls, name: 'on older servers the change would promote a learner (I-16)' }, [
     [
       'I-16',
       'peer URLs are never updated (the mutant adds the call)',
@@ -130,20 +133,20 @@ export const membersSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...rules, name: 'may etcd end up with' }, [
+  ...caughtByTest({ ...rules, name: 'may etcd end up with' }, [
     [
       'I-18',
       'etcd ends up only with 1, 3, 5 or 7 members',
       { file: 'cluster/etcd/declared-size.ts', find: 'sizes.includes(controlPlanes)', put: 'controlPlanes > 0' },
     ],
   ]),
-  ...inTest({ project: 'unit', file: 'cluster/declaration/bad-nodes.test.ts', name: '4 control planes' }, [
+  ...caughtByTest({ project: 'unit', file: 'cluster/declaration/bad-nodes.test.ts', name: '4 control planes' }, [
     [
       'I-18',
       'an even number of control planes is not accepted',
       {
         file: 'cluster/declaration/identity-rules.ts',
-        find: "mayRestAtSize(count).kind !== 'allowed'",
+        find: "isValidClusterSize(count).kind !== 'allowed'",
         put: 'count === 0',
       },
     ],

@@ -22,7 +22,7 @@ interface Report {
 /**
  * Whether the test fails on mutated sources. @throws Error if the test does not run at all, which does not count as catching the mutant
  */
-export function failsWithout(edits: readonly Edit[], test: NamedTest, signal?: AbortSignal): Promise<boolean> {
+export function failsWhenMutated(edits: readonly Edit[], test: NamedTest, signal?: AbortSignal): Promise<boolean> {
   return withMutatedTree(edits, async (directory) => {
     const report = join(directory, 'named-test.json');
     const said = await runVitest(directory, [...argumentsFor(test), `--outputFile=${report}`], signal);
@@ -43,14 +43,18 @@ const argumentsFor = ({ project, file, name }: NamedTest): string[] => {
 };
 
 /** The environment without the test runner's variables, in case this code is itself called from a test. */
-const outside = Object.fromEntries(
+const envWithoutVitest = Object.fromEntries(
   Object.entries(env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|CKE_TEST)/u.test(name)),
 );
 
 function runVitest(directory: string, words: string[], signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const vitest = join(directory, 'node_modules', 'vitest', 'vitest.mjs');
-    const child = spawn(execPath, [vitest, ...words], { cwd: directory, env: outside, ...(signal && { signal }) });
+    const child = spawn(execPath, [vitest, ...words], {
+      cwd: directory,
+      env: envWithoutVitest,
+      ...(signal && { signal }),
+    });
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += String(text)));
     child.once('error', (error) => (error.name === 'AbortError' ? undefined : reject(error)));

@@ -1,31 +1,31 @@
-import { gone, inSchedules, type Mutant } from './mutant.ts';
+import { deletionEdit, caughtBySchedules, type Mutant } from './mutant.ts';
 
 const containers = 'activities/steps/containers.ts';
 const stopAndRemove = 'activities/steps/stop-and-remove.ts';
 
 /** Mutants of the guards against two writers and against concurrent actions. */
-export const oneWriter: Mutant[] = inSchedules([
+export const oneWriter: Mutant[] = caughtBySchedules([
   [
     'E-02',
     'the fence before a container is made',
-    gone({ file: containers, after: 'await removeOldContainer(', find: 'await fence.mayAct(mandate);' }),
+    deletionEdit({ file: containers, after: 'await removeOldContainer(', find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-02',
     'the fence before a container is removed',
-    gone({ file: stopAndRemove, after: 'await docker.stop(', find: 'await fence.mayAct(mandate);' }),
+    deletionEdit({ file: stopAndRemove, after: 'await docker.stop(', find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-02',
     'the fence before a new container is started',
-    gone({ file: containers, after: "if (outcome === 'exists')", find: 'await fence.mayAct(mandate);' }),
+    deletionEdit({ file: containers, after: "if (outcome === 'exists')", find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-05',
     'an existing container with the wanted spec is adopted',
     {
       file: containers,
-      find: 'existing.id !== mandate.containerId && isWanted(spec, existing)',
+      find: 'existing.id !== mandate.containerId && matchesSpec(spec, existing)',
       put: "existing.id === ''",
     },
   ],

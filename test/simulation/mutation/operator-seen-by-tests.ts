@@ -1,4 +1,4 @@
-import { gone, inTest, type Mutant } from './mutant.ts';
+import { deletionEdit, caughtByTest, type Mutant } from './mutant.ts';
 
 const fence = 'activities/fence.ts';
 const records = 'activities/store/records.ts';
@@ -12,7 +12,7 @@ const stored = { project: 'integration', file: 'test/integration/store.test.ts' 
  * and on the age of an activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
  */
 export const operatorSeenByTests: Mutant[] = [
-  ...inTest(
+  ...caughtByTest(
     { ...asked, name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)' },
     [
       [
@@ -31,7 +31,7 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
+  ...caughtByTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
     [
       'E-01',
       'the campaign that runs is not ended by another',
@@ -42,7 +42,7 @@ export const operatorSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'workflow',
       file: 'test/workflow/operation.test.ts',
@@ -52,11 +52,11 @@ export const operatorSeenByTests: Mutant[] = [
       [
         'E-07',
         'a paused operation begins nothing',
-        gone({ file: 'workflows/reconcile.workflow.ts', find: 'if (decision.paused) break;' }),
+        deletionEdit({ file: 'workflows/reconcile.workflow.ts', find: 'if (decision.paused) break;' }),
       ],
     ],
   ),
-  ...inTest({ project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' }, [
+  ...caughtByTest({ project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' }, [
     [
       'E-01',
       'one operation per cluster: its fixed id is the lock',
@@ -67,14 +67,14 @@ export const operatorSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
+  ...caughtByTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
     [
       'E-02',
       'an older epoch may do nothing',
-      gone({ file: fence, find: 'await epochs.assertCurrent(cluster, epoch);' }),
+      deletionEdit({ file: fence, find: 'await epochs.assertCurrent(cluster, epoch);' }),
     ],
   ]),
-  ...inTest({ ...stored, name: 'is an older epoch refused once a newer one was taken?' }, [
+  ...caughtByTest({ ...stored, name: 'is an older epoch refused once a newer one was taken?' }, [
     [
       'E-02',
       'each epoch is taken once',
@@ -85,7 +85,7 @@ export const operatorSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     { ...stored, name: 'are records written under the current epoch only, and never over a change that was not read?' },
     [
       [
@@ -117,35 +117,35 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...inTest({ ...fences, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
+  ...caughtByTest({ ...fences, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
     [
       'E-04',
       'an attempt does nothing in its last seconds',
       { file: fence, find: 'info.startToCloseTimeoutMs - marginMilliseconds)', put: 'info.startToCloseTimeoutMs)' },
     ],
   ]),
-  ...inTest({ ...fences, name: 'may not act after it was cancelled (E-04)' }, [
+  ...caughtByTest({ ...fences, name: 'may not act after it was cancelled (E-04)' }, [
     [
       'E-04',
       'an attempt that was cancelled does nothing',
       { file: fence, find: '!cancellationSignal.aborted && ', put: '' },
     ],
   ]),
-  ...inTest({ ...turns, name: 'not after the worker was frozen' }, [
+  ...caughtByTest({ ...turns, name: 'not after the worker was frozen' }, [
     [
       'E-04',
       'an attempt that was frozen does nothing',
-      { file: 'activities/turn.ts', find: 'at - state.last > longestSilenceMs', put: 'false as boolean' },
+      { file: 'activities/turn.ts', find: 'at - state.last > maxHeartbeatGapMs', put: 'false as boolean' },
     ],
   ]),
-  ...inTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
+  ...caughtByTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
     [
       'E-04',
       'an attempt’s age is checked again after the last read',
-      gone({ file: fence, after: 'assertCurrent(cluster, epoch);', find: 'stopWhenOutdated(cluster);' }),
+      deletionEdit({ file: fence, after: 'assertCurrent(cluster, epoch);', find: 'throwIfAttemptOutdated(cluster);' }),
     ],
   ]),
-  ...inTest(
+  ...caughtByTest(
     {
       project: 'unit',
       file: 'activities/operation.test.ts',
@@ -155,7 +155,7 @@ export const operatorSeenByTests: Mutant[] = [
       [
         'E-07',
         'every observation reads whether the cluster is paused',
-        gone({
+        deletionEdit({
           file: 'activities/operation.ts',
           find: '...(paused && { paused: { by: paused.by, because: paused.because } }),',
         }),

@@ -1,4 +1,4 @@
-import { allowed, gone, inStates, type Mutant } from './mutant.ts';
+import { alwaysAllowEdit, deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
 const removal = 'cluster/etcd/removal.ts';
 const members = 'activities/etcd/members.ts';
@@ -6,11 +6,11 @@ const healthy = { file: removal, after: 'export function mayRemoveHealthyVoter' 
 const failed = { file: removal, after: 'export function mayRemoveFailedVoter' };
 
 /** Mutants of the guards on removing etcd members. */
-export const removals: Mutant[] = inStates([
+export const removals: Mutant[] = caughtBySmallStates([
   [
     'I-01',
     'a quorum to commit the removal of a failed member',
-    allowed({ ...failed, find: "hasQuorum({ members: [...others, { ...member, sync: 'unsynced' }] })," }),
+    alwaysAllowEdit({ ...failed, find: "hasQuorum({ members: [...others, { ...member, sync: 'unsynced' }] })," }),
   ],
   [
     'I-01',
@@ -25,9 +25,9 @@ export const removals: Mutant[] = inStates([
   [
     'I-02',
     'a quorum after the removal of a healthy voter',
-    allowed({
+    alwaysAllowEdit({
       ...healthy,
-      find: "atLeast({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
+      find: "hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
     }),
   ],
   [
@@ -43,9 +43,9 @@ export const removals: Mutant[] = inStates([
   [
     'I-04',
     'no removal of a healthy voter before the last change has settled',
-    gone({ ...healthy, find: 'isStable(stableSeconds),' }),
+    deletionEdit({ ...healthy, find: 'isStable(stableSeconds),' }),
   ],
-  ['I-08', 'no removal of the leader', gone({ ...healthy, find: 'doesNotLead(etcd, memberId),' })],
+  ['I-08', 'no removal of the leader', deletionEdit({ ...healthy, find: 'doesNotLead(etcd, memberId),' })],
   [
     'I-08',
     'a failed member is not removed as a healthy one',
@@ -75,9 +75,9 @@ export const removals: Mutant[] = inStates([
     'I-10',
     'the last voter stays, and a quorum after its removal (I-02)',
     { ...healthy, find: 'voters.length < 2', put: 'voters.length < 1' },
-    allowed({
+    alwaysAllowEdit({
       ...healthy,
-      find: "atLeast({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
+      find: "hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
     }),
   ],
   [
@@ -110,7 +110,7 @@ export const removals: Mutant[] = inStates([
   [
     'I-15',
     'no removal of a healthy voter while an alarm is active or versions differ',
-    gone({ ...healthy, find: 'isUndisturbed(etcd, staying),' }),
+    deletionEdit({ ...healthy, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-15',
@@ -118,10 +118,14 @@ export const removals: Mutant[] = inStates([
     { ...failed, find: "cause === 'corrupt'", put: "member.id !== ''" },
     { ...failed, find: 'noCorruption({ members: others })', put: 'allowed' },
   ],
-  ['I-18', 'no fewer members than are wanted', gone({ ...healthy, find: 'isSizeSurplus(voters.length, wantedSize),' })],
+  [
+    'I-18',
+    'no fewer members than are wanted',
+    deletionEdit({ ...healthy, find: 'isSizeSurplus(voters.length, wantedSize),' }),
+  ],
   [
     'asked twice',
     'the second look right before a removal',
-    { file: members, find: 'demand(mayRemove(before),', put: 'demand({ kind: "allowed" },' },
+    { file: members, find: 'requireAllowed(mayRemove(before),', put: 'requireAllowed({ kind: "allowed" },' },
   ],
 ]);

@@ -1,4 +1,4 @@
-import { gone, inRotations, type Mutant } from './mutant.ts';
+import { deletionEdit, caughtByRotations, type Mutant } from './mutant.ts';
 
 const stages = 'cluster/certificates/trust.ts';
 const decision = 'cluster/decide/rotation.ts';
@@ -7,7 +7,7 @@ const serving = 'cluster/encryption/serving.ts';
 const keyLook = 'workflows/campaigns/key-change-look.ts';
 
 /** Mutants of the guards on rotating certificates and keys. */
-export const rotationGuards: Mutant[] = inRotations([
+export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-01',
     'the new CA signs nothing until every component trusts it',
@@ -21,7 +21,7 @@ export const rotationGuards: Mutant[] = inRotations([
   [
     'C-01',
     'a stage waits for containers that have another specification',
-    gone({ file: decision, find: 'if (drift !== undefined) return say(drift);' }),
+    deletionEdit({ file: decision, find: 'if (drift !== undefined) return say(drift);' }),
   ],
   [
     'C-01',
@@ -50,7 +50,7 @@ export const rotationGuards: Mutant[] = inRotations([
   [
     'C-06',
     'a stage waits for the token overlap to end',
-    gone({ file: decision, find: 'if (Date.parse(observation.at) >= end) return [];' }),
+    deletionEdit({ file: decision, find: 'if (Date.parse(observation.at) >= end) return [];' }),
     { file: decision, find: 'return [{ because: `tokens that', put: 'return [].slice() ?? [{ because: `tokens that' },
   ],
   [
@@ -66,9 +66,9 @@ export const rotationGuards: Mutant[] = inRotations([
   [
     'C-05',
     'a stage waits for API servers that have other keys',
-    gone({
+    deletionEdit({
       file: serving,
-      find: 'if (givenCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };',
+      find: 'if (configuredCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };',
     }),
   ],
   [
@@ -97,7 +97,7 @@ export const rotationGuards: Mutant[] = inRotations([
   [
     'C-05',
     'rewriting ends only when a full pass finds no Secret encrypted with the old key',
-    gone({ file: keyLook, find: "if (pass.rewritten > 0) return 'busy';" }),
+    deletionEdit({ file: keyLook, find: "if (pass.rewritten > 0) return 'busy';" }),
     {
       file: 'activities/encryption/rewrite-secrets.ts',
       find: 'await rewrite(stale.map(({ key }) => key));',

@@ -1,4 +1,4 @@
-import { inUpkeep, type Mutant } from './mutant.ts';
+import { caughtByUpkeep, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
 const changes = 'cluster/declaration/changes.ts';
@@ -8,7 +8,7 @@ const skew = 'cluster/decide/version-skew.ts';
  * Mutants of the version guards, which run when a declaration is accepted and in decide(). If both places make the same check, the
  * mutant removes both.
  */
-export const versionGuards: Mutant[] = inUpkeep([
+export const versionGuards: Mutant[] = caughtByUpkeep([
   [
     'S-01',
     'no API server is left more than one minor behind',

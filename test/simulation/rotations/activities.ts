@@ -10,13 +10,13 @@ import { modelFence, modelPlaces } from '../ports.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelDeclarations, modelStore } from './records.ts';
 import { modelEtcdKeys, modelKubernetesOfCampaigns } from './secrets.ts';
-import type { Truth } from './truth.ts';
+import type { RotationState } from './truth.ts';
 import { modelVault } from './vault.ts';
 
 export type CampaignActivities = RotationActivities & EncryptionActivities;
 
 /** The real activities of campaigns (CA rotations and key changes), running against the model's Vault, records and API servers. */
-export function modelCampaignActivities(simulation: Simulation, truth: Truth, run: Run): CampaignActivities {
+export function modelCampaignActivities(simulation: Simulation, truth: RotationState, run: Run): CampaignActivities {
   const { world } = simulation;
   const pair = { ca: '', certificate: '', privateKey: '' };
   const ports = {
@@ -33,7 +33,7 @@ export function modelCampaignActivities(simulation: Simulation, truth: Truth, ru
 }
 
 /** Activities for file sets with real contents. The real activity renders and installs the files; a reload takes effect immediately. */
-export function fileActivities(simulation: Simulation, truth: Truth, run: Run): Partial<StepActivities> {
+export function fileActivities(simulation: Simulation, truth: RotationState, run: Run): Partial<StepActivities> {
   const { world, calls } = simulation;
   const [places, fence] = [modelPlaces(simulation, run), modelFence(simulation)];
   const ports = { places, fence, vault: modelVault(simulation, truth, run), store: modelStore(simulation, truth, run) };

@@ -1,12 +1,12 @@
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Rotatable } from '../../../cluster/certificates/trust.ts';
-import { lookAtKeyChange } from '../../../workflows/campaigns/key-change-look.ts';
+import { checkKeyChange } from '../../../workflows/campaigns/key-change-look.ts';
 import { lookAtRotation } from '../../../workflows/campaigns/rotation-look.ts';
 import type { Run } from '../calls.ts';
-import { say } from '../model/world.ts';
+import { logTrace } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelCampaignActivities, type CampaignActivities } from './activities.ts';
-import type { Truth } from './truth.ts';
+import type { RotationState } from './truth.ts';
 
 /** A running CA rotation or key change. Temporal keeps its progress even if the workers die. */
 export interface Campaign {
@@ -29,7 +29,7 @@ const pauseSeconds = 2;
 /** How many times an activity is attempted before its failure reaches the campaign (workflows/proxies.ts). */
 const attempts = 3;
 
-export function createCampaigns(simulation: Simulation, truth: Truth): Campaigns {
+export function createCampaigns(simulation: Simulation, truth: RotationState): Campaigns {
   const open = new Set<Campaign>();
   let number = 1;
   return {
@@ -39,10 +39,10 @@ export function createCampaigns(simulation: Simulation, truth: Truth): Campaigns
       const campaign: Campaign = { of, run: undefined, crash: () => undefined };
       open.add(campaign);
       number += 1;
-      say(simulation.world, `campaign: ${of}`);
+      logTrace(simulation.world, `campaign: ${of}`);
       void run({ simulation, truth, campaign }, number).then((ending) => {
         open.delete(campaign);
-        say(simulation.world, `campaign of ${of} ends: ${ending}`);
+        logTrace(simulation.world, `campaign of ${of} ends: ${ending}`);
       });
       return campaign;
     },
@@ -54,7 +54,7 @@ export function createCampaigns(simulation: Simulation, truth: Truth): Campaigns
 
 interface Running {
   simulation: Simulation;
-  truth: Truth;
+  truth: RotationState;
   campaign: Campaign;
 }
 
@@ -71,11 +71,13 @@ async function run(running: Running, number: number): Promise<string> {
 /** The loop of workflows/rotate-authority.workflow.ts. */
 async function rotate(running: Running, of: Rotatable, to: string): Promise<string> {
   const { simulation } = running;
-  const activities = durable(running);
+  const activities = durableActivities(running);
   const place = { cluster: 'model', of };
   await untilDone(running, () => activities.beginRotation({ ...place, by: 'ann', without: [], to }));
   for (;;) {
-    const seen = await tried(running, () => lookAtRotation(place, { activities, wake: async () => undefined }));
+    const seen = await tryAndRecordFailure(running, () =>
+      lookAtRotation(place, { activities, wake: async () => undefined }),
+    );
     if (seen?.state === 'over') return 'done';
     for (const because of seen?.missing ?? []) running.truth.told.push(because);
     if (seen?.state !== 'complete') await simulation.calls.sleep(pauseSeconds);
@@ -85,14 +87,16 @@ async function rotate(running: Running, of: Rotatable, to: string): Promise<stri
 /** The loop of workflows/secrets-key.workflow.ts. */
 async function changeKey(running: Running): Promise<string> {
   const { simulation, truth } = running;
-  const activities = durable(running);
+  const activities = durableActivities(running);
   await untilDone(running, () => activities.beginKeyChange({ cluster: 'model', by: 'ann' }));
   for (let stage = 'adding'; ;) {
     const tell = (next: { stage?: string; because: string }) => {
       stage = next.stage ?? stage;
       truth.told.push(next.because);
     };
-    await tried(running, () => lookAtKeyChange('model', { activities, tell, wake: async () => undefined }));
+    await tryAndRecordFailure(running, () =>
+      checkKeyChange('model', { activities, tell, wake: async () => undefined }),
+    );
     if (stage === 'done') return stage;
     await simulation.calls.sleep(pauseSeconds);
   }
@@ -104,13 +108,13 @@ async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<vo
     const refused = (error: CkeError) => {
       if (error.complaint.remedy === 'never') throw error;
     };
-    done = (await tried(running, async () => (await act(), true), refused)) ?? false;
+    done = (await tryAndRecordFailure(running, async () => (await act(), true), refused)) ?? false;
     if (!done) await running.simulation.calls.sleep(pauseSeconds);
   }
 }
 
 /** Records a failure instead of throwing it. The caller retries on its next iteration. */
-async function tried<T>(
+async function tryAndRecordFailure<T>(
   { truth }: Running,
   act: () => Promise<T>,
   hear: (error: CkeError) => void = () => undefined,
@@ -126,7 +130,7 @@ async function tried<T>(
 }
 
 /** Runs activities as Temporal does: if the worker dies, the attempt is repeated with the same input. */
-function durable({ simulation, truth, campaign }: Running): CampaignActivities {
+function durableActivities({ simulation, truth, campaign }: Running): CampaignActivities {
   const attempt = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
     const own: Run = { epoch: Infinity, state: 'alive' };
     const activity = modelCampaignActivities(simulation, truth, own)[name] as (given: unknown) => Promise<unknown>;

@@ -1,11 +1,11 @@
 import { servingApiServers } from '../model/serving.ts';
 import { violate, type Host, type World } from '../model/world.ts';
-import { loadedBy } from './life.ts';
-import { readerOf, sayValue } from './stored-values.ts';
-import type { StoredValue, Truth } from './truth.ts';
+import { apiServerFilesOn } from './life.ts';
+import { cipherNeededFor, storedValueText } from './stored-values.ts';
+import type { StoredValue, RotationState } from './truth.ts';
 
 /** P8: every healthy API server can read every stored Secret, except API servers that an operator chose not to wait for. */
-export function checkDecryption(world: World, truth: Truth): void {
+export function checkDecryption(world: World, truth: RotationState): void {
   for (const host of servingApiServers(world)) {
     if (world.leftOut.has(host.name)) continue;
     for (const [key, value] of truth.secrets)
@@ -13,25 +13,26 @@ export function checkDecryption(world: World, truth: Truth): void {
         return violate(
           world,
           'P8',
-          `the API server on ${host.name} can't read ${key}: it has ${loadedBy(host)?.ciphers?.join()}, but needs ${sayValue(value)}`,
+          `the API server on ${host.name} can't read ${key}: it has ${apiServerFilesOn(host)?.ciphers?.join()}, but needs ${storedValueText(value)}`,
         );
   }
 }
 
-function canRead({ vault }: Truth, host: Host, value: StoredValue): boolean {
-  const ciphers = loadedBy(host)?.ciphers;
+function canRead({ vault }: RotationState, host: Host, value: StoredValue): boolean {
+  const ciphers = apiServerFilesOn(host)?.ciphers;
   if (ciphers === undefined) return true;
   const lost = value.provider === 'kms' && value.wrappedBy < vault.transit.oldest;
-  return !lost && ciphers.includes(readerOf(value));
+  return !lost && ciphers.includes(cipherNeededFor(value));
 }
 
 /** After a key change, no Secret may remain encrypted with another key, because no API server could read it. */
-export function whyOldKeysRemain(world: World, { secrets }: Truth): string | undefined {
+export function whyOldKeysRemain(world: World, { secrets }: RotationState): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';
   const [writes = ''] = encryption.settled;
-  const stale = [...secrets].find(([, value]) => sayWriter(value) !== writes);
-  return stale && `${stale[0]} was written with ${sayValue(stale[1])}, but the current key is ${writes}`;
+  const stale = [...secrets].find(([, value]) => writerCipherOf(value) !== writes);
+  return stale && `${stale[0]} was written with ${storedValueText(stale[1])}, but the current key is ${writes}`;
 }
 
-const sayWriter = (value: StoredValue): string => (value.provider === 'kms' ? `kms v${value.named}` : readerOf(value));
+const writerCipherOf = (value: StoredValue): string =>
+  value.provider === 'kms' ? `kms v${value.named}` : cipherNeededFor(value);

@@ -2,18 +2,18 @@ import { approvalFacts } from '../../../activities/approvals.ts';
 import { rotatables } from '../../../cluster/certificates/trust.ts';
 import { openRotations } from '../../../cluster/certificates/trust.ts';
 import { encryptionProviders } from '../../../cluster/encryption/cipher.ts';
-import { exclusionQuestions } from '../../../cluster/encryption/exclusion.ts';
+import { exclusionApprovalRequests } from '../../../cluster/encryption/exclusion.ts';
 import { CkeError } from '../../../cluster/errors.ts';
-import { keepingVoters } from '../acceptance.ts';
+import { keepsVoterQuorum } from '../acceptance.ts';
 import type { EditKind } from '../edits.ts';
 import { playEvent } from '../events.ts';
-import { harm } from '../faults.ts';
-import type { Shape } from '../model/fleet.ts';
+import { injectFault } from '../faults.ts';
+import type { FleetShape } from '../model/fleet.ts';
 import { observe } from '../model/observe.ts';
-import { latest, say } from '../model/world.ts';
+import { latest, logTrace } from '../model/world.ts';
 import { pick } from '../schedules.ts';
 import { crash } from '../simulation.ts';
-import type { Weather } from '../weathers.ts';
+import type { EventProfile } from '../weathers.ts';
 import { modelCampaignActivities } from './activities.ts';
 import type { RotationScene } from './scene.ts';
 
@@ -27,7 +27,7 @@ const kindsOf = (stressed: Kind[]): Kind[] => {
   return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];
 };
 
-const stresses = [
+const rotationEventMixes = [
   kindsOf(['harm', 'harm', 'harm']),
   kindsOf(['crash', 'crash', 'back', 'back']),
   kindsOf(['harm', 'crash', 'key', 'provider']),
@@ -35,16 +35,16 @@ const stresses = [
   kindsOf([]),
 ];
 
-const weather = (shares: [Weather['kinds'][number], number][], edits: EditKind[]): Weather => ({
+const rotationEventProfile = (shares: [EventProfile['kinds'][number], number][], edits: EditKind[]): EventProfile => ({
   kinds: shares.flatMap(([kind, share]) => Array.from({ length: share }, () => kind)),
   edited: ['kube-api', 'etcd', 'kubelet'],
   edits,
-  isAccepted: keepingVoters,
+  isAccepted: keepsVoterQuorum,
   people: 'are silent',
 });
 
-const weathers: Weather[] = [
-  weather(
+const rotationEventProfiles: EventProfile[] = [
+  rotationEventProfile(
     [
       ['go on', 19],
       ['time', 3],
@@ -53,7 +53,7 @@ const weathers: Weather[] = [
     ],
     [],
   ),
-  weather(
+  rotationEventProfile(
     [
       ['go on', 17],
       ['time', 3],
@@ -63,7 +63,7 @@ const weathers: Weather[] = [
     ],
     ['args', 'label', 'another worker'],
   ),
-  weather(
+  rotationEventProfile(
     [
       ['go on', 18],
       ['time', 3],
@@ -76,22 +76,22 @@ const weathers: Weather[] = [
 ];
 
 /** Plays one entry of a schedule: an event in the fleet, or a change to the desired certificates and keys. */
-export async function playRotationEvent(scene: RotationScene, shape: Shape, entry: number): Promise<void> {
-  const kind = pick(pick(stresses, scene.weather), entry);
+export async function playRotationEvent(scene: RotationScene, shape: FleetShape, entry: number): Promise<void> {
+  const kind = pick(pick(rotationEventMixes, scene.weather), entry);
   const choice = Math.floor(entry / 48);
   const { simulation, campaigns } = scene;
   switch (kind) {
     case 'fleet':
-      return playEvent({ simulation, shape, weather: pick(weathers, scene.weather) }, choice);
+      return playEvent({ simulation, shape, weather: pick(rotationEventProfiles, scene.weather) }, choice);
     // Skip fault 7, which empties an etcd directory: nothing would converge without an operator. Other schedules cover that fault.
     case 'harm':
-      return harm(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
+      return injectFault(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
     case 'rotate':
       return void campaigns.start(pick(rotatables, choice));
     case 'back':
-      return turnBack(scene);
+      return reverseRotation(scene);
     case 'leave out':
-      return leaveOut(scene);
+      return approveExclusions(scene);
     case 'key':
       return void campaigns.start('secrets');
     case 'provider':
@@ -105,11 +105,11 @@ export async function playRotationEvent(scene: RotationScene, shape: Shape, entr
 }
 
 /** An operator reverses the rotation in progress. */
-function turnBack({ simulation, truth }: RotationScene): void {
+function reverseRotation({ simulation, truth }: RotationScene): void {
   const { world } = simulation;
   const [open] = openRotations(latest(world).trust);
   if (open === undefined) return;
-  say(world, `a person turns the rotation of ${open.of} around`);
+  logTrace(world, `a person turns the rotation of ${open.of} around`);
   const person = modelCampaignActivities(simulation, truth, { epoch: Infinity, state: 'alive' });
   person
     .directRotation({ cluster: 'model', of: open.of, by: 'ann', without: [], turn: 'back' })
@@ -119,13 +119,17 @@ function turnBack({ simulation, truth }: RotationScene): void {
 }
 
 /** An operator approves every request to exclude an unreachable node from a key change. */
-function leaveOut({ simulation, truth }: RotationScene): void {
+function approveExclusions({ simulation, truth }: RotationScene): void {
   const { world } = simulation;
   const revision = world.declarations.length;
   const now = new Date(world.now * 1000);
   const approvals = approvalFacts(truth.answers, revision, now);
-  for (const question of exclusionQuestions({ declaration: latest(world), observation: observe(world), approvals })) {
-    say(world, `a person leaves ${question.target} out`);
+  for (const question of exclusionApprovalRequests({
+    declaration: latest(world),
+    observation: observe(world),
+    approvals,
+  })) {
+    logTrace(world, `a person leaves ${question.target} out`);
     world.leftOut.add(question.target);
     const at = now.toISOString();
     const answer = { answer: 'approved' as const, by: 'ann', at };
@@ -139,7 +143,7 @@ export const vaultForPlugins = { address: 'https://10.0.0.5:8200' };
 function declareProvider({ simulation: { world } }: RotationScene, choice: number): void {
   const provider = pick(encryptionProviders, choice);
   if (latest(world).secrets_encryption?.provider === provider) return;
-  say(world, `declared: Secrets are encrypted with ${provider}`);
+  logTrace(world, `declared: Secrets are encrypted with ${provider}`);
   const secrets_encryption = provider === 'kms' ? { provider, vault: vaultForPlugins } : { provider };
   world.declarations.push({ ...latest(world), secrets_encryption });
 }
@@ -147,7 +151,7 @@ function declareProvider({ simulation: { world } }: RotationScene, choice: numbe
 function askForRenewal({ simulation: { world } }: RotationScene): void {
   const { rotations = [] } = world.records;
   const generation = rotations.length + 2;
-  say(world, `renewal of all certificates requested: generation ${generation}`);
+  logTrace(world, `renewal of all certificates requested: generation ${generation}`);
   const at = new Date(world.now * 1000).toISOString();
   world.records = {
     ...world.records,

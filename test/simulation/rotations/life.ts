@@ -2,28 +2,29 @@ import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
 import { servingApiServers } from '../model/serving.ts';
 import type { Host, World } from '../model/world.ts';
 import { pick } from '../schedules.ts';
-import { notice, write } from './secrets.ts';
-import type { Truth } from './truth.ts';
+import { pollKmsPlugin, write } from './secrets.ts';
+import type { RotationState } from './truth.ts';
 
 /** How long a token is in use. The old and the new signing key are both valid for longer (the model's `token_overlap_hours`). */
 const tokenSeconds = 60;
 
 /** The average interval at which an API server polls its KMS plugin. */
-const askingSeconds = 8;
+const kmsPollSeconds = 8;
 
 /** Simulates one second of cluster use: Secrets are written constantly, and tokens are signed and used. */
-export function live(world: World, truth: Truth): void {
+export function tickClusterUse(world: World, truth: RotationState): void {
   truth.tokens = truth.tokens.filter(({ until }) => until > world.now);
   const keys = [...truth.secrets.keys()];
   for (const host of servingApiServers(world)) {
-    if (world.random() * askingSeconds < 1) notice(world, truth, host);
+    if (world.random() * kmsPollSeconds < 1) pollKmsPlugin(world, truth, host);
     if (world.random() < 0.5) write(world, truth, host, pick(keys, Math.floor(world.random() * 64)));
-    const [signer] = loadedBy(host)?.tokens.signs ?? [];
+    const [signer] = apiServerFilesOn(host)?.tokens.signs ?? [];
     if (signer !== undefined && !truth.tokens.some(({ key, until }) => key === signer && until > world.now + 50))
       truth.tokens.push({ key: signer, until: world.now + tokenSeconds });
   }
 }
 
-export const loadedBy = (host: Host) => host.containers.get('kube-apiserver')?.loaded;
+export const apiServerFilesOn = (host: Host) => host.containers.get('kube-apiserver')?.loaded;
 
-export const readsByPlugin = (host: Host): boolean => loadedBy(host)?.ciphers?.includes(kmsServerCipher) ?? false;
+export const apiServerUsesKms = (host: Host): boolean =>
+  apiServerFilesOn(host)?.ciphers?.includes(kmsServerCipher) ?? false;

@@ -5,10 +5,10 @@ import { CkeError } from '../../../cluster/errors.ts';
 import type { Run } from '../calls.ts';
 import { latest } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
-import type { Truth } from './truth.ts';
+import type { RotationState } from './truth.ts';
 
 /** The part of the management etcd that campaigns use: desired state that is updated by compare-and-swap. */
-export function modelStore({ world, calls }: Simulation, truth: Truth, run: Run): Store {
+export function modelStore({ world, calls }: Simulation, truth: RotationState, run: Run): Store {
   const write = <T>(what: string, act: () => T) => calls.effect({ what: `store: ${what}`, run, act });
   const encryption: Store['encryption'] = {
     get: async () => {

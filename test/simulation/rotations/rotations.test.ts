@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createMemory } from '../memory.ts';
+import { createSpecCache } from '../memory.ts';
 import { rotationScheduleOf, runRotationSchedule } from './run-rotation-schedule.ts';
 
 /** This test always plays the same schedules. Use `npm run simulate -- --about rotations` to try new ones. */
@@ -10,7 +10,7 @@ const limitMilliseconds = 40_000;
 const length = 240;
 
 test('despite faults during CA and key rotations, credentials stay trusted, Secrets stay readable, and every rotation ends', async () => {
-  const memory = createMemory();
+  const memory = createSpecCache();
   const end = performance.now() + limitMilliseconds;
   let played = 0;
   for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {

@@ -3,11 +3,11 @@ import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
 import { ciphersOf } from '../../../cluster/encryption/key-change.ts';
 import { endFaults } from '../events.ts';
 import { lostMembers } from '../faults.ts';
-import type { Memory } from '../memory.ts';
-import type { Shape } from '../model/fleet.ts';
+import type { SpecCache } from '../memory.ts';
+import type { FleetShape } from '../model/fleet.ts';
 import { latest, seeded, violate, type World } from '../model/world.ts';
 import { whyNotConverged } from '../plan-properties.ts';
-import type { Played } from '../run-schedule.ts';
+import type { ScheduleResult } from '../run-schedule.ts';
 import { pick } from '../schedules.ts';
 import { finish, settle, startOperation, tick } from '../simulation.ts';
 import { whyOldKeysRemain } from './decryption.ts';
@@ -16,7 +16,7 @@ import { createScene, type RotationScene } from './scene.ts';
 import { checkSecrecy } from './secrecy.ts';
 import { whyOldIssuersRemain } from './trust.ts';
 
-const shapes: Shape[] = [
+const shapes: FleetShape[] = [
   { controlPlanes: 3, workers: 1, spares: 1, spareMasters: 1 },
   { controlPlanes: 1, workers: 1, spares: 1, spareMasters: 2 },
   { controlPlanes: 3, workers: 0, spares: 1, spareMasters: 2 },
@@ -35,11 +35,11 @@ export function rotationScheduleOf(seed: number, length: number): number[] {
 
 interface Play {
   schedule: readonly number[];
-  memory: Memory;
+  memory: SpecCache;
 }
 
 /** Plays one schedule of faults and operator actions during CA and key rotations, then ends the faults and waits for convergence. */
-export async function runRotationSchedule({ schedule, memory }: Play): Promise<Played> {
+export async function runRotationSchedule({ schedule, memory }: Play): Promise<ScheduleResult> {
   const [first = 0, ...rest] = schedule;
   const shape = pick(shapes, first);
   const scene = await createScene({ shape, seed: first, memory });

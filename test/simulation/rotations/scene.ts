@@ -4,24 +4,24 @@ import { filesDigest, renderFiles } from '../../../activities/render-files.ts';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { wantedSpec } from '../../../cluster/decide/wanted-spec.ts';
-import type { Memory } from '../memory.ts';
+import type { SpecCache } from '../memory.ts';
 import { convergedWorld } from '../model/birth.ts';
 import { readSet } from '../model/file-sets.ts';
-import type { Shape } from '../model/fleet.ts';
+import type { FleetShape } from '../model/fleet.ts';
 import { hostOf, latest } from '../model/world.ts';
 import { createSimulation, type Simulation } from '../simulation.ts';
 import { fileActivities } from './activities.ts';
 import { createCampaigns, type Campaigns } from './campaigns.ts';
 import { checkDecryption } from './decryption.ts';
-import { live } from './life.ts';
-import { freshTruth, firstKey, type Truth } from './truth.ts';
+import { tickClusterUse } from './life.ts';
+import { freshRotationState, firstKey, type RotationState } from './truth.ts';
 import { checkTrust } from './trust.ts';
 import { modelVault } from './vault.ts';
 
 /** A simulation that also models the certificates and keys in files, and the campaigns that rotate them. */
 export interface RotationScene {
   simulation: Simulation;
-  truth: Truth;
+  truth: RotationState;
   campaigns: Campaigns;
   /** Selects the mix of faults and edits. */
   weather: number;
@@ -30,21 +30,25 @@ export interface RotationScene {
 /** How long both the old and the new key verify tokens: 72 s. Tokens are in use for 60 s. */
 const overlapHours = 0.02;
 
-export async function createScene(input: { shape: Shape; seed: number; memory: Memory }): Promise<RotationScene> {
+export async function createScene(input: {
+  shape: FleetShape;
+  seed: number;
+  memory: SpecCache;
+}): Promise<RotationScene> {
   const world = convergedWorld(input);
-  world.declarations = [asDeclared(latest(world))];
+  world.declarations = [withShortTokenOverlap(latest(world))];
   world.records = { ...world.records, encryption: { generation: 1, settled: [`secretbox ${firstKey}`] } };
   world.files = 'looked into';
   const simulation = createSimulation({ world, memory: input.memory });
-  const truth = freshTruth(world.now);
-  await furnish(simulation, truth);
+  const truth = freshRotationState(world.now);
+  await seedFileSets(simulation, truth);
   simulation.more = {
     activities: (run) => fileActivities(simulation, truth, run),
     approvals: () => approvalFacts(truth.answers, world.declarations.length, new Date(world.now * 1000)),
     asked: (activity) => truth.told.push(JSON.stringify(activity)),
     planned: (plan) => truth.told.push(JSON.stringify(plan)),
     check: () => {
-      for (; truth.livedUntil < world.now; truth.livedUntil += 1) live(world, truth);
+      for (; truth.livedUntil < world.now; truth.livedUntil += 1) tickClusterUse(world, truth);
       checkDecryption(world, truth);
       checkTrust(world, truth);
     },
@@ -55,7 +59,7 @@ export async function createScene(input: { shape: Shape; seed: number; memory: M
 const declared = new WeakMap<Declaration, Declaration>();
 
 /** Always returns the same object for the same declaration, because specs are cached by the identity of that object. */
-function asDeclared(declaration: Declaration): Declaration {
+function withShortTokenOverlap(declaration: Declaration): Declaration {
   const known = declared.get(declaration) ?? {
     ...declaration,
     ca_rotation: { ...declaration.ca_rotation, token_overlap_hours: overlapHours },
@@ -65,7 +69,7 @@ function asDeclared(declaration: Declaration): Declaration {
 }
 
 /** Gives every container the files that it would have been started with, and the matching labels. */
-async function furnish(simulation: Simulation, truth: Truth): Promise<void> {
+async function seedFileSets(simulation: Simulation, truth: RotationState): Promise<void> {
   const { world, memory } = simulation;
   const vault = modelVault(simulation, truth, { epoch: 1, state: 'alive' });
   const declaration = latest(world);

@@ -1,4 +1,4 @@
-import { storiesOf } from '../../../cluster/notification.ts';
+import { notificationsOf } from '../../../cluster/notification.ts';
 import { violate } from '../model/world.ts';
 import type { RotationScene } from './scene.ts';
 import { secretMark } from './vault.ts';
@@ -18,7 +18,9 @@ export function checkSecrecy({ simulation, truth }: RotationScene): void {
     'the simulation trace': world.trace,
     'a label or a log of a container': labels,
     'a record': [JSON.stringify(world.records), ...world.declarations.map((one) => JSON.stringify(one))],
-    'a report or a notification': report ? [JSON.stringify(report), JSON.stringify(storiesOf('model', report))] : [],
+    'a report or a notification': report
+      ? [JSON.stringify(report), JSON.stringify(notificationsOf('model', report))]
+      : [],
   };
   for (const [where, texts] of Object.entries(seen)) {
     const found = texts.find((text) => text.includes(secretMark));

@@ -9,7 +9,7 @@ import { isReachable, type Host, type ModelContainer, type World } from '../mode
 import { pick } from '../schedules.ts';
 import type { Simulation } from '../simulation.ts';
 import { bytesOf } from './stored-values.ts';
-import type { DataKey, StoredValue, Truth } from './truth.ts';
+import type { DataKey, StoredValue, RotationState } from './truth.ts';
 
 const registry = '/registry/secrets/';
 
@@ -17,7 +17,7 @@ const registry = '/registry/secrets/';
 const pageSize = 3;
 
 /** The etcd query that a campaign uses to find Secrets not yet rewritten with the new key. */
-export function modelEtcdKeys({ calls }: Simulation, truth: Truth): EtcdClusters {
+export function modelEtcdKeys({ calls }: Simulation, truth: RotationState): EtcdClusters {
   const page: EtcdClusters['page'] = ({ query: { mark, after } }) =>
     calls.read(undefined, () => {
       const all = [...truth.secrets.keys()].map((key) => registry + key).toSorted();
@@ -32,7 +32,7 @@ export function modelEtcdKeys({ calls }: Simulation, truth: Truth): EtcdClusters
 }
 
 /** The Kubernetes calls that campaigns use. The model has no Pods, namespaces or webhooks. */
-export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: Truth, run: Run): Kubernetes {
+export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: RotationState, run: Run): Kubernetes {
   const port: Partial<Kubernetes> = {
     namespacesWithout: async () => [],
     stalePods: async () => [],
@@ -63,7 +63,7 @@ function unavailable(): CkeError {
 }
 
 /** An API server encrypts a Secret with the first cipher in the configuration that it loaded at startup. */
-export function write(world: World, truth: Truth, host: Host, key: string): void {
+export function write(world: World, truth: RotationState, host: Host, key: string): void {
   const [first] = host.containers.get('kube-apiserver')?.loaded?.ciphers ?? [];
   const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, truth, host));
   if (value !== undefined) truth.secrets.set(key, value);
@@ -79,26 +79,26 @@ function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | 
 const processOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
 
 /** The data key of an API server process. A key is wrapped at startup, and again whenever the process sees another key version. */
-function dataKeyOf({ now }: World, { dataKeys, vault }: Truth, host: Host): DataKey | undefined {
+function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
   if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;
   const known = dataKeys.get(processOf(container));
   if (known !== undefined) return known;
-  const made = wrapped(vault, now);
+  const made = newWrappedDataKey(vault, now);
   dataKeys.set(processOf(container), made);
   return made;
 }
 
 /** Just after a rotation, the plugin may report the new key version for a data key that the old version wrapped. */
-function wrapped({ transit: { latest, oldest, since } }: Truth['vault'], now: number): DataKey {
+function newWrappedDataKey({ transit: { latest, oldest, since } }: RotationState['vault'], now: number): DataKey {
   const torn = latest > oldest && now - since <= 1 && latest > 1;
   return { named: latest, wrappedBy: torn ? latest - 1 : latest };
 }
 
 /** An API server polls its plugin periodically, and has a new data key wrapped if the key version has changed. */
-export function notice(world: World, truth: Truth, host: Host): void {
+export function pollKmsPlugin(world: World, truth: RotationState, host: Host): void {
   const container = host.containers.get('kube-apiserver');
   const known = dataKeyOf(world, truth, host);
   if (container === undefined || known === undefined || known.named === truth.vault.transit.latest) return;
-  truth.dataKeys.set(processOf(container), wrapped(truth.vault, world.now));
+  truth.dataKeys.set(processOf(container), newWrappedDataKey(truth.vault, world.now));
 }

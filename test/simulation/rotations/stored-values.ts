@@ -23,12 +23,12 @@ export function bytesOf(value: StoredValue): Uint8Array {
 }
 
 /** The cipher that an API server needs in order to read the value. */
-export function readerOf(value: StoredValue): string {
+export function cipherNeededFor(value: StoredValue): string {
   if (value.provider === 'identity') return 'identity';
   return value.provider === 'kms' ? kmsServerCipher : `${value.provider} ${value.key}`;
 }
 
-export function sayValue(value: StoredValue): string {
-  if (value.provider !== 'kms') return readerOf(value);
+export function storedValueText(value: StoredValue): string {
+  if (value.provider !== 'kms') return cipherNeededFor(value);
   return `kms v${value.named}, wrapped by v${value.wrappedBy}`;
 }

@@ -1,10 +1,10 @@
 import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
 import type { Authority } from '../../../cluster/certificates/certificate.ts';
-import { pluginAuthority } from '../../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
 
 /** The model's state, beyond hosts and containers, for schedules about certificates and keys. */
-export interface Truth {
+export interface RotationState {
   vault: VaultTruth;
   /** How each Secret in etcd is encrypted, by its key below /registry/secrets/. */
   secrets: Map<string, StoredValue>;
@@ -44,14 +44,14 @@ export interface DataKey {
 export const firstKey = 'key-1';
 
 /** A cluster whose Secrets are encrypted, and in which nothing has been rotated yet. */
-export function freshTruth(now: number): Truth {
-  const names: (Rotatable | Authority)[] = [...rotatables, pluginAuthority];
+export function freshRotationState(now: number): RotationState {
+  const names: (Rotatable | Authority)[] = [...rotatables, kmsPluginAuthority];
   const firstIssuer = (of: Rotatable | Authority) => (of === 'service-account-signer' ? firstKey : 'root-1');
   const stored: StoredValue = { provider: 'secretbox', key: firstKey };
   return {
     vault: {
       issuers: new Map(names.map((of) => [of, [firstIssuer(of)]])),
-      login: [firstIssuer(pluginAuthority)],
+      login: [firstIssuer(kmsPluginAuthority)],
       keys: new Set([firstKey]),
       transit: { latest: 1, oldest: 1, since: 0 },
       serial: 0,

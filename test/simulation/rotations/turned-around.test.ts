@@ -1,15 +1,18 @@
 import { expect, test } from 'vitest';
 import { openRotations } from '../../../cluster/certificates/trust.ts';
-import { createMemory } from '../memory.ts';
+import { createSpecCache } from '../memory.ts';
 import { latest } from '../model/world.ts';
 import { whyOldIssuersRemain } from './trust.ts';
-import { playTurnedAround, turnedAround } from './turned-around.ts';
+import { playReversedRotation, reversedRotations } from './turned-around.ts';
 
-test.each(turnedAround)('credentials stay trusted when the rotation of $of is reversed while $while', async (story) => {
-  const { simulation } = await playTurnedAround(story, createMemory());
-  const { world } = simulation;
-  expect(world.violations, world.trace.join('\n')).toEqual([]);
-  expect(world.trace.join('\n')).toContain(`delete to-2 of ${story.of}`);
-  expect(openRotations(latest(world).trust)).toEqual([]);
-  expect(whyOldIssuersRemain(world)).toBeUndefined();
-});
+test.each(reversedRotations)(
+  'credentials stay trusted when the rotation of $of is reversed while $while',
+  async (story) => {
+    const { simulation } = await playReversedRotation(story, createSpecCache());
+    const { world } = simulation;
+    expect(world.violations, world.trace.join('\n')).toEqual([]);
+    expect(world.trace.join('\n')).toContain(`delete to-2 of ${story.of}`);
+    expect(openRotations(latest(world).trust)).toEqual([]);
+    expect(whyOldIssuersRemain(world)).toBeUndefined();
+  },
+);

@@ -1,21 +1,21 @@
-import { pluginAuthority } from '../../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { openRotations, rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
-import type { Memory } from '../memory.ts';
+import type { SpecCache } from '../memory.ts';
 import { latest, violate } from '../model/world.ts';
 import { crash, finish, settle, startOperation, tick } from '../simulation.ts';
 import { modelCampaignActivities } from './activities.ts';
 import { createScene, type RotationScene } from './scene.ts';
 
 /** A rotation that is reversed at a moment that random schedules hit too rarely. */
-export interface TurnedAround {
+export interface ReversedRotation {
   of: Rotatable;
   while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
 }
 
 /** Webhooks are skipped because the model has no user objects. The KMS plugin is skipped because only random schedules declare it. */
-const shown = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== pluginAuthority);
+const scriptedRotatables = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== kmsPluginAuthority);
 
-export const turnedAround: TurnedAround[] = shown.flatMap((of) => [
+export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap((of) => [
   { of, while: 'the first new files are on their way' },
   { of, while: 'the first new files are there, and the manager dies' },
 ]);
@@ -24,7 +24,7 @@ export const turnedAround: TurnedAround[] = shown.flatMap((of) => [
 const longest = 900;
 
 /** Plays the scenario to its end, or until a property is violated. */
-export async function playTurnedAround(story: TurnedAround, memory: Memory): Promise<RotationScene> {
+export async function playReversedRotation(story: ReversedRotation, memory: SpecCache): Promise<RotationScene> {
   const shape = { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 0 };
   const scene = await createScene({ shape, seed: 1, memory });
   const { simulation, campaigns } = scene;
@@ -43,8 +43,8 @@ export async function playTurnedAround(story: TurnedAround, memory: Memory): Pro
     await settle(simulation);
     if (!isMoment) continue;
     turned = 'back';
-    if (!stays) dieQuietly(scene);
-    await turnBack(scene, story.of);
+    if (!stays) crashAndDropCalls(scene);
+    await reverseRotationAndWait(scene, story.of);
   }
   return scene;
 }
@@ -59,14 +59,14 @@ const isReissuing = ({ simulation }: RotationScene): boolean =>
   openRotations(latest(simulation.world).trust)[0]?.rotation.stage === 'reissue';
 
 /** The manager dies, and none of its pending calls is sent. */
-function dieQuietly({ simulation }: RotationScene): void {
+function crashAndDropCalls({ simulation }: RotationScene): void {
   crash(simulation);
   for (const call of simulation.calls.pending.filter(({ run }) => run.state === 'dead'))
     finish(simulation.world, call, 'not sent');
 }
 
 /** Reverses the rotation, and gives the campaign time to notice and react before anything else happens. */
-async function turnBack({ simulation, truth }: RotationScene, of: Rotatable): Promise<void> {
+async function reverseRotationAndWait({ simulation, truth }: RotationScene, of: Rotatable): Promise<void> {
   const person = modelCampaignActivities(simulation, truth, { epoch: Infinity, state: 'alive' });
   const said = person.directRotation({ cluster: 'model', of, by: 'ann', without: [], turn: 'back' });
   for (let look = 0; look < 8; look += 1) {

@@ -1,11 +1,11 @@
 import type { Vault } from '../../../activities/vault/vault.ts';
-import { pluginAuthority, type Authority } from '../../../cluster/certificates/certificate.ts';
+import { kmsPluginAuthority, type Authority } from '../../../cluster/certificates/certificate.ts';
 import { tokenSigner, type Rotatable } from '../../../cluster/certificates/trust.ts';
 import { splitCipher } from '../../../cluster/encryption/cipher.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Run } from '../calls.ts';
 import type { Simulation } from '../simulation.ts';
-import type { Truth } from './truth.ts';
+import type { RotationState } from './truth.ts';
 
 /** A marker that is in every secret of the model and must appear nowhere else (P12). */
 export const secretMark = 'TOP-SECRET';
@@ -13,7 +13,7 @@ export const secretMark = 'TOP-SECRET';
 const secret = (what: string): string => `${secretMark} ${what}\n`;
 
 /** Vault as activities see it. Its certificates and keys are plain-text descriptions, which model/file-sets.ts parses. */
-export function modelVault({ world, calls }: Simulation, truth: Truth, run: Run): Vault {
+export function modelVault({ world, calls }: Simulation, truth: RotationState, run: Run): Vault {
   const { vault } = truth;
   const effect = <T>(what: string, act: () => T) => calls.effect({ what: `Vault: ${what}`, run, act });
   const issuersOf = (of: Rotatable | Authority) => vault.issuers.get(of) ?? [];
@@ -59,13 +59,13 @@ export function modelVault({ world, calls }: Simulation, truth: Truth, run: Run)
         const others = issuersOf(of).filter((one) => one !== name && one !== successor);
         vault.issuers.set(of, [successor, ...others]);
       }),
-    kmsLoginDrift: async ({ issuers = issuersOf(pluginAuthority) }) =>
+    kmsLoginDrift: async ({ issuers = issuersOf(kmsPluginAuthority) }) =>
       vault.login.toSorted().join() === issuers.toSorted().join()
         ? undefined
         : `the login trusts ${vault.login.join()}`,
     ensureKmsLoginTrust: ({ issuers }) =>
       effect(`make the login trust ${issuers.join()}`, () => {
-        vault.login = named(pluginAuthority, issuers);
+        vault.login = named(kmsPluginAuthority, issuers);
       }),
     ensureEncryptionKey: ({ key }) => effect(`make ${key}`, () => void vault.keys.add(key)),
     transitKey: async () => vault.transit,

@@ -1,4 +1,4 @@
-import { memberships, type Memberships } from '../../../activities/etcd/members.ts';
+import { createMembershipClient, type MembershipClient } from '../../../activities/etcd/members.ts';
 import type { FailureCause } from '../../../cluster/etcd/removal.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdMember, Membership } from '../../../cluster/observation.ts';
@@ -55,9 +55,9 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
     gatewayOf: (_reach: unknown, { id }: EtcdMember) => gateway(id),
     syncedGateway: () => gateway('any'),
   };
-  const ask = memberships(ports as unknown as Parameters<typeof memberships>[0]);
+  const ask = createMembershipClient(ports as unknown as Parameters<typeof createMembershipClient>[0]);
   try {
-    await asked(ask, { wantedSize, seconds }, call);
+    await sendMembershipCall(ask, { wantedSize, seconds }, call);
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
   }
@@ -68,8 +68,12 @@ const membershipOf = (memberId: string): Membership => ({ directory: 'm-1', stat
 
 const reach = { cluster: 'model', nodes: [], credentials: {}, knownMembers: [] };
 
-function asked(ask: Memberships, { wantedSize, seconds }: Omit<EtcdState, 'etcd'>, call: MembershipCall) {
-  const to = reach as unknown as Parameters<Memberships['removeLearner']>[0];
+function sendMembershipCall(
+  ask: MembershipClient,
+  { wantedSize, seconds }: Omit<EtcdState, 'etcd'>,
+  call: MembershipCall,
+) {
+  const to = reach as unknown as Parameters<MembershipClient['removeLearner']>[0];
   switch (call.kind) {
     case 'add':
       return ask.addLearner({ ...to, ...call, wantedSize, stableSeconds: seconds });

@@ -19,7 +19,7 @@ export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: s
     case 'remove healthy':
       return brokenByRemoval(subject, state, voters);
     case 'remove failed':
-      return brokenByGivingUp(call, { subject, voters, state });
+      return brokenByFailedRemoval(call, { subject, voters, state });
     case 'remove learner':
       return subject.role === 'learner' && call.recorded === subject.id ? undefined : 'I-13';
   }
@@ -77,10 +77,10 @@ function brokenByRemoval(leaver: EtcdMember, state: EtcdState, voters: EtcdMembe
   return isDisturbed(state.etcd.members) ? 'I-15' : undefined;
 }
 
-type GiveUp = Extract<MembershipCall, { kind: 'remove failed' }>;
+type RemoveFailedCall = Extract<MembershipCall, { kind: 'remove failed' }>;
 
-function brokenByGivingUp(
-  { cause }: GiveUp,
+function brokenByFailedRemoval(
+  { cause }: RemoveFailedCall,
   { subject, voters, state }: { subject: EtcdMember; voters: EtcdMember[]; state: EtcdState },
 ) {
   if (voters.length < 2) return 'I-10';
