@@ -1,7 +1,7 @@
 import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { CkeError } from '../cluster/errors.ts';
-import { createFreezeDetector, runWithFreezeDetector } from './turn.ts';
+import { createFreezeDetector, runWithFreezeDetector } from './freeze-detector.ts';
 
 const heartbeatMilliseconds = 2_000;
 

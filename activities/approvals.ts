@@ -9,7 +9,7 @@ import {
   type PendingApproval,
 } from '../cluster/approval.ts';
 import { openRotations } from '../cluster/certificates/trust.ts';
-import { declarationPartsBehind } from '../cluster/decide/asked-parts.ts';
+import { declarationPartsBehind } from '../cluster/decide/approval-scope.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
 import { CkeError } from '../cluster/errors.ts';

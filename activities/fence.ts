@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import { CkeError } from '../cluster/errors.ts';
 import type { Mandate } from './contracts/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
-import { wasAttemptFrozen } from './turn.ts';
+import { wasAttemptFrozen } from './freeze-detector.ts';
 
 /** An activity attempt stops making changes this long before its timeout. At the timeout, Temporal starts the next attempt (E-04). */
 const marginMilliseconds = 5_000;

@@ -5,7 +5,7 @@ import { decide } from '../cluster/decide/decide.ts';
 import { forecast } from '../cluster/decide/forecast.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
-import { withUnrecordedMembers } from '../cluster/etcd/standing-members.ts';
+import { withUnrecordedMembers } from '../cluster/etcd/unrecorded-members.ts';
 import { deprecatedRuntimes } from '../cluster/node-needs/old-runtimes.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { subscriptionsOf } from '../cluster/notification.ts';

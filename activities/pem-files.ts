@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { TLSConfig } from '@temporalio/client';
 import { CkeError } from '../cluster/errors.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import type { EtcdCredentials } from './etcd/client.ts';
 import type { ManagementEtcdSettings, TemporalTls } from './settings.ts';
 

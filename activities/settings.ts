@@ -4,7 +4,7 @@ import { env } from 'node:process';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
 import { CkeError } from '../cluster/errors.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import { closestName } from '../cluster/declaration/suggestion.ts';
 
 /**

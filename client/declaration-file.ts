@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { minors } from '../cluster/declaration/minors.ts';
 import { type DeclarationParseResult, peekNameAndVersion, parseDeclaration } from '../cluster/declaration/parse.ts';
 import { CkeError } from '../cluster/errors.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import { unwrapValidateOutput } from './printed-declaration.ts';
 
 /**

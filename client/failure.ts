@@ -15,7 +15,7 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import { type Complaint, CkeError, describeComplaint } from '../cluster/errors.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import { noWorker } from './temporal.ts';
 import { untunnelComplaint } from './tunnel.ts';
 

@@ -9,7 +9,7 @@ import type { Sample } from './phases.ts';
 import { askOperation } from './retries.ts';
 import { ProgressView } from './progress.ts';
 import { askProgress, askStatus } from './requests.ts';
-import { createNoResponseTimer, gaveUpWaitingText } from './silence.ts';
+import { createNoResponseTimer, gaveUpWaitingText } from './no-response-timer.ts';
 
 const EVERY_MS = 500;
 

@@ -2,8 +2,8 @@ import { readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync
 import { pid } from 'node:process';
 import { fingerprintCommand } from '../activities/node/host-key.ts';
 import { declareHostKeys } from '../cluster/declaration/declare-host-keys.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
-import type { GivenDeclaration } from './judged-file.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
+import type { GivenDeclaration } from './validated-file.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
 /** Shows the host keys that a declaration file lacks. If the user confirms the keys, writes them into the file. */

@@ -11,7 +11,7 @@ import type { InventoryRun } from '../cluster/inventory/inventory-run.ts';
 import type { PlanPreview } from '../cluster/saved-plan.ts';
 import type { ClusterView } from '../cluster/view.ts';
 import { type WriteForPersonInput, searchAttributes, taskQueue } from '../workflows/contracts.ts';
-import { decryptActivityFailures } from './failures-in-clear.ts';
+import { decryptActivityFailures } from './decrypt-failures.ts';
 import { type Retry, retriesOf } from './retries.ts';
 import { requireWorker, noWorker } from './temporal.ts';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import '../activities/demand-node.ts';
+import '../activities/require-node.ts';
 import '../activities/compile-cache.ts';
 
 await import('./run.ts');

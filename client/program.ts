@@ -36,7 +36,7 @@ import { webUiCommand } from './usage/web-ui.ts';
 import { whyCommand } from './usage/why.ts';
 import { stderr, stdout } from './terminal.ts';
 import { withUsageHints } from './usage-hints.ts';
-import { withGlobalFlags } from './flags-in-front.ts';
+import { withGlobalFlags } from './global-flags.ts';
 import { withReadableHelp } from './help.ts';
 import { withUnknownSubcommandError, withUnknownHelpTopicError } from './unknown-command.ts';
 

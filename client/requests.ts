@@ -10,7 +10,7 @@ import {
   WorkflowUpdateRPCTimeoutOrCancelledError,
 } from '@temporalio/client';
 import type { PendingApproval } from '../cluster/approval.ts';
-import { workflowDescriptions } from '../workflows/about.ts';
+import { workflowDescriptions } from '../workflows/descriptions.ts';
 import {
   approve,
   clusterWorkflowId,

@@ -1,6 +1,6 @@
 import { type Client, defaultPayloadConverter, WorkflowNotFoundError } from '@temporalio/client';
 import { firstLine } from './failure.ts';
-import { decryptActivityFailures, type PendingActivity } from './failures-in-clear.ts';
+import { decryptActivityFailures, type PendingActivity } from './decrypt-failures.ts';
 import { operationWorkflowId } from '../workflows/contracts.ts';
 
 /** A failed step that is being retried. The client prints retries, because an operator would otherwise see them only in the Web UI. */

@@ -1,5 +1,5 @@
 import process, { argv } from 'node:process';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import { exitCodes } from './exit-codes.ts';
 import { exitOnSignals } from './interrupt.ts';
 import { printError, runCommand } from './run-command.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import { CkeError } from '../cluster/errors.ts';
-import { describeFileError } from '../cluster/file-trouble.ts';
+import { describeFileError } from '../cluster/file-errors.ts';
 import type { SavedPlan } from '../cluster/saved-plan.ts';
 
 const schema: z.ZodType<SavedPlan> = z.object({

@@ -7,7 +7,7 @@ import {
 } from '@temporalio/client';
 import { deleteSchedule } from '../activities/schedules.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { workflowDescriptions } from '../workflows/about.ts';
+import { workflowDescriptions } from '../workflows/descriptions.ts';
 import {
   backupWorkflowId,
   drillWorkflowId,

@@ -5,7 +5,7 @@ import { ports } from '../cluster/components/endpoint.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import { startSilentServer } from '../test/fixtures/silent-server.ts';
 import { explainFailure } from './failure.ts';
-import { createDrainPorts } from './serving-nodes.ts';
+import { createDrainPorts } from './drain-ports.ts';
 
 /** Time limit of one request. docs/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;

@@ -3,7 +3,7 @@ import type { Pause } from '../activities/store/pause.ts';
 import type { RepairView } from '../cluster/repair.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from '../cluster/view.ts';
 import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../cluster/node-needs/old-runtimes.ts';
-import { isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../cluster/well.ts';
+import { isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../cluster/health.ts';
 import { describeBackup } from '../cluster/etcd/backup.ts';
 import type { ClusterSituation } from './commands/status.ts';
 import type { Destruction } from '../cluster/destruction.ts';

@@ -1,6 +1,6 @@
 import type { Client, WorkflowHandle } from '@temporalio/client';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { PendingActivity } from './failures-in-clear.ts';
+import type { PendingActivity } from './decrypt-failures.ts';
 import { watchRun } from './watch-run.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: () => Promise.resolve() }));

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, WorkflowHandle } from '@temporalio/client';
-import { decryptActivityFailures } from './failures-in-clear.ts';
+import { decryptActivityFailures } from './decrypt-failures.ts';
 import { abortOnCtrlC } from './interrupt.ts';
 import { retriesOf, retryText } from './retries.ts';
 import { stderr } from './terminal.ts';

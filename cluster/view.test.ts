@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { decide } from './decide/decide.ts';
 import { converged } from './decide/testing/fleet.ts';
 import { viewCluster } from './view.ts';
-import { isClusterHealthy } from './well.ts';
+import { isClusterHealthy } from './health.ts';
 
 test('a former control plane shows the components that it still runs, without reporting drift for them', () => {
   const { declaration, observation } = converged();

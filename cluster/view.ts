@@ -1,6 +1,6 @@
 import { componentsOf } from './components/component-spec.ts';
 import { components, type Component } from './components/component.ts';
-import { imageFromSpecLabel } from './components/made-image.ts';
+import { imageFromSpecLabel } from './components/image-from-label.ts';
 import type { Declaration, NodeDeclaration } from './declaration/declaration.ts';
 import { parseImageReference } from './declaration/image-reference.ts';
 import type { EncryptionRecord } from './encryption/key-change.ts';

@@ -1,8 +1,8 @@
 import process from 'node:process';
 import type { Outcome } from './run-all/count.ts';
 import { lint } from './run-all/lint.ts';
-import { createTestRunDirectory } from './run-all/place.ts';
-import type { RunContext } from './run-all/place.ts';
+import { createTestRunDirectory } from './run-all/run-directory.ts';
+import type { RunContext } from './run-all/run-directory.ts';
 import { prepare } from './run-all/prepare.ts';
 import { busySuites, runSuite, e2eSuite, waitingSuite } from './run-all/suites.ts';
 import type { Suite } from './run-all/suites.ts';

@@ -5,7 +5,7 @@ import { createStore } from '../activities/store/store.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { commonNameOf } from './client-port.ts';
-import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './former-logins.ts';
+import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';

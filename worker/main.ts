@@ -1,5 +1,5 @@
 #!/usr/bin/env -S MALLOC_ARENA_MAX=2 node --max-semi-space-size=8
-import '../activities/demand-node.ts';
+import '../activities/require-node.ts';
 import '../activities/compile-cache.ts';
 
 // The shebang line limits V8's young generation and the number of malloc arenas, which saves 50 MB of memory at no cost in speed. Both

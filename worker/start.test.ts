@@ -7,7 +7,7 @@ import { env, execPath } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { startHangingTemporal } from '../test/fixtures/greeting-temporal.ts';
+import { startHangingTemporal } from '../test/fixtures/hanging-temporal.ts';
 import { connectTemporal } from './temporal.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-worker-start-'));

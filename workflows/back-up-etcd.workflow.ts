@@ -2,7 +2,7 @@ import * as wf from '@temporalio/workflow';
 import type { BackupOutcome } from '../activities/contracts/operations.ts';
 import { complaintOfFailure } from './failures.ts';
 import { backupActivities } from './proxies.ts';
-import { sendNotifications } from './tell.ts';
+import { sendNotifications } from './send-notifications.ts';
 
 /**
  * Takes a snapshot of a cluster's etcd, verifies it and stores it at the declared location. Started by the Temporal Schedule

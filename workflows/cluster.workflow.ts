@@ -3,7 +3,7 @@ import * as wf from '@temporalio/workflow';
 import { unsentNotifications, notificationsOf, type SentNotificationKeys } from '../cluster/notification.ts';
 import type { OperationReport } from '../cluster/plan.ts';
 import type { PlannedChange } from '../cluster/saved-plan.ts';
-import { workflowDescriptions } from './about.ts';
+import { workflowDescriptions } from './descriptions.ts';
 import { recordApprovalAnswer, validateApprovalAnswer, type WakeEvent } from './approvals.ts';
 import {
   approve,
@@ -19,7 +19,7 @@ import {
 import { describeCluster } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
 import { requireNoOtherPlan } from './saved-plans.ts';
-import { sendNotifications } from './tell.ts';
+import { sendNotifications } from './send-notifications.ts';
 import { reconcile, type ReconcileResult } from './reconcile.workflow.ts';
 import { watch } from './watch.workflow.ts';
 import { showDetails } from './show-details.ts';

@@ -8,7 +8,7 @@ import { inventoryWorkflowId, repairWorkflowId, searchAttributes } from './contr
 import { complaintOfFailure } from './failures.ts';
 import { inventoryActivities } from './proxies.ts';
 import { repairNode } from './repair-node.workflow.ts';
-import { sendNotifications } from './tell.ts';
+import { sendNotifications } from './send-notifications.ts';
 
 /**
  * Generates the next declaration of a cluster from its inventory. Started by the Temporal Schedule `cluster/<name>/inventory` and by

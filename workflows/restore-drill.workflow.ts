@@ -2,7 +2,7 @@ import * as wf from '@temporalio/workflow';
 import type { Drill } from '../cluster/etcd/backup.ts';
 import { complaintOfFailure } from './failures.ts';
 import { drillActivities } from './proxies.ts';
-import { sendNotifications } from './tell.ts';
+import { sendNotifications } from './send-notifications.ts';
 
 /**
  * Tests whether the newest snapshot of a cluster's etcd can be restored. Started by `cke-client etcd drill`, and by the Temporal Schedule

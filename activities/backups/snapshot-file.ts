@@ -7,7 +7,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { checksumBytes, checksumMatches, endsInChecksum } from '../../cluster/etcd/snapshot.ts';
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 
 /** File name suffix of snapshots that were downloaded for a restore. These files don't count towards the retention limit. */
 export const downloadSuffix = '.downloaded';

@@ -10,7 +10,7 @@ import {
   writingCipher,
   type EncryptionRecord,
 } from '../../cluster/encryption/key-change.ts';
-import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/serving.ts';
+import { cipherRolloutState, type CipherRolloutState } from '../../cluster/encryption/cipher-rollout.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { approvalFacts } from '../approvals.ts';
@@ -24,7 +24,7 @@ import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { ensureEncryptionRecord } from './first-record.ts';
 import { ensureNextCipher } from './next-cipher.ts';
-import { whyKmsVersionNotInUse } from './noticed-version.ts';
+import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
 
 export interface KeyChangePorts {

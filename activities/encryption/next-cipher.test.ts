@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
 import type { EncryptionRecord } from '../../cluster/encryption/key-change.ts';
 import type { Stored } from '../store/value.ts';
-import { rotateTransitKeyAgain } from './another-version.ts';
+import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
 import { ensureNextCipher } from './next-cipher.ts';
 
 /** A fake Vault whose transit key has `latest` versions. It records the requests to create a key or a version. */

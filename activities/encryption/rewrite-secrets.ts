@@ -3,7 +3,7 @@ import { hasStaleWrappedKey, isWrittenWith, type Cipher } from '../../cluster/en
 import type { RewriteInput } from '../contracts/campaigns.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { etcdAccessOf } from '../steps/etcd-access.ts';
-import { rotateTransitKeyAgain } from './another-version.ts';
+import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
 import type { KeyChangePorts } from './key-change.ts';
 
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */

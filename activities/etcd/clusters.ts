@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requireAllowed } from '../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { leaderOf } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import { mayMoveLeader } from '../../cluster/etcd/restart.ts';
 import type { EtcdUser } from '../../cluster/etcd/user.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 import { createProber } from './probe.ts';
-import { createSyncTracker } from './steadiness.ts';
+import { createSyncTracker } from './sync-tracker.ts';
 import { takeSnapshot, type Snapshot, type SnapshotOrder } from './snapshot.ts';
 import { authenticationState, setUpAuthentication } from './authentication.ts';
 import { asCkeError, etcdUnavailableError } from './etcd-errors.ts';

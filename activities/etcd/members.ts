@@ -1,6 +1,6 @@
 import type { AddLearner, PromoteLearner } from '../../cluster/etcd/addition.ts';
 import { mayAddLearner, mayPromote } from '../../cluster/etcd/addition.ts';
-import { requireAllowed } from '../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { leaderOf, memberById } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from '../../cluster/etcd/removal.ts';

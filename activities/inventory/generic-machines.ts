@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { machineStates } from '../../cluster/inventory/machine.ts';
 import type { ListedMachine } from './host-keys.ts';
-import { parseInventoryResponse } from './parse-answer.ts';
+import { parseInventoryResponse } from './parse-response.ts';
 
 const nonEmptyString = z.string('want a text').min(1, 'want a text that is not empty');
 const nonNegativeInteger = z.int('want a whole number').min(0, 'want a whole number, 0 or greater');

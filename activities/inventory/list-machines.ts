@@ -2,10 +2,10 @@ import type { InventorySettings } from '../../cluster/declaration/inventory-sche
 import { canonicalAddress } from '../../cluster/declaration/address-rules.ts';
 import { MAX_NODES } from '../../cluster/declaration/node-schema.ts';
 import { runCommand } from '../command.ts';
-import { fetchInventory, maxInventoryBytes } from './fetch-answer.ts';
+import { fetchInventory, maxInventoryBytes } from './fetch-inventory.ts';
 import { parseGenericMachines } from './generic-machines.ts';
 import type { ListedMachine } from './host-keys.ts';
-import { invalidInventoryError } from './parse-answer.ts';
+import { invalidInventoryError } from './parse-response.ts';
 import { sabakanMachines } from './sabakan.ts';
 
 const commandOptions = {

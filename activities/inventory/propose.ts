@@ -6,7 +6,7 @@ import {
   type InventoryTemplate,
 } from '../../cluster/declaration/inventory-template.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { withUnrecordedMembers } from '../../cluster/etcd/standing-members.ts';
+import { withUnrecordedMembers } from '../../cluster/etcd/unrecorded-members.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import type { Machine } from '../../cluster/inventory/machine.ts';
 import {

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { InventorySettings } from '../../cluster/declaration/inventory-schema.ts';
 import { machineStates, type Machine } from '../../cluster/inventory/machine.ts';
-import { fetchInventory } from './fetch-answer.ts';
-import { parseInventoryResponse, invalidInventoryError } from './parse-answer.ts';
+import { fetchInventory } from './fetch-inventory.ts';
+import { parseInventoryResponse, invalidInventoryError } from './parse-response.ts';
 
 const query = `query ckeSearch($having: MachineParams, $notHaving: MachineParams) {
   searchMachines(having: $having, notHaving: $notHaving) {

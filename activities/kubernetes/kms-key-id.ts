@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { sendIdempotentRequest } from './kept-connections.ts';
+import { sendIdempotentRequest } from './keep-alive.ts';
 
 /** The hash of the KMS key id that an API server reports. `hash` is empty until the KMS plugin has answered the API server once. */
 export type KmsKeyId = { state: 'known'; hash: string } | { state: 'unknown'; because: string };

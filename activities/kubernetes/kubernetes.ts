@@ -21,11 +21,11 @@ import {
   type RefusedEviction,
 } from './drain.ts';
 import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
-import { createKeepAliveAgent } from './kept-connections.ts';
+import { createKeepAliveAgent } from './keep-alive.ts';
 import { kmsKeyIdAt, type KmsKeyId } from './kms-key-id.ts';
 import { updateNodeAt, type NodeUpdate } from './node-attributes.ts';
 import { nodesAt } from './nodes.ts';
-import { explainDnsHealth } from './idle-pods.ts';
+import { explainDnsHealth } from './unready-pods.ts';
 import { applyAt, listLabelledAt, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
 import { listResourcesAt, type ListedResources } from './listed-resources.ts';

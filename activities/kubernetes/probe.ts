@@ -2,7 +2,7 @@ import type { Agent } from 'node:https';
 import { endpoint, ports, readyPath } from '../../cluster/components/endpoint.ts';
 import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { sendIdempotentRequest } from './kept-connections.ts';
+import { sendIdempotentRequest } from './keep-alive.ts';
 
 /** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */
 const deadlineMilliseconds = 1_500;

@@ -1,7 +1,7 @@
 import type { Agent } from 'node:https';
 import { readStreamWithLimit } from '../collect.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { sendIdempotentRequest, createKeepAliveAgent } from './kept-connections.ts';
+import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
 
 export interface ApiRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';

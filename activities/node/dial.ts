@@ -8,7 +8,7 @@ import type { CkeError } from '../../cluster/errors.ts';
 import { DeadlineExceeded, awaitWithTimeout, type Deadlines } from './deadlines.ts';
 import { acceptsHostKey, describePolicy, fingerprintOf, hostKeyAlgorithms } from './host-key.ts';
 import type { HostKeyPolicy } from './host-key.ts';
-import { runQueuedLogin, type LoginTicket } from './login-turns.ts';
+import { runQueuedLogin, type LoginTicket } from './login-queue.ts';
 import {
   authenticationRefused,
   hostKeyChanged,

@@ -17,7 +17,7 @@ import type { DockerFacts } from './docker-facts.ts';
 import type { Engine } from './engine.ts';
 import { hasImage, listImages, pullImage, removeImage } from './image-calls.ts';
 import type { NodeImage, PullOptions } from './image-calls.ts';
-import { failFastAfterFailures } from './less-patience.ts';
+import { failFastAfterFailures } from './fail-fast.ts';
 
 export type ContainerState = ContainerObservation['state'];
 

@@ -26,7 +26,7 @@ import {
 import { readDamage, type Damage } from './damage.ts';
 import { dockerFailed } from './node-errors.ts';
 import { hostPrefix, operationsFile, resolversFile, fileSetRoots } from './publish-script.ts';
-import type { CallQueue } from './turns.ts';
+import type { CallQueue } from './call-queue.ts';
 
 /**
  * Manages files on one node, without installing any tool there. A helper container, the file container, mounts our top-level directories

@@ -13,7 +13,7 @@ import {
   rememberHostKey,
 } from './host-key.ts';
 import { hostKeyChanged } from './node-errors.ts';
-import type { LoginTicket } from './login-turns.ts';
+import type { LoginTicket } from './login-queue.ts';
 import type { RefusedLogins } from './refused-logins.ts';
 import type { NodeTarget } from './target.ts';
 

@@ -12,7 +12,7 @@ import { preflightNode } from './preflight.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { createRefusedLogins } from './refused-logins.ts';
 import { bastionTarget, keyOfTarget, nodeTarget, type NodeTarget } from './target.ts';
-import { createCallQueue, type CallQueue } from './turns.ts';
+import { createCallQueue, type CallQueue } from './call-queue.ts';
 
 /** Access to the nodes of all clusters. Each node has one SSH connection, which this process keeps open and reuses. */
 export interface Nodes {

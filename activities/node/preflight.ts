@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { requirementsOf } from '../../cluster/node-needs/demands.ts';
+import { requirementsOf } from '../../cluster/node-needs/requirements.ts';
 import { lackText } from '../../cluster/node-needs/lack.ts';
 import { lacksOf } from '../../cluster/node-needs/lacks.ts';
 import {

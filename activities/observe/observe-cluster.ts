@@ -13,7 +13,7 @@ import type {
   Observation,
 } from '../../cluster/observation.ts';
 import { knownMembersOf } from '../etcd/observe.ts';
-import { mapWithConcurrency } from '../lanes.ts';
+import { mapWithConcurrency } from '../concurrency.ts';
 import type { ListedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
 import { nodeTarget } from '../node/target.ts';

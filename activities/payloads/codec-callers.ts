@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { networkInterfaces } from 'node:os';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import type { PayloadKeyring } from './keyring.ts';
 import { isValidPass, isSameSecret } from './pass.ts';
 

@@ -3,7 +3,7 @@ import { open, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 
 /**
  * The keys that encrypt Temporal payloads. `keys` maps each id to 32 bytes in base64. `current` is the id of the key used for new

@@ -7,7 +7,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { InspectedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
-import { pollDelayAfter } from './look-again.ts';
+import { pollDelayAfter } from './poll-delay.ts';
 import type { NodePlace, Places } from './places.ts';
 import { crashLoopError, notRunningError, startupOf } from './startup.ts';
 

@@ -1,7 +1,7 @@
 import { etcdDataDirectory } from '../../cluster/components/etcd.ts';
 import { nodesToClean, destructionStateOf } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { requireAllowed } from '../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { mayWipeForDestruction, trashName } from '../../cluster/etcd/directory.ts';
 import type { EtcdRecord, Membership } from '../../cluster/observation.ts';
 import type { DestructionActivities } from '../contracts/campaigns.ts';

@@ -6,7 +6,7 @@ import { mayRemoveFailedVoter } from '../../cluster/etcd/removal.ts';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { mayRestartVoter } from '../../cluster/etcd/restart.ts';
 import { refused, refusedForNow, type Verdict } from '../../cluster/etcd/verdict.ts';
-import { createSyncTracker } from '../etcd/steadiness.ts';
+import { createSyncTracker } from '../etcd/sync-tracker.ts';
 import { pollUntilAllowed } from './etcd-access.ts';
 
 const mayAdd = (etcd: ObservedEtcd) =>

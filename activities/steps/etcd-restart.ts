@@ -1,5 +1,5 @@
 import { etcdDataDirectory, isSettledSpec } from '../../cluster/components/etcd.ts';
-import { imageFromSpecLabel } from '../../cluster/components/made-image.ts';
+import { imageFromSpecLabel } from '../../cluster/components/image-from-label.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { mayRestartMember } from '../../cluster/decide/etcd-maintenance.ts';

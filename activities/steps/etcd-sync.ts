@@ -4,7 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
 import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
-import { pollDelayAfter } from './look-again.ts';
+import { pollDelayAfter } from './poll-delay.ts';
 import { crashLoopError, startupOf } from './startup.ts';
 
 const patienceMilliseconds = 45_000;

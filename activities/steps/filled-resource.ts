@@ -7,7 +7,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { isSecret, serviceToCertify } from '../../cluster/resources/user/definition.ts';
 import { webhookIssuerNames } from '../../cluster/resources/user/findings.ts';
-import { withCaBundle, wantsCaInjection } from '../../cluster/resources/user/trusting.ts';
+import { withCaBundle, wantsCaInjection } from '../../cluster/resources/user/ca-injection.ts';
 import type { StoredResource } from '../store/resources.ts';
 import type { Vault } from '../vault/vault.ts';
 

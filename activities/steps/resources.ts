@@ -11,7 +11,7 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { ResourceOutcome } from '../kubernetes/resources.ts';
 import type { ApiServers } from '../kubernetes/servers.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { mapWithConcurrency } from '../lanes.ts';
+import { mapWithConcurrency } from '../concurrency.ts';
 import type { StoredResource } from '../store/resources.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';

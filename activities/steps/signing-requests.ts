@@ -9,7 +9,7 @@ import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { SigningAnswer, OpenRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { mapWithConcurrency } from '../lanes.ts';
+import { mapWithConcurrency } from '../concurrency.ts';
 import type { Vault } from '../vault/vault.ts';
 
 interface SigningPorts {

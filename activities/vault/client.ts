@@ -5,7 +5,7 @@ import nodeVault from 'node-vault';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import type { VaultSettings } from '../settings.ts';
 import { failureOf, hasNoActiveServer, mayTryNextServer, vaultError } from './failures.ts';
 import { createTransport } from './transport.ts';

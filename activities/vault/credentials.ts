@@ -3,7 +3,7 @@ import { chmod, mkdir, open, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 
 /** Credentials of an AppRole login, one pair per cluster. */
 export interface AppRoleCredentials {

@@ -27,7 +27,7 @@ import {
 import { readResourceSecret, removeResourceSecret, writeResourceSecret, type SecretPlace } from './resource-secrets.ts';
 import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from './secret-id.ts';
 import type { RenewSecretId } from './secret-id.ts';
-import { singleFlightByCluster } from './shared-reading.ts';
+import { singleFlightByCluster } from './single-flight.ts';
 import { readSshKeys, type SshKeys } from './ssh-keys.ts';
 import { tidyAuthority } from './tidy.ts';
 import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';

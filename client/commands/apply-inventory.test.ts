@@ -2,14 +2,14 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { generatedDeclaration } from '../../activities/inventory/generated-declaration.ts';
 import { accepted, document, fleet } from '../../cluster/declaration/testing/minimal.ts';
 import { changeProblems } from '../change-rules.ts';
-import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { program } from '../program.ts';
 import { prepareAddons } from '../resources/addon-changes.ts';
 import { inSession, type Session } from '../session.ts';
 
 vi.mock('../session.ts');
 vi.mock('../change-rules.ts');
-vi.mock('../judged-file.ts');
+vi.mock('../validated-file.ts');
 vi.mock('../resources/addon-changes.ts');
 
 afterEach(() => void vi.restoreAllMocks());

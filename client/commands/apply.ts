@@ -18,7 +18,7 @@ import {
   validateDeclarationFile,
   readGivenDeclaration,
   fileRefusedError,
-} from '../judged-file.ts';
+} from '../validated-file.ts';
 import { askPlan } from '../look.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { operatorName } from '../operator.ts';

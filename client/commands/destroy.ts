@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { QueryRejectedError, WorkflowNotFoundError } from '@temporalio/client';
 import type { Destruction } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { workflowDescriptions } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import {
   destroyWorkflowId,
   destructionProgress,
@@ -19,7 +19,7 @@ import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
-import { createNoResponseTimer, gaveUpWaitingText } from '../silence.ts';
+import { createNoResponseTimer, gaveUpWaitingText } from '../no-response-timer.ts';
 import { requireWorker } from '../temporal.ts';
 import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
 import { stderr } from '../terminal.ts';

@@ -1,6 +1,6 @@
 import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { describeBackup } from '../../cluster/etcd/backup.ts';
-import { workflowDescriptions } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';

@@ -1,5 +1,5 @@
 import { describeDrill, type Drill } from '../../cluster/etcd/backup.ts';
-import { workflowDescriptions } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import { drillWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';

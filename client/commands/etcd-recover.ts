@@ -4,7 +4,7 @@ import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { runEtcdRestore } from '../start-etcd-anew.ts';
+import { runEtcdRestore } from '../run-etcd-restore.ts';
 import { askPerson } from '../terminal.ts';
 import type { LostOptions } from '../lost-machines.ts';
 

@@ -6,7 +6,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions } from '../options.ts';
 import type { Session } from '../session.ts';
-import { runEtcdRestore } from '../start-etcd-anew.ts';
+import { runEtcdRestore } from '../run-etcd-restore.ts';
 import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
 
 type RestoreOptions = ClusterOptions &

@@ -4,14 +4,14 @@ import { accepted, document } from '../../cluster/declaration/testing/minimal.ts
 import { startCampaign } from '../campaign.ts';
 import { withDigests } from '../image-digests.ts';
 import { abortOnCtrlC } from '../interrupt.ts';
-import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
 vi.mock('../campaign.ts');
 vi.mock('../image-digests.ts');
 vi.mock('../interrupt.ts');
-vi.mock('../judged-file.ts');
+vi.mock('../validated-file.ts');
 vi.mock('../session.ts');
 vi.mock('../temporal.ts');
 

@@ -14,7 +14,7 @@ import { withDigests } from '../image-digests.ts';
 import { abortOnCtrlC } from '../interrupt.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { count, print, yamlText } from '../output.ts';
-import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
 import { stderr } from '../terminal.ts';

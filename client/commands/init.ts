@@ -14,7 +14,7 @@ import { namespaceSlug } from '../../activities/vault/paths.ts';
 import { newSshKey, authorizedKeyLineOf, readSshKeys } from '../../activities/vault/ssh-keys.ts';
 import { shortList } from '../../cluster/components/drift-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import { vaultWorkflowId } from '../../workflows/contracts.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { complaintOf } from '../failure.ts';

@@ -5,7 +5,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
-import { validateTemplateFile } from '../judged-template.ts';
+import { validateTemplateFile } from '../validated-template.ts';
 import { askInventoryPlan, askTemplatePlan } from '../look.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';

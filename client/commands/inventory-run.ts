@@ -1,6 +1,6 @@
 import type { InventoryOrder } from '../../activities/contracts/inventory.ts';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { workflowDescriptions } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import { inventoryWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import type { ExitCode } from '../exit-codes.ts';

@@ -1,5 +1,5 @@
 import { syncAddonsAndSchedules } from '../follow-declaration.ts';
-import { validateTemplateFile } from '../judged-template.ts';
+import { validateTemplateFile } from '../validated-template.ts';
 import { operatorName } from '../operator.ts';
 import type { OutputOptions } from '../options.ts';
 import { print } from '../output.ts';

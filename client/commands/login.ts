@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { stdin } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import { saveContext } from '../contexts.ts';
 import { requireFile, type FileOptions } from '../given-file.ts';
 import { readLoginFile } from '../login-file.ts';

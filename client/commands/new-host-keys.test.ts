@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { scanHostKey } from '../../activities/node/shown-host-key.ts';
+import { scanHostKey } from '../../activities/node/scan-host-key.ts';
 import { askPerson, stderr } from '../terminal.ts';
 import { newCommand } from '../usage/new.ts';
 
 vi.mock('../terminal.ts');
-vi.mock('../../activities/node/shown-host-key.ts');
+vi.mock('../../activities/node/scan-host-key.ts');
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-new-host-keys-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,10 +1,10 @@
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import { shellWord } from '../../cluster/node-needs/lack.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
-import { fileRefusedError } from '../judged-file.ts';
+import { fileRefusedError } from '../validated-file.ts';
 import { hostKeysQuestion, hostKeysText } from '../host-keys-in-file.ts';
 import { newDeclaration, type NewCluster } from '../new-declaration.ts';
 import type { YesOptions } from '../options.ts';
@@ -66,7 +66,7 @@ async function clusterOf({ name, controlPlanes, workers, sshUser }: NewOptions):
  */
 async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map<string, string>> {
   const addresses = [...controlPlanes, ...workers];
-  const { scanHostKey } = await import('../../activities/node/shown-host-key.ts');
+  const { scanHostKey } = await import('../../activities/node/scan-host-key.ts');
   const keys = await Promise.all(addresses.map((address) => scanHostKey({ address, port: 22 })));
   const silent = addresses.filter((_, index) => keys[index] === undefined);
   if (silent.length > 0) stderr.write(`no SSH host key in the file for ${silent.join(', ')}: no answer on port 22\n`);

@@ -1,16 +1,16 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
-import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import type { PrerequisiteCheck, PreparedNode } from '../prepare-nodes.ts';
 import { program } from '../program.ts';
-import { sshPreparePorts } from '../reach-servers.ts';
+import { sshPreparePorts } from '../ssh-prepare-ports.ts';
 import { inSession, type Session } from '../session.ts';
 import { preparedText } from './nodes-prepare.ts';
 
 vi.mock('../host-keys-in-file.ts');
-vi.mock('../judged-file.ts');
-vi.mock('../reach-servers.ts');
+vi.mock('../validated-file.ts');
+vi.mock('../ssh-prepare-ports.ts');
 vi.mock('../session.ts');
 
 afterEach(() => {

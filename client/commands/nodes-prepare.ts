@@ -10,7 +10,7 @@ import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from '../prepare-nodes.ts';
-import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { askPerson, stderr, stdout } from '../terminal.ts';
 import { upgradeRuntimes } from '../upgrade-runtimes.ts';
@@ -58,7 +58,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
   for (const name of chosen) declaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
-  const { sshPreparePorts } = await import('../reach-servers.ts');
+  const { sshPreparePorts } = await import('../ssh-prepare-ports.ts');
   const servers = sshPreparePorts(declaration, {
     privateKey: sshKey,
     hostKeys: session.store().hostKeys,
@@ -91,9 +91,9 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   return prepared.every(({ state }) => state === 'ready') ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Imports `serving-nodes.ts` on demand, because other commands don't call API servers. */
+/** Imports `drain-ports.ts` on demand, because other commands don't call API servers. */
 async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'tell'>> {
-  const { createDrainPorts } = await import('../serving-nodes.ts');
+  const { createDrainPorts } = await import('../drain-ports.ts');
   return createDrainPorts(session, await acceptedDeclaration(session, cluster));
 }
 

@@ -5,7 +5,7 @@ import { complaintOf } from '../failure.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
-import { type EarlierStepsState, waitForStepsBeforePause } from '../last-round.ts';
+import { type EarlierStepsState, waitForStepsBeforePause } from '../earlier-steps.ts';
 import { wakeCluster } from '../requests.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';

@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { problemAt } from '../../cluster/declaration/problem.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { changeProblems } from '../change-rules.ts';
-import { validateDeclarationFile, readGivenDeclaration } from '../judged-file.ts';
+import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { askPlan } from '../look.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
@@ -10,7 +10,7 @@ import { inSession, type Session } from '../session.ts';
 vi.mock('../session.ts');
 vi.mock('../look.ts');
 vi.mock('../change-rules.ts');
-vi.mock('../judged-file.ts');
+vi.mock('../validated-file.ts');
 vi.mock('../resources/addon-changes.ts');
 
 afterEach(() => {

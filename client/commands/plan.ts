@@ -24,7 +24,7 @@ import {
   validateDeclarationFile,
   type ValidatedFile,
   readGivenDeclaration,
-} from '../judged-file.ts';
+} from '../validated-file.ts';
 import { askPlan } from '../look.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { writePlan } from '../saved-plan-file.ts';

@@ -4,7 +4,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import { readSources } from '../resources/sources.ts';
-import { diffDefinitions, type ResourceChanges } from '../resources/wish.ts';
+import { diffDefinitions, type ResourceChanges } from '../resources/given-resources.ts';
 import { givenSources, type SourceOptions } from '../given-file.ts';
 import type { Session } from '../session.ts';
 import { stderr } from '../terminal.ts';

@@ -8,7 +8,7 @@ import { count, print } from '../output.ts';
 import { requireNoAddon } from '../resources/addons.ts';
 import { readSources } from '../resources/sources.ts';
 import { storeDefinitions } from '../resources/store-definitions.ts';
-import { diffDefinitions, type ResourceChanges } from '../resources/wish.ts';
+import { diffDefinitions, type ResourceChanges } from '../resources/given-resources.ts';
 import { givenSources, type SourceOptions } from '../given-file.ts';
 import type { Session } from '../session.ts';
 import { notifyEntity } from './pause.ts';

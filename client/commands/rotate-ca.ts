@@ -3,7 +3,7 @@ import type { Client } from '@temporalio/client';
 import { requireRotatable } from '../../cluster/certificates/rotatable.ts';
 import { openRotations, type PodPolicy, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { workflowDescriptions } from '../../workflows/about.ts';
+import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import {
   directRotation,
   rotationProgress,

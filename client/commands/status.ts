@@ -6,7 +6,7 @@ import type { BackupRecord } from '../../cluster/etcd/backup.ts';
 import { needsNoAction, type InventoryRun } from '../../cluster/inventory/inventory-run.ts';
 import { runningVersion, type Support, supportOf } from '../../cluster/support.ts';
 import type { ClusterView } from '../../cluster/view.ts';
-import { isClusterHealthy, waitsForPerson } from '../../cluster/well.ts';
+import { isClusterHealthy, waitsForPerson } from '../../cluster/health.ts';
 import type { ClusterStatus, OperationProgress, RotationProgress } from '../../workflows/contracts.ts';
 import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';

@@ -1,6 +1,6 @@
 import { defaultKubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { controlPlanes, workers } from '../../cluster/declaration/nodes.ts';
-import { notADeclarationCode } from '../../cluster/declaration/other-document.ts';
+import { notADeclarationCode } from '../../cluster/declaration/not-a-declaration.ts';
 import { peekNameAndVersion } from '../../cluster/declaration/parse.ts';
 import type { DeclarationParseResult } from '../../cluster/declaration/parse.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';

@@ -1,7 +1,7 @@
 import { closestName } from '../../cluster/declaration/suggestion.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Blocker } from '../../cluster/plan.ts';
-import { isHealthyAndUpToDate } from '../../cluster/well.ts';
+import { isHealthyAndUpToDate } from '../../cluster/health.ts';
 import type { ClusterView, ComponentView, NodeView } from '../../cluster/view.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';

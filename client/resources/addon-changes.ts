@@ -4,7 +4,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { undeclaredAddonKeys, readAddons } from './addons.ts';
 import { storeDefinitions } from './store-definitions.ts';
 import { splitAddons } from './stored-addons.ts';
-import { diffDefinitions } from './wish.ts';
+import { diffDefinitions } from './given-resources.ts';
 import { count } from '../output.ts';
 import type { Session } from '../session.ts';
 

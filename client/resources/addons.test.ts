@@ -14,7 +14,7 @@ import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { requireNoAddon, undeclaredAddonKeys, readAddons } from './addons.ts';
 import { splitAddons } from './stored-addons.ts';
-import type { Definitions } from './wish.ts';
+import type { Definitions } from './given-resources.ts';
 
 const manifests = `
 apiVersion: v1

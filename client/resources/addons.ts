@@ -7,7 +7,7 @@ import { describeResource, type ResourceKey } from '../../cluster/resources/user
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { parseResourceTexts } from './sources.ts';
 import { addonPin } from './stored-addons.ts';
-import type { Definitions } from './wish.ts';
+import type { Definitions } from './given-resources.ts';
 
 const timeoutMilliseconds = 30_000;
 const mostBytes = 20_000_000;

@@ -1,7 +1,7 @@
 import { isSecret } from '../../cluster/resources/user/definition.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
-import { secretNamespaceAndName, type Definitions } from './wish.ts';
+import { secretNamespaceAndName, type Definitions } from './given-resources.ts';
 
 /** Filters `keys` down to Secrets, whose data are in Vault. */
 export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[]): ResourceKey[] {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { stdin } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { CkeError } from '../../cluster/errors.ts';
-import { describeFileError } from '../../cluster/file-trouble.ts';
+import { describeFileError } from '../../cluster/file-errors.ts';
 import { definitionOf } from '../../cluster/resources/user/definition.ts';
 import { describeResource, resourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';

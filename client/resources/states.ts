@@ -2,7 +2,7 @@ import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { closestName } from '../../cluster/declaration/suggestion.ts';
-import type { Definitions } from './wish.ts';
+import type { Definitions } from './given-resources.ts';
 
 /** State of a resource, according to the records in the management etcd. */
 export interface ResourceState {

@@ -2,7 +2,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
 import { deleteSecretDataFromVault, secretsAmong } from './contents.ts';
-import { prepareDefinition, type Definitions, type ResourceChanges } from './wish.ts';
+import { prepareDefinition, type Definitions, type ResourceChanges } from './given-resources.ts';
 
 interface StoreDefinitionsInput {
   cluster: string;

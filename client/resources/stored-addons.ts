@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import type { Addon } from '../../cluster/declaration/addons.ts';
 import { addonOf, addonPinOf } from '../../cluster/resources/user/addon.ts';
-import type { Definitions } from './wish.ts';
+import type { Definitions } from './given-resources.ts';
 
 /**
  * Returns the annotation value that records an add-on's version on each of its objects. The value is a digest of the add-on's `sha256` and

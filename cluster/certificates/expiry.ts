@@ -79,7 +79,7 @@ export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, rene
   Date.parse(notAfter) - renewBeforeHours * hour;
 
 /**
- * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `describeOverdueCertificate` means that half of the
+ * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `overdue` means that half of the
  * renewal window has passed, so operators are warned.
  */
 export function expiryStateOf(

@@ -13,7 +13,7 @@ import { kubelet } from './kubelet.ts';
 import { rivers } from './rivers.ts';
 import type { ComponentSpec } from './spec.ts';
 import { vaultKms } from './vault-kms.ts';
-import { hardenedSpec } from './walls.ts';
+import { hardenedSpec } from './hardening.ts';
 
 export const componentDefinitions: Record<Component, ComponentDefinition> = {
   rivers,

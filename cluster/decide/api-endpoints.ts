@@ -1,5 +1,5 @@
 import { controlPlanes } from '../declaration/nodes.ts';
-import { isOutOfService } from '../away.ts';
+import { isOutOfService } from '../out-of-service.ts';
 import type { Step } from '../steps/step.ts';
 import type { Facts, Placement } from './facts.ts';
 import { conditionOf, isRunning } from './placement.ts';

@@ -24,7 +24,7 @@ import { hasWantedSpec, runTarget } from './placement.ts';
 import { recoverInTurn } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
 import { isOlderMinor, componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
-import { apiServerDowngradeBlocker } from './way-back.ts';
+import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
 
 /**
  * Starts all missing API servers at once. Recovers failed API servers one at a time, unless a rule in `blocks.recovery` forbids it.

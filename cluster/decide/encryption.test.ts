@@ -5,7 +5,7 @@ import { componentSpec } from '../components/component-spec.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import { excludedNodes } from '../encryption/exclusion.ts';
 import { ciphersOf, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
-import { cipherRolloutState } from '../encryption/serving.ts';
+import { cipherRolloutState } from '../encryption/cipher-rollout.ts';
 import { subjectText } from '../approval.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';

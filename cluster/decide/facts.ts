@@ -4,7 +4,7 @@ import { lifetimesOf, whyRenew } from '../certificates/expiry.ts';
 import { certificateReloadMethod } from '../certificates/holders.ts';
 import { heldCertificates } from '../certificates/held.ts';
 import type { Component } from '../components/component.ts';
-import { imageFromSpecLabel } from '../components/made-image.ts';
+import { imageFromSpecLabel } from '../components/image-from-label.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { memoByIdentity } from '../memo.ts';

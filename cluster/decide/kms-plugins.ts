@@ -3,7 +3,7 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { kmsServerCipher } from '../encryption/cipher.ts';
 import { ciphersOf } from '../encryption/key-change.ts';
-import { configuredCiphers } from '../encryption/serving.ts';
+import { configuredCiphers } from '../encryption/cipher-rollout.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
 import { placements, usableNode, type Facts, type PhaseRule } from './facts.ts';

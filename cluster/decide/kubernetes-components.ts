@@ -10,7 +10,7 @@ import { kubeletRegistration } from './kubelet-registration.ts';
 import { upgradeDrains } from './upgrade-drains.ts';
 import { rollOutByPool } from './pool-rollout.ts';
 import { rollOut } from './rollout.ts';
-import { apiServerDowngradeBlocker } from './way-back.ts';
+import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
 
 /** Holds back the components that need an API server until one API server is healthy. */
 export const waitForFirstApiServer: PhaseRule = (facts) => {

@@ -2,7 +2,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import type { Wait } from '../plan.ts';
-import { mayBePoweredOff } from '../away.ts';
+import { mayBePoweredOff } from '../out-of-service.ts';
 import { disruptsControlPlane } from './clashes.ts';
 import type { Facts } from './facts.ts';
 

@@ -1,5 +1,5 @@
 import { controlPlanes, isControlPlane, nodeNamed } from '../declaration/nodes.ts';
-import { mayBePoweredOff, isOutOfService } from '../away.ts';
+import { mayBePoweredOff, isOutOfService } from '../out-of-service.ts';
 import type { RepairRecord } from '../observation.ts';
 import { isRepairInProgress, machineName, repairQueue, repairStage } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';

@@ -1,7 +1,7 @@
 import { cniConfiguration } from '../components/cni.ts';
 import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import { mayBePoweredOff } from '../away.ts';
+import { mayBePoweredOff } from '../out-of-service.ts';
 import { kubernetesNode } from '../view.ts';
 import { isPrepared, nothing, usableNode, type PhaseRule } from './facts.ts';
 

@@ -1,5 +1,5 @@
 import type { UnreachableNode } from '../observation.ts';
-import { mayBePoweredOff } from '../away.ts';
+import { mayBePoweredOff } from '../out-of-service.ts';
 import { nothing, type PhaseRule } from './facts.ts';
 
 /** Reports unreachable nodes and the failed steps of this operation as blockers, so that the outcome is not `converged`. */

@@ -1,5 +1,5 @@
 import { optionsOf } from '../declaration/pools.ts';
-import { isOutOfService } from '../away.ts';
+import { isOutOfService } from '../out-of-service.ts';
 import { kubernetesNode } from '../view.ts';
 import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';

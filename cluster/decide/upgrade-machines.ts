@@ -4,7 +4,7 @@ import { kubernetesMinorFacts } from '../declaration/minors.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import { problemAt, type Problem } from '../declaration/problem.ts';
 import { minorOf, parseVersion } from '../declaration/versions.ts';
-import { requirementsOf } from '../node-needs/demands.ts';
+import { requirementsOf } from '../node-needs/requirements.ts';
 import { newRuntimes, oldRuntimes, oldRuntimeTexts } from '../node-needs/old-runtimes.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 

@@ -1,5 +1,5 @@
 import type { Component } from '../components/component.ts';
-import { imageFromSpecLabel } from '../components/made-image.ts';
+import { imageFromSpecLabel } from '../components/image-from-label.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { Observation } from '../observation.ts';

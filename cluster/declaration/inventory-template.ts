@@ -6,7 +6,7 @@ import { canonicalAddress } from './address-rules.ts';
 import type { Declaration } from './declaration.ts';
 import { inventorySchema, nodeTemplateSchema, type InventorySettings } from './inventory-schema.ts';
 import { isMapping, type Mapping } from './mapping.ts';
-import { convertOldSyntax } from './older-form.ts';
+import { convertOldSyntax } from './old-syntax.ts';
 import {
   parseAcceptedDeclaration,
   parseDeclaration,

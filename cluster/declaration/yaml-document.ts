@@ -2,7 +2,7 @@ import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from '
 import type { Document } from 'yaml';
 import { invisibleCharacters } from './invisible-characters.ts';
 import type { Mapping } from './mapping.ts';
-import { notADeclarationMapping } from './other-document.ts';
+import { notADeclarationMapping } from './not-a-declaration.ts';
 import type { PathStep, Problem } from './problem.ts';
 import { booleansOfYaml11 } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';

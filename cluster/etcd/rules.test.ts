@@ -4,7 +4,7 @@ import { compareMemberLists } from './agreement.ts';
 import type { MemberListView } from './agreement.ts';
 import { noAlarmOrUpgrade } from './alarms.ts';
 import { isValidClusterSize } from './declared-size.ts';
-import { requireAllowed } from './demand.ts';
+import { requireAllowed } from './require-allowed.ts';
 import { isReliableSnapshot } from './snapshot.ts';
 import type { SnapshotFacts } from './snapshot.ts';
 import { etcdWith } from './test-members.ts';

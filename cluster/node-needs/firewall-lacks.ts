@@ -1,5 +1,5 @@
 import { parseSubnet, subnetsOverlap } from '../declaration/subnet.ts';
-import type { NodeRequirements } from './demands.ts';
+import type { NodeRequirements } from './requirements.ts';
 import type { NodeFacts } from './facts.ts';
 import { commands, shellWord, type Lack } from './lack.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeRequirements, KernelSetting } from './demands.ts';
+import type { NodeRequirements, KernelSetting } from './requirements.ts';
 import type { NodeFacts } from './facts.ts';
 import { advice, commands, shellWord, type Cure, type Lack } from './lack.ts';
 import { bootWithCgroup2 } from './packages.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeRequirements } from './demands.ts';
+import type { NodeRequirements } from './requirements.ts';
 import type { NodeFacts } from './facts.ts';
 import { lackText } from './lack.ts';
 import { lacksOf } from './lacks.ts';

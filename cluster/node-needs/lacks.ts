@@ -1,4 +1,4 @@
-import type { NodeRequirements } from './demands.ts';
+import type { NodeRequirements } from './requirements.ts';
 import { dockerLacks } from './docker-lacks.ts';
 import type { NodeFacts } from './facts.ts';
 import { firewallLacks } from './firewall-lacks.ts';

@@ -1,4 +1,4 @@
-import type { NodeRequirements } from './demands.ts';
+import type { NodeRequirements } from './requirements.ts';
 import type { NodeFacts } from './facts.ts';
 import { advice, commands, shellWord, type Lack } from './lack.ts';
 import { isOldRuntime } from './old-runtimes.ts';

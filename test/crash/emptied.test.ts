@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { dataDirectory, loseData } from '../e2e/emptied.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, until } from '../e2e/story.ts';
 import { boundariesOf } from './boundaries.ts';
 import { patienceSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';

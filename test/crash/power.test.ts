@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { pickReplacementNodes } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { replaceDespiteDeaths } from '../e2e/deaths.ts';
 import { reportsNodeBlocker } from '../e2e/power-loss.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, until } from '../e2e/story.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { pickReplacementNodes } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { boundaryText, replaceDespiteDeaths } from '../e2e/deaths.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, replaceNode, until, untilConverged } from '../e2e/story.ts';
 import { activitiesSince } from '../e2e/temporal-server.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';

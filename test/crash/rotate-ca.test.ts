@@ -9,9 +9,9 @@ import type { RotationProgress } from '../../workflows/contracts.ts';
 import { newIdentity, retryingApiClient } from '../e2e/api-client.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { sampleCredentials, captureCredentials } from '../e2e/doors.ts';
+import { sampleCredentials, captureCredentials } from '../e2e/credential-probes.ts';
 import { webhookConfiguration, webhookSecret } from '../e2e/manifests.ts';
-import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   apply,
   cke,
@@ -25,7 +25,7 @@ import {
   until,
 } from '../e2e/story.ts';
 import { issuersOf, expectOnlyNewCaPublished, rotate } from '../e2e/rotations.ts';
-import { sampleTlsConnections, tlsClientsOf } from '../e2e/talks.ts';
+import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
 const rotated = rotatables.filter((of) => of !== kmsPluginAuthority);

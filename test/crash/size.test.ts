@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { boundaryText, retryUntilDeclared, type Boundary } from '../e2e/deaths.ts';
 import { spare } from '../e2e/declaration.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, lab } from '../e2e/story.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
 import { boundariesOf, runsOf } from './boundaries.ts';

@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
 import { boundaryText, withDeathAtEach, withDeaths, type Boundary } from '../e2e/deaths.ts';
-import { untilClean } from '../e2e/standing.ts';
+import { untilClean } from '../e2e/cluster-setup.ts';
 import { printMeasurement, memberNames, reconcileIsNoOp, reconcile, seconds, until } from '../e2e/story.ts';
 import { underLoad, type DowntimeExcuses } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 /** Each worker death takes 10 s to be noticed, and a scenario has about 70 deaths. */
 export const patienceSeconds = 2400;

@@ -8,7 +8,7 @@ import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
 import { allContainers } from './containers.ts';
 import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
-import { kubernetesNodes, ensureCluster } from './standing.ts';
+import { kubernetesNodes, ensureCluster } from './cluster-setup.ts';
 import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './story.ts';
 
 const signingKey = 'a-key-of-the-story';

@@ -5,7 +5,7 @@ import type { BackupRecord, Drill } from '../../cluster/etcd/backup.ts';
 import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { apply, cluster, lab, run, status, until } from './story.ts';
 import { withTemporal } from './temporal-server.ts';
 

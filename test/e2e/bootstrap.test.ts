@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { repository } from '../../lab/state.ts';
 import { containerIds, replaced } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
-import { freshLab, kubernetesNodes, prepareKubectl } from './standing.ts';
+import { freshLab, kubernetesNodes, prepareKubectl } from './cluster-setup.ts';
 import { apply, printMeasurement, history, kubectl, lab, reconcile, seconds, until } from './story.ts';
 
 describe('from five bare machines to a cluster', () => {

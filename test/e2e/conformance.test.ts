@@ -14,7 +14,7 @@ import type { Kinds } from './conformance/kinds.ts';
 import { lifetimes } from './conformance/lifetimes.ts';
 import { machinery } from './conformance/machinery.ts';
 import { names } from './conformance/names.ts';
-import { createCheckNamespace } from './conformance/place.ts';
+import { createCheckNamespace } from './conformance/check-namespace.ts';
 import { probes } from './conformance/probes.ts';
 import { quotas } from './conformance/quotas.ts';
 import { scheduling } from './conformance/scheduling.ts';
@@ -23,7 +23,7 @@ import { services } from './conformance/services.ts';
 import { storage } from './conformance/storage.ts';
 import { workloads } from './conformance/workloads.ts';
 import { webhooks } from './conformance/webhooks.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { kubectl, lab, until } from './story.ts';
 
 let opened: Api | undefined;

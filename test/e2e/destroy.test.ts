@@ -6,10 +6,10 @@ import { allContainers } from './containers.ts';
 import { withDeaths } from './deaths.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { prepareKubectl, ensureCluster } from './standing.ts';
+import { prepareKubectl, ensureCluster } from './cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, history, lab, reconcile, seconds, status } from './story.ts';
 import { hasSchedule } from './temporal-server.ts';
-import { expectClusterIntact } from './whole.ts';
+import { expectClusterIntact } from './intact.ts';
 
 const ours = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d'];
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fromJson } from './json.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { kubectl, lab, until } from './story.ts';
 
 export interface Pod {

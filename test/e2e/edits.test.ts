@@ -4,7 +4,7 @@ import { nodesOf, type Step } from '../../cluster/steps/step.ts';
 import { containerIds, replaced } from './containers.ts';
 import { declaredNames, nodeEntry, spare, workerNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { freshSpare, kubernetesNodes, ensureCluster, untilReady } from './standing.ts';
+import { freshSpare, kubernetesNodes, ensureCluster, untilReady } from './cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, planOf, reconcile, seconds } from './story.ts';
 
 interface Edit {

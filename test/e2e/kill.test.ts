@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerOn, dockerOf } from './containers.ts';
 import type { Container } from './containers.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { printMeasurement, history, lab, percentile, reconcile, seconds, until } from './story.ts';
 
 /** Generous, because the machine may be busy. The reconcile interval is 15 minutes, so any recovery this fast is due to an event. */

@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { pickReplacementNodes } from './cast.ts';
-import { kubernetesNodes, ensureCluster, untilClean } from './standing.ts';
+import { pickReplacementNodes } from './replacement-nodes.ts';
+import { kubernetesNodes, ensureCluster, untilClean } from './cluster-setup.ts';
 import { printMeasurement, lab, replaceNode, seconds, untilConverged } from './story.ts';
 import { underLoad } from './under-load.ts';
-import { expectMembers, expectLabAsDeclared } from './whole.ts';
+import { expectMembers, expectLabAsDeclared } from './intact.ts';
 
 describe('another machine replaces a control plane while clients write', () => {
   beforeAll(ensureCluster);

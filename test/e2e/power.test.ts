@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { ensureCluster, untilReady } from './standing.ts';
+import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { fromJson } from './json.ts';
 import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { ensureCluster, untilReady } from './standing.ts';
+import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { apply, cke, lab } from './story.ts';
 
 const fresh = 'fresh-1';

@@ -6,7 +6,7 @@ import { operationsSince } from '../bench/operation-history.ts';
 import { allContainers, containerIds, replaced } from './containers.ts';
 import type { Container } from './containers.ts';
 import { writeDeclaration } from './declaration.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, lastReport, seconds, until } from './story.ts';
 import { withTemporal } from './temporal-server.ts';
 

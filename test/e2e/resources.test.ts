@@ -7,7 +7,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { writeAtomically } from '../../lab/state.ts';
 import { fromJson } from './json.ts';
 import { manyObjects, namespaces, secretOf, webhookConfiguration, webhookSecret } from './manifests.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import {
   cke,
   cluster,

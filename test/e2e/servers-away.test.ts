@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { isPortOpen } from '../../lab/node/machine.ts';
 import { writeDeclaration } from './declaration.ts';
-import { freshLab, prepareKubectl } from './standing.ts';
+import { freshLab, prepareKubectl } from './cluster-setup.ts';
 import { apply, printMeasurement, lab, reconcile, seconds, status, until, untilConverged } from './story.ts';
 import { whileSealed } from './sealed.ts';
 import { untilActivityRuns } from './temporal-server.ts';
-import { expectClusterIntact } from './whole.ts';
+import { expectClusterIntact } from './intact.ts';
 
 const sealedSeconds = 25;
 

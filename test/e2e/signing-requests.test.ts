@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { makeCsr } from '../fixtures/csr.ts';
 import { fromJson } from './json.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { printMeasurement, kubectl, lab, seconds, until } from './story.ts';
 
 interface Request {

@@ -5,7 +5,7 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import { allContainers } from './containers.ts';
 import { nodeEntry, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { freshSpare, ensureCluster } from './standing.ts';
+import { freshSpare, ensureCluster } from './cluster-setup.ts';
 import { cke, cluster, lab, reconcile, run } from './story.ts';
 
 const other = 'neighbour';

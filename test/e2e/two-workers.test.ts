@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerIds, containerOn, replaced } from './containers.ts';
 import { recordCreations } from './creations.ts';
 import { declaredNames, workerNames, writeDeclaration } from './declaration.ts';
-import { ensureCluster } from './standing.ts';
+import { ensureCluster } from './cluster-setup.ts';
 import { apply, printMeasurement, lab, reconcile, seconds, until } from './story.ts';
 import { untilActivityRuns } from './temporal-server.ts';
 

@@ -5,10 +5,10 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../cluster/plan.ts';
 import { recordCreations } from './creations.ts';
 import { writeDeclaration } from './declaration.ts';
-import { freshLab, prepareKubectl } from './standing.ts';
+import { freshLab, prepareKubectl } from './cluster-setup.ts';
 import { apply, printMeasurement, lab, reconcile, seconds, untilConverged } from './story.ts';
 import { runningActivities, withTemporal } from './temporal-server.ts';
-import { expectClusterIntact } from './whole.ts';
+import { expectClusterIntact } from './intact.ts';
 
 const moments = 5;
 

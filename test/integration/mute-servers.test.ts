@@ -12,7 +12,7 @@ import { program } from '../../client/program.ts';
 import { allCommands, pathOf, hasOwnAction } from '../../client/testing/parsed-line.ts';
 import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
-import { startHangingTemporal } from '../fixtures/greeting-temporal.ts';
+import { startHangingTemporal } from '../fixtures/hanging-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
 
 /** docs/client.md promises that a command exits within this time when a server does not respond. */

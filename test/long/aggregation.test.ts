@@ -12,7 +12,7 @@ import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/story.ts';
 
 const group = 'weather.example.com';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, lab, seconds } from '../e2e/story.ts';
 import { controlPlanes } from './upgrading.ts';
 

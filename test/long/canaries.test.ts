@@ -22,7 +22,7 @@ import {
   workerLogs,
   workerMetrics,
 } from './searched.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/story.ts';
 
 /** The most verbose logging, for both the worker and its libraries. */

@@ -4,7 +4,7 @@ import { pairsOn } from '../e2e/certificates.ts';
 import { containerIds } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { issueFromUntrustedCa, issueFromClusterCa, type ForgedPair } from './forged.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, stepsDoneSince, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { countVaultRequests } from '../e2e/vault-requests.ts';
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster, untilReady } from '../e2e/standing.ts';
+import { ensureCluster, untilReady } from '../e2e/cluster-setup.ts';
 import { apply, cke, kubectl, lab, run, status } from '../e2e/story.ts';
 
 const node = 'old-1';

@@ -3,7 +3,7 @@ import { busyboxImage, imageRecipes } from '../../lab/images.ts';
 import { containerOn } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { freshLab, prepareKubectl, untilReady } from '../e2e/standing.ts';
+import { freshLab, prepareKubectl, untilReady } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
 import { crioPrograms, crioSocket, startCrio } from './crio.ts';
 import { startRegistry } from './registry.ts';

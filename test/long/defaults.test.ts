@@ -7,7 +7,7 @@ import { repository } from '../../lab/state.ts';
 import { allContainers, containerIds, dockerOf, replaced, type Container } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { beginKeyChange, untilKeyChanged, readEncryptionRecord } from '../e2e/key-changes.ts';
-import { freshLab, prepareKubectl } from '../e2e/standing.ts';
+import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, kubectl, lab, planOf, run, seconds, until } from '../e2e/story.ts';
 
 const first = (document: Document): void => document.set('defaults', 1);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerOn } from '../e2e/containers.ts';
 import { workerNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster, untilReady } from '../e2e/standing.ts';
+import { ensureCluster, untilReady } from '../e2e/cluster-setup.ts';
 import { printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
 
 const node = workerNames[0] ?? '';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isPortOpen } from '../../lab/node/machine.ts';
 import { dockerOf } from '../e2e/containers.ts';
 import { putDataAside } from '../e2e/emptied.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { printMeasurement, lab, reconcile, seconds, status, until } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
 

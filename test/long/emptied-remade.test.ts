@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { dataDirectory, loseData } from '../e2e/emptied.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   cke,
   cluster,
@@ -13,7 +13,7 @@ import {
   untilConverged,
 } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const victim = 'cp-3';
 

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../cluster/plan.ts';
-import { pickReplacementNodes } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { allContainers, containerIds } from '../e2e/containers.ts';
 import { recordCreations } from '../e2e/creations.ts';
 import { replaceDespiteDeaths } from '../e2e/deaths.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { freezeDuringActivity, wake, withFrozenWorkers } from '../e2e/freezing.ts';
-import { ensureCluster, untilClean } from '../e2e/standing.ts';
+import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
 import {
   apply,
   printMeasurement,
@@ -20,7 +20,7 @@ import {
   untilConverged,
 } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 /** Long enough for a woken worker to finish the action it was frozen in, and any work it then fetches from Temporal. */
 const awakeMilliseconds = 15_000;

@@ -12,7 +12,7 @@ import { repository } from '../../lab/state.ts';
 import program from '../../package.json' with { type: 'json' };
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cluster, lab } from '../e2e/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-installed-'));

@@ -7,11 +7,11 @@ import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import { kmsVersionsOf } from '../../cluster/encryption/kms-value.ts';
 import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { captureCredentials } from '../e2e/doors.ts';
+import { captureCredentials } from '../e2e/credential-probes.ts';
 import { fromJson } from '../e2e/json.ts';
 import { beginKeyChange, untilKeyChanged, untilKeyChangeStage, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
-import { freshLab, prepareKubectl } from '../e2e/standing.ts';
+import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import {
   createSecrets,
   readAndWrite,

@@ -6,7 +6,7 @@ import { presentVersions } from '../../lab/versions.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { getViaPortForward } from './port-forward.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cluster, kubectl, lab, run, until } from '../e2e/story.ts';
 
 interface Pods {

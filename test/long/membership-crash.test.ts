@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { pickReplacementNodes } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { replaceDespiteDeaths, withDeaths, type Boundary } from '../e2e/deaths.ts';
-import { ensureCluster, untilClean } from '../e2e/standing.ts';
+import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
 import { printMeasurement, memberNames, reconcile, seconds, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const after = (activity: string): Boundary => ({ activity, when: 'after' });
 

@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { pickReplacementNodes } from '../e2e/cast.ts';
+import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { reportsNodeBlocker } from '../e2e/power-loss.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, reconcile, replaceNode, until, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 describe('a control plane is replaced, while clients write', () => {
   beforeAll(ensureCluster);

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
 import { applyAndFinish, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { ensureCluster, untilClean } from '../e2e/standing.ts';
+import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
 import { cke, lab, memberNames, reconcile } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];

@@ -8,7 +8,7 @@ import { writeAtomically } from '../../lab/state.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { freshLab, prepareKubectl } from '../e2e/standing.ts';
+import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { moduleSources } from './sources.ts';
 import { apply, cke, cluster, kubectl, lab, planOf, reconcile, until } from '../e2e/story.ts';
 

@@ -6,7 +6,7 @@ import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { freshLab, kubernetesNodes, prepareKubectl, ensureCluster } from '../e2e/standing.ts';
+import { freshLab, kubernetesNodes, prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   apply,
   cke,
@@ -20,7 +20,7 @@ import {
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 import { startBucket } from './bucket.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];

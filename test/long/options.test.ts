@@ -5,7 +5,7 @@ import { allContainers, dockerOf } from '../e2e/containers.ts';
 import type { Container } from '../e2e/containers.ts';
 import { declaredNames, nodeEntry, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, planOf, run, seconds } from '../e2e/story.ts';
 
 /** The extra argument for each component, and the text that must then appear on its command line or in HAProxy's configuration. */

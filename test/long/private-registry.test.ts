@@ -5,7 +5,7 @@ import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containe
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, kubectl, lab, run } from '../e2e/story.ts';
 
 const tagged = `kube-proxy:v${presentVersions.kubernetes}`;

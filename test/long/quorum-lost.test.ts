@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loseData } from '../e2e/emptied.ts';
-import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   cke,
   cluster,
@@ -13,7 +13,7 @@ import {
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const names = Array.from({ length: 50 }, (_, index) => `written-${index}`);
 

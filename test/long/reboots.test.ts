@@ -4,7 +4,7 @@ import type { RebootView } from '../../cluster/reboot.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 const more = ['worker-3', 'worker-4', 'worker-5'];

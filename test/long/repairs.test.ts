@@ -7,7 +7,7 @@ import type { RepairView } from '../../cluster/repair.ts';
 import { withDeathAtEach } from '../e2e/deaths.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 /** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */

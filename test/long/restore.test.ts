@@ -3,7 +3,7 @@ import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { boundaryText, withDeaths, type Boundary } from '../e2e/deaths.ts';
 import { dataDirectory, loseData } from '../e2e/emptied.ts';
 import { fromJson } from '../e2e/json.ts';
-import { prepareKubectl, ensureCluster } from '../e2e/standing.ts';
+import { prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   cke,
   cluster,
@@ -17,7 +17,7 @@ import {
   seconds,
   until,
 } from '../e2e/story.ts';
-import { expectLabAsDeclared } from '../e2e/whole.ts';
+import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const lost = ['cp-2', 'cp-3'];

@@ -3,9 +3,9 @@ import { authorities, kmsPluginAuthority } from '../../cluster/certificates/cert
 import { rotatables, tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { retryingApiClient } from '../e2e/api-client.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { captureCredentials } from '../e2e/doors.ts';
+import { captureCredentials } from '../e2e/credential-probes.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, reconcile, seconds, status } from '../e2e/story.ts';
 
 /** This test rotates only the etcd peer CA, because that rotation could cost etcd its quorum. `npm run test:ca` rotates all CAs. */

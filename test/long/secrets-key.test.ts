@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { beginKeyChange, untilKeyChanged, untilKeyChangeStage, readEncryptionRecord } from '../e2e/key-changes.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cke, cluster, printMeasurement, lab, seconds } from '../e2e/story.ts';
 import {
   createSecrets,

@@ -5,7 +5,7 @@ import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration
 import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));

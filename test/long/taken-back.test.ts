@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerIds } from '../e2e/containers.ts';
 import { presentVersions } from '../../lab/versions.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, untilConverged } from '../e2e/story.ts';
 
 /** A Kubernetes version for which no registry has an image. */

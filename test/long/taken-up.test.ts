@@ -9,7 +9,7 @@ import { repository } from '../../lab/state.ts';
 import { allContainers, containerIds, replaced } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { prepareKubectl } from '../e2e/standing.ts';
+import { prepareKubectl } from '../e2e/cluster-setup.ts';
 import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 

@@ -7,7 +7,7 @@ import { allContainers } from '../e2e/containers.ts';
 import { declaredNames, workerNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { sampleRunning } from '../e2e/sample-running.ts';
-import { freshLab, prepareKubectl } from '../e2e/standing.ts';
+import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { clientCredentials } from '../e2e/servers.ts';
 import { apply, cluster, printMeasurement, kubectl, lab, reconcile, run, seconds, status } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';

@@ -4,7 +4,7 @@ import { pairsOn, type Pair } from '../e2e/certificates.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { whileSealed } from '../e2e/sealed.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, lab, reconcile, seconds, status } from '../e2e/story.ts';
 import { untilActivityRuns } from '../e2e/temporal-server.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { repository } from '../../lab/state.ts';
 import type { Ending, Outcome } from './count.ts';
 import { execute } from './execute.ts';
-import type { RunContext } from './place.ts';
+import type { RunContext } from './run-directory.ts';
 
 const limitMilliseconds = 5 * 60_000;
 

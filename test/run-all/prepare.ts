@@ -3,7 +3,7 @@ import { execPath, stdout } from 'node:process';
 import { repository } from '../../lab/state.ts';
 import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
-import type { RunContext } from './place.ts';
+import type { RunContext } from './run-directory.ts';
 import { failedSuiteOutcome } from './verdict.ts';
 
 /** Building everything from scratch takes about 15 minutes on two cores. */

@@ -5,7 +5,7 @@ import { repository } from '../../lab/state.ts';
 import { countTestResults } from './count.ts';
 import type { Outcome } from './count.ts';
 import { execute } from './execute.ts';
-import type { RunContext } from './place.ts';
+import type { RunContext } from './run-directory.ts';
 
 /** One project of vitest.config.ts. */
 export interface Suite {

@@ -8,7 +8,7 @@ import { logTrace, violate } from './model/world.ts';
 import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './plan-properties.ts';
 import { finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
 import { advisedDeclaration } from './upgrade-edits.ts';
-import type { OperatorBehaviour } from './weathers.ts';
+import type { OperatorBehaviour } from './event-profiles.ts';
 
 /** The cluster must converge within this many simulated seconds after the faults end. */
 const convergesWithin = 600;

@@ -7,7 +7,7 @@ import type { FleetShape } from './model/fleet.ts';
 import { latest, logTrace } from './model/world.ts';
 import { pick } from './schedules.ts';
 import { crash, finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
-import type { EventProfile } from './weathers.ts';
+import type { EventProfile } from './event-profiles.ts';
 
 export interface Scene {
   simulation: Simulation;

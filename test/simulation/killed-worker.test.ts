@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Reboot, Repair } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { createKillableWorker } from './life.ts';
+import { createKillableWorker } from './killable-worker.ts';
 import { createMachines, machineActivities } from './machines.ts';
-import { createSpecCache } from './memory.ts';
-import { convergedWorld } from './model/birth.ts';
+import { createSpecCache } from './spec-cache.ts';
+import { convergedWorld } from './model/create-world.ts';
 import { hostOf, violate } from './model/world.ts';
 import { createSimulation, finish, settle, startOperation, tick } from './simulation.ts';
 

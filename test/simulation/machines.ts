@@ -7,7 +7,7 @@ import type { ClusterRecords, RebootRecord, RepairRecord } from '../../cluster/o
 import type { Run } from './calls.ts';
 import { modelEtcdPorts } from './etcd-ports.ts';
 import { modelKubernetes } from './kubernetes-activities.ts';
-import type { KillableWorker } from './life.ts';
+import type { KillableWorker } from './killable-worker.ts';
 import { powerOff, powerOn } from './model/engine.ts';
 import { hostOf, isReachable, logTrace, violate, type World } from './model/world.ts';
 import { modelFence, modelPlaces } from './ports.ts';

@@ -5,7 +5,7 @@ import type { Observation } from '../../cluster/observation.ts';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { lostMembers } from './faults.ts';
-import type { SpecCache } from './memory.ts';
+import type { SpecCache } from './spec-cache.ts';
 import { specOf } from './model/engine.ts';
 import { voters } from './model/etcd.ts';
 import { badFlag } from './model/fleet.ts';

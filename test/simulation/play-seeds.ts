@@ -1,4 +1,4 @@
-import { createSpecCache, type SpecCache } from './memory.ts';
+import { createSpecCache, type SpecCache } from './spec-cache.ts';
 import { shrink } from './schedules.ts';
 import { subjects, type Subject } from './subjects.ts';
 

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { firstUpkeepSeed } from './fleets.ts';
 import { playOnLanes } from './lanes.ts';
-import { createSpecCache } from './memory.ts';
+import { createSpecCache } from './spec-cache.ts';
 import type { Seeds } from './play-seeds.ts';
 import { isSubject, subjects, type Subject } from './subjects.ts';
 

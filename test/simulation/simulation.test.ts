@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { firstUpkeepSeed } from './fleets.ts';
-import { createSpecCache } from './memory.ts';
+import { createSpecCache } from './spec-cache.ts';
 import { regressions } from './regressions.ts';
 import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';

@@ -1,4 +1,4 @@
-import { createSyncTracker, type SyncTracker } from '../../activities/etcd/steadiness.ts';
+import { createSyncTracker, type SyncTracker } from '../../activities/etcd/sync-tracker.ts';
 import { approvalFacts, obsoleteApprovals } from '../../activities/approvals.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import type { StepActivities } from '../../activities/contracts/steps.ts';
@@ -7,7 +7,7 @@ import type { SetAside } from '../../cluster/decide/facts.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { createCalls, type Call, type Calls, type Decision, type Run } from './calls.ts';
-import type { SpecCache } from './memory.ts';
+import type { SpecCache } from './spec-cache.ts';
 import { approvedIn, recordApprovalRequests, markApprovalsSpent, timeIn } from './model/approvals.ts';
 import { tickEngine } from './model/engine.ts';
 import { tickEtcd } from './model/etcd.ts';

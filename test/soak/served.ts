@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { ports } from '../../cluster/components/endpoint.ts';
-import { repeatUntilStopped } from '../e2e/again.ts';
+import { repeatUntilStopped } from '../e2e/repeat.ts';
 import { allContainers, certificatesOf } from '../e2e/containers.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { lab } from '../e2e/story.ts';

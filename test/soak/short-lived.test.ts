@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { retryingApiClient } from '../e2e/api-client.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { ensureCluster } from '../e2e/standing.ts';
+import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, history, seconds, untilConverged } from '../e2e/story.ts';
 import { retryingEtcdClient } from './etcd-client.ts';
 import { sampleCertificates } from './served.ts';

@@ -289,7 +289,7 @@ describe('no output bypasses the escaping', () => {
       'worker/logins.ts',
       'worker/gateways.ts',
       'worker/build-bundle.ts',
-      'activities/demand-node.ts',
+      'activities/require-node.ts',
       'activities/steps/reboots.ts',
       'activities/vault/issue.ts',
     ];

@@ -6,7 +6,7 @@ import { complaintOf } from '../../client/failure.ts';
 import { approve, clusterWorkflowId, operationWorkflowId, reject } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
-import { withTestCluster, until, type TestCluster } from './stage.ts';
+import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 const question: PendingApproval = {
   kind: 'remove-node',

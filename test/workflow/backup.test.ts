@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { backUpEtcd } from '../../workflows/index.ts';
 import { scriptActivities } from './script.ts';
-import { withTestCluster } from './stage.ts';
+import { withTestCluster } from './test-cluster.ts';
 
 const backup = { at: '2026-01-01T00:00:00.000Z', clusterId: 'c', revision: '10', bytes: 10, place: 'm:/a.db' };
 

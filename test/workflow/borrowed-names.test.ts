@@ -27,7 +27,7 @@ import type { clusterWorkflow } from '../../workflows/index.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startGateway, type TestGateway } from './gateway.ts';
 import { nothingToDo, scriptActivities } from './script.ts';
-import { withTestCluster } from './stage.ts';
+import { withTestCluster } from './test-cluster.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
 // The test worker polls a task queue with the cluster's name, so the cluster is named after the queue that cke-client uses.

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { DestroyCluster, DestructionProgress } from '../../workflows/contracts.ts';
 import { clusterWorkflowId, destroyWorkflowId, watchWorkflowId } from '../../workflows/contracts.ts';
-import { gate, withTestCluster, until, type TestCluster } from './stage.ts';
+import { gate, withTestCluster, until, type TestCluster } from './test-cluster.ts';
 import { scriptActivities, type ScriptedActivities, type Script } from './script.ts';
 
 const order = { workers: ['w-1', 'w-2'], controlPlanes: ['cp-1'] };

@@ -2,7 +2,7 @@ import { Context } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
 import type { ScriptedActivities } from './script.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
-import { gate, withTestCluster, until, type TestCluster } from './stage.ts';
+import { gate, withTestCluster, until, type TestCluster } from './test-cluster.ts';
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 

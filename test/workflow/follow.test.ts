@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { follow } from '../../client/follow.ts';
 import { clusterWorkflowId, operationWorkflowId } from '../../workflows/contracts.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
-import { gate, withTestCluster, until } from './stage.ts';
+import { gate, withTestCluster, until } from './test-cluster.ts';
 
 test('following a request reports the steps of every operation, and does not keep querying the cluster workflow', async () => {
   const gates = { 'cp-1': gate(), 'cp-2': gate() };

@@ -5,7 +5,7 @@ import { expect, inject, test } from 'vitest';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
-import { connectTestCluster, withTestCluster, until } from './stage.ts';
+import { connectTestCluster, withTestCluster, until } from './test-cluster.ts';
 
 const doomed = fileURLToPath(new URL('doomed-worker.ts', import.meta.url));
 

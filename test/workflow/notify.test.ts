@@ -5,7 +5,7 @@ import type { Plan } from '../../cluster/plan.ts';
 import { clusterWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { nothingToDo, scriptActivities } from './script.ts';
-import { withTestCluster, until } from './stage.ts';
+import { withTestCluster, until } from './test-cluster.ts';
 
 const webhooks = [
   { name: 'chat', events: ['blocked', 'converged'] },

@@ -3,7 +3,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
-import { withTestCluster, until } from './stage.ts';
+import { withTestCluster, until } from './test-cluster.ts';
 
 const sealed = () =>
   new CkeError({ code: 'VaultSealed', message: 'Vault is sealed', fix: 'vault operator unseal', remedy: 'retry' });

@@ -12,7 +12,7 @@ import {
 } from '../../workflows/contracts.ts';
 import type { repairNode } from '../../workflows/index.ts';
 import { scriptActivities } from './script.ts';
-import { withTestCluster, until, type TestCluster } from './stage.ts';
+import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 /** Starts the workflow the way `cke-client repair add worker-1 …` does. */
 const repair = ({ client, cluster, taskQueue }: TestCluster) =>

@@ -5,7 +5,7 @@ import { replaceWorkflowId, replacementProgress, type ReplaceNode } from '../../
 import type { replaceNode } from '../../workflows/index.ts';
 import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
-import { withTestCluster, until, type TestCluster } from './stage.ts';
+import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 const goingOn = async () => ({ state: 'going on' as const, because: 'cp-2 is a member yet' });
 

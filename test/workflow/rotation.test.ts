@@ -13,7 +13,7 @@ import { directRotation, rotationProgress, rotationWorkflowId } from '../../work
 import type { RotationProgress } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
-import { withTestCluster, until, type TestCluster } from './stage.ts';
+import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 const at = '2026-01-01T00:00:00Z';
 const peers = 'etcd-peer';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import type { PlannedChange } from '../../cluster/saved-plan.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
-import { gate, withTestCluster, until } from './stage.ts';
+import { gate, withTestCluster, until } from './test-cluster.ts';
 
 const planned = (cluster: string): PlannedChange => ({
   version: 1,

@@ -5,7 +5,7 @@ import { serveQueue } from '../../worker/temporal.ts';
 import { clusterWorkflowId, operationWorkflowId, wake, watchQueue } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
-import { withTestCluster, until } from './stage.ts';
+import { withTestCluster, until } from './test-cluster.ts';
 
 /** A cluster whose nodes are split into three shares for observation. Observing the second share fails. */
 function largeCluster() {

@@ -7,7 +7,7 @@ import { markUnencrypted } from '../../worker/unencrypted.ts';
 import { clusterWorkflowId, replaceWorkflowId, requestReconcile, wake } from '../../workflows/contracts.ts';
 import { historiesDirectory } from './record.ts';
 import { scriptActivities } from './script.ts';
-import { connectTestCluster, withTestCluster } from './stage.ts';
+import { connectTestCluster, withTestCluster } from './test-cluster.ts';
 
 const key = { id: 'a', secret: Buffer.alloc(32, 'a') };
 const codec = createPayloadCodec({ current: async () => key, named: async () => key });

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ServerPicker } from './doors.ts';
+import type { ServerPicker } from './server-picker.ts';
 import type { VersionedValue, Store } from './etcd-store.ts';
 import { firstValue, type Operation, type Outcome } from './history.ts';
 

@@ -5,7 +5,7 @@ import { clientUrl } from '../../activities/etcd/gateways.ts';
 import { createRequestSender } from '../../activities/kubernetes/request.ts';
 import { initialValueOf, readOnce, runWorkloadClient, type Client } from './clients.ts';
 import { configMapStore } from './config-map-store.ts';
-import { createServerPicker } from './doors.ts';
+import { createServerPicker } from './server-picker.ts';
 import { etcdStore, type Store } from './etcd-store.ts';
 import type { Operation } from './history.ts';
 

@@ -2,7 +2,7 @@ import { explainDrift } from '../../../cluster/components/drift.ts';
 import { etcdDataDirectory, peerUrl } from '../../../cluster/components/etcd.ts';
 import { controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
 import { mayAddLearner, mayPromote } from '../../../cluster/etcd/addition.ts';
-import { requireAllowed } from '../../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../../cluster/etcd/require-allowed.ts';
 import { mayStartEmpty } from '../../../cluster/etcd/directory.ts';
 import { stableSeconds, secondsInSyncState, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';

@@ -2,7 +2,7 @@ import { etcdDataDirectory } from '../../../cluster/components/etcd.ts';
 import { departedGraceSeconds } from '../../../cluster/decide/membership-failed.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { controlPlanes, isControlPlane, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
-import { requireAllowed } from '../../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../../cluster/etcd/require-allowed.ts';
 import { memberById, stableSeconds, secondsInSyncState, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import {
   failureCause,

@@ -1,5 +1,5 @@
 import { etcdDataDirectory, peerUrl } from '../../../cluster/components/etcd.ts';
-import { requireAllowed } from '../../../cluster/etcd/demand.ts';
+import { requireAllowed } from '../../../cluster/etcd/require-allowed.ts';
 import { mayWipe, trashName } from '../../../cluster/etcd/directory.ts';
 import type { ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import { allowed, refused, type Verdict } from '../../../cluster/etcd/verdict.ts';

@@ -1,4 +1,4 @@
-import type { NodeRequirements } from '../demands.ts';
+import type { NodeRequirements } from '../requirements.ts';
 import type { NodeFacts } from '../facts.ts';
 
 export const containerdSocket = '/run/containerd/containerd.sock';

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import { runPodToCompletion, pod, startPod, shellContainer, sleepContainer } from './pods.ts';
 
 const accountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';

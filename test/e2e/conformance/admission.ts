@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';
 
 const deniedMap = { data: { colour: 'red' } };

@@ -1,4 +1,4 @@
-import type { CheckNamespace } from './place.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 
 /** One conformance check. Each check runs in its own namespace. */
 export interface Check {

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
+import { patience } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';
 
 const [node = ''] = workerNames;

@@ -3,8 +3,8 @@ import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Answer } from './api.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 
 interface Widget {
   apiVersion?: string;

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './place.ts';
+import { patience } from './check-namespace.ts';
 import { selecting, sleepContainer, template } from './pods.ts';
 
 const blockingOwnerMetadata = (owner: Kinds['ConfigMap']) => ({

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import { selecting, sleepContainer, template } from './pods.ts';
 
 interface Event {

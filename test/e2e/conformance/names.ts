@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { lab } from '../story.ts';
 import type { Check } from './check.ts';
-import type { CheckNamespace } from './place.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import {
   echoContainer,
   runPodToCompletion,

@@ -1,7 +1,7 @@
 import type { V1Container, V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { until } from '../story.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 
 /** The client library's classes as plain object types, for use in request bodies. */
 export type Container = Pick<V1Container, keyof V1Container>;

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
+import { patience } from './check-namespace.ts';
 import {
   probeTiming,
   isReady,

@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import { declaredNames, workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import { isReady, pod, startPod, sleepContainer, createUnschedulablePod } from './pods.ts';
 import type { PodSpec } from './pods.ts';
 

@@ -3,8 +3,8 @@ import { declaredNames, workerNames } from '../declaration.ts';
 import { lab, until } from '../story.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import {
   probeTiming,
   echoContainer,

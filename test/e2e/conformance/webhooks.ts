@@ -9,8 +9,8 @@ import { until } from '../story.ts';
 import { configMapCreateRule, inCheckNamespace } from './admission.ts';
 import type { Check } from './check.ts';
 import { createWidgetCrd } from './definitions.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 
 interface Review {
   apiVersion: string;

@@ -3,8 +3,8 @@ import { declaredNames } from '../declaration.ts';
 import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './place.ts';
-import type { CheckNamespace } from './place.ts';
+import { patience } from './check-namespace.ts';
+import type { CheckNamespace } from './check-namespace.ts';
 import { busybox, echoContainer, isReady, pod, selecting, sleepContainer, template } from './pods.ts';
 
 const containersWithColour = (value: string) => [echoContainer({ env: [{ name: 'COLOUR', value }] })];

@@ -1,7 +1,7 @@
 import { isUpkeepSeed } from '../fleets.ts';
-import { createSpecCache } from '../memory.ts';
+import { createSpecCache } from '../spec-cache.ts';
 import { rotationScheduleOf, runRotationSchedule } from '../rotations/run-rotation-schedule.ts';
-import { playReversedRotation, reversedRotations } from '../rotations/turned-around.ts';
+import { playReversedRotation, reversedRotations } from '../rotations/reversed-rotations.ts';
 import { regressions } from '../regressions.ts';
 import { runSchedule } from '../run-schedule.ts';
 import { scheduleOf } from '../schedules.ts';

@@ -36,7 +36,7 @@ export const membersSeenByTests: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'activities/etcd/steadiness.test.ts',
+      file: 'activities/etcd/sync-tracker.test.ts',
       name: 'adding or removing a learner restarts all timers',
     },
     [
@@ -44,7 +44,7 @@ export const membersSeenByTests: Mutant[] = [
         'I-12',
         'removing a learner restarts the wait before its peer URL may be reused',
         {
-          file: 'activities/etcd/steadiness.ts',
+          file: 'activities/etcd/sync-tracker.ts',
           find: '...members.map(',
           put: "...members.filter(({ role }) => role === 'voter').map(",
         },

@@ -4,7 +4,7 @@ const fence = 'activities/fence.ts';
 const records = 'activities/store/records.ts';
 const asked = { project: 'unit', file: 'client/requests.test.ts' } as const;
 const fences = { project: 'unit', file: 'activities/fence.test.ts' } as const;
-const turns = { project: 'unit', file: 'activities/turn.test.ts' } as const;
+const turns = { project: 'unit', file: 'activities/freeze-detector.test.ts' } as const;
 const stored = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
 
 /**
@@ -135,7 +135,7 @@ export const operatorSeenByTests: Mutant[] = [
     [
       'E-04',
       'an attempt that was frozen does nothing',
-      { file: 'activities/turn.ts', find: 'at - state.last > maxHeartbeatGapMs', put: 'false as boolean' },
+      { file: 'activities/freeze-detector.ts', find: 'at - state.last > maxHeartbeatGapMs', put: 'false as boolean' },
     ],
   ]),
   ...caughtByTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [

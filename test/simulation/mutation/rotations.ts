@@ -3,7 +3,7 @@ import { deletionEdit, caughtByRotations, type Mutant } from './mutant.ts';
 const stages = 'cluster/certificates/trust.ts';
 const decision = 'cluster/decide/rotation.ts';
 const keyStages = 'cluster/encryption/key-change.ts';
-const serving = 'cluster/encryption/serving.ts';
+const serving = 'cluster/encryption/cipher-rollout.ts';
 const keyLook = 'workflows/campaigns/key-change-look.ts';
 
 /** Mutants of the guards on rotating certificates and keys. */

@@ -10,7 +10,7 @@ import { modelFence, modelPlaces } from '../ports.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelDeclarations, modelStore } from './records.ts';
 import { modelEtcdKeys, modelKubernetesOfCampaigns } from './secrets.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 import { modelVault } from './vault.ts';
 
 export type CampaignActivities = RotationActivities & EncryptionActivities;

@@ -6,7 +6,7 @@ import type { Run } from '../calls.ts';
 import { logTrace } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelCampaignActivities, type CampaignActivities } from './activities.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 
 /** A running CA rotation or key change. Temporal keeps its progress even if the workers die. */
 export interface Campaign {

@@ -1,8 +1,8 @@
 import { servingApiServers } from '../model/serving.ts';
 import { violate, type Host, type World } from '../model/world.ts';
-import { apiServerFilesOn } from './life.ts';
+import { apiServerFilesOn } from './cluster-use.ts';
 import { cipherNeededFor, storedValueText } from './stored-values.ts';
-import type { StoredValue, RotationState } from './truth.ts';
+import type { StoredValue, RotationState } from './rotation-state.ts';
 
 /** P8: every healthy API server can read every stored Secret, except API servers that an operator chose not to wait for. */
 export function checkDecryption(world: World, truth: RotationState): void {

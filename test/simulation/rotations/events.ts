@@ -13,7 +13,7 @@ import { observe } from '../model/observe.ts';
 import { latest, logTrace } from '../model/world.ts';
 import { pick } from '../schedules.ts';
 import { crash } from '../simulation.ts';
-import type { EventProfile } from '../weathers.ts';
+import type { EventProfile } from '../event-profiles.ts';
 import { modelCampaignActivities } from './activities.ts';
 import type { RotationScene } from './scene.ts';
 

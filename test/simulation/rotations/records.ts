@@ -5,7 +5,7 @@ import { CkeError } from '../../../cluster/errors.ts';
 import type { Run } from '../calls.ts';
 import { latest } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 
 /** The part of the management etcd that campaigns use: desired state that is updated by compare-and-swap. */
 export function modelStore({ world, calls }: Simulation, truth: RotationState, run: Run): Store {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createSpecCache } from '../memory.ts';
+import { createSpecCache } from '../spec-cache.ts';
 import { rotationScheduleOf, runRotationSchedule } from './run-rotation-schedule.ts';
 
 /** This test always plays the same schedules. Use `npm run simulate -- --about rotations` to try new ones. */

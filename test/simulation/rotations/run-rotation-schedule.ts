@@ -3,7 +3,7 @@ import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
 import { ciphersOf } from '../../../cluster/encryption/key-change.ts';
 import { endFaults } from '../events.ts';
 import { lostMembers } from '../faults.ts';
-import type { SpecCache } from '../memory.ts';
+import type { SpecCache } from '../spec-cache.ts';
 import type { FleetShape } from '../model/fleet.ts';
 import { latest, seeded, violate, type World } from '../model/world.ts';
 import { whyNotConverged } from '../plan-properties.ts';

@@ -9,7 +9,7 @@ import { isReachable, type Host, type ModelContainer, type World } from '../mode
 import { pick } from '../schedules.ts';
 import type { Simulation } from '../simulation.ts';
 import { bytesOf } from './stored-values.ts';
-import type { DataKey, StoredValue, RotationState } from './truth.ts';
+import type { DataKey, StoredValue, RotationState } from './rotation-state.ts';
 
 const registry = '/registry/secrets/';
 

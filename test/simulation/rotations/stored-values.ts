@@ -1,5 +1,5 @@
 import { kmsPluginName, kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
-import type { StoredValue } from './truth.ts';
+import type { StoredValue } from './rotation-state.ts';
 
 const ascii = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
 

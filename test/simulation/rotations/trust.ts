@@ -5,7 +5,7 @@ import type { Component } from '../../../cluster/components/component.ts';
 import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 import type { InstalledSet } from '../model/file-sets.ts';
 import { isReachable, latest, violate, type Host, type World } from '../model/world.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 
 /** The credentials that a running process presents (`shows`) and trusts (`believes`), whether loaded at startup or reloaded from files. */
 interface RunningCredentials {

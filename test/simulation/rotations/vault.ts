@@ -5,7 +5,7 @@ import { splitCipher } from '../../../cluster/encryption/cipher.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Run } from '../calls.ts';
 import type { Simulation } from '../simulation.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 
 /** A marker that is in every secret of the model and must appear nowhere else (P12). */
 export const secretMark = 'TOP-SECRET';

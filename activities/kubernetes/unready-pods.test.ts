@@ -2,7 +2,7 @@ import type { V1ContainerState, V1ContainerStatus } from '@kubernetes/client-nod
 import { describe, expect, test } from 'vitest';
 import type { UnreadyPod } from '../../cluster/resources/built-in/dns-health.ts';
 import type { AsJson, Event, Pod } from './core.ts';
-import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './idle-pods.ts';
+import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './unready-pods.ts';
 
 const created = '2026-01-01T00:00:00Z';
 const stopped = '2026-01-01T01:00:00Z';

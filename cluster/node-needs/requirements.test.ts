@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document, nodes, withKms } from '../declaration/testing/minimal.ts';
-import { type NodeRequirements, requirementsOf, requirementsWithAddons } from './demands.ts';
+import { type NodeRequirements, requirementsOf, requirementsWithAddons } from './requirements.ts';
 
 const config = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const declaration = accepted(

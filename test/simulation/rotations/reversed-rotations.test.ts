@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { openRotations } from '../../../cluster/certificates/trust.ts';
-import { createSpecCache } from '../memory.ts';
+import { createSpecCache } from '../spec-cache.ts';
 import { latest } from '../model/world.ts';
 import { whyOldIssuersRemain } from './trust.ts';
-import { playReversedRotation, reversedRotations } from './turned-around.ts';
+import { playReversedRotation, reversedRotations } from './reversed-rotations.ts';
 
 test.each(reversedRotations)(
   'credentials stay trusted when the rotation of $of is reversed while $while',

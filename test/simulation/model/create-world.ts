@@ -8,7 +8,7 @@ import { attributeChanges } from '../../../cluster/node-attributes/attribute-cha
 import type { OwnedAttributes } from '../../../cluster/observation.ts';
 import { containerLabels } from '../../../activities/labels.ts';
 import { create } from './engine.ts';
-import type { SpecCache } from '../memory.ts';
+import type { SpecCache } from '../spec-cache.ts';
 import { spareControlPlane, spareWorker, type FleetShape } from './fleet.ts';
 import { hostOf, seeded, type Host, type World } from './world.ts';
 

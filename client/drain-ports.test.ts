@@ -3,7 +3,7 @@ import { fencedError } from '../activities/store/epoch.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import type { DrainRecord, NodeLease } from '../cluster/observation.ts';
-import { createDrainPorts, underNewestEpoch, whyNotStop } from './serving-nodes.ts';
+import { createDrainPorts, underNewestEpoch, whyNotStop } from './drain-ports.ts';
 import type { Session } from './session.ts';
 
 const server = (name: string, health = 'healthy'): NodeView => ({
@@ -57,7 +57,7 @@ test('a drain continues under the new epoch when an operation begins in the mean
 
 const did: string[] = [];
 vi.mock('../activities/credentials.ts', () => ({ ownCredentials: () => ({ kubernetes: async () => ({}) }) }));
-vi.mock('./last-round.ts', () => ({ untilLastRoundIsOver: async () => did.push('the last round is over') }));
+vi.mock('./earlier-steps.ts', () => ({ untilLastRoundIsOver: async () => did.push('the last round is over') }));
 vi.mock('./commands/pause.ts', () => ({ tellEntity: async () => did.push('reconcile is woken') }));
 vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
   createKubernetes: () => ({

@@ -10,7 +10,7 @@ import {
   frontProxyHeaders,
   startConnectionSampler,
   type ConnectionSampler,
-} from './talks.ts';
+} from './tls-connections.ts';
 
 /** A certificate or token, with a check of whether the component that verifies it currently accepts it. */
 export interface CapturedCredential {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runQueuedLogin, type LoginTicket } from './login-turns.ts';
+import { runQueuedLogin, type LoginTicket } from './login-queue.ts';
 
 /** Queues `count` logins. Each login that begins adds a function to `begun`, and lasts until that function is called. */
 function start(count: number, wantedBy: LoginTicket['wantedBy']) {

@@ -11,7 +11,7 @@ import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { notifyEntity } from './commands/pause.ts';
 import { declaredNode } from './declared-node.ts';
 import type { DrainPorts } from './drained-node.ts';
-import { waitForStepsBeforePause } from './last-round.ts';
+import { waitForStepsBeforePause } from './earlier-steps.ts';
 import { askView } from './look.ts';
 import { operatorName } from './operator.ts';
 import type { Session } from './session.ts';

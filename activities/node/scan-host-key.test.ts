@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { Server } from 'ssh2';
 import { newSshKey, authorizedKeyLineOf } from '../vault/ssh-keys.ts';
 import { fingerprintOf } from './host-key.ts';
-import { scanHostKey } from './shown-host-key.ts';
+import { scanHostKey } from './scan-host-key.ts';
 
 const key = newSshKey('test');
 const logins: string[] = [];

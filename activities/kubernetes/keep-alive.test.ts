@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../test/fixtures/etcd-certificates.ts';
-import { sendIdempotentRequest, createKeepAliveAgent } from './kept-connections.ts';
+import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-kept-'));
 const agent = createKeepAliveAgent({ rejectUnauthorized: false });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { KubernetesObject } from '../kubernetes-object.ts';
-import { withCaBundle, wantsCaInjection } from './trusting.ts';
+import { withCaBundle, wantsCaInjection } from './ca-injection.ts';
 
 const named = (kind: string, rest: Partial<KubernetesObject>, annotations: Record<string, string> = {}) => ({
   apiVersion: 'v1',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createCallQueue } from './turns.ts';
+import { createCallQueue } from './call-queue.ts';
 
 const tick = () => new Promise((resolve) => setTimeout(resolve, 1));
 

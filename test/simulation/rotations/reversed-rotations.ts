@@ -1,6 +1,6 @@
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { openRotations, rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
-import type { SpecCache } from '../memory.ts';
+import type { SpecCache } from '../spec-cache.ts';
 import { latest, violate } from '../model/world.ts';
 import { crash, finish, settle, startOperation, tick } from '../simulation.ts';
 import { modelCampaignActivities } from './activities.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mayEarlierStepsRun, type OperationSnapshot } from './last-round.ts';
+import { mayEarlierStepsRun, type OperationSnapshot } from './earlier-steps.ts';
 
 const at = (since: string, round: number): OperationSnapshot => ({ since, round, running: [] });
 

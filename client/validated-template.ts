@@ -4,7 +4,7 @@ import { type InventoryTemplate, parseTemplate } from '../cluster/declaration/in
 import { peekNameAndVersion } from '../cluster/declaration/parse.ts';
 import { problemText } from '../cluster/declaration/problem-text.ts';
 import { readDeclaration } from './declaration-file.ts';
-import { fileRefusedError } from './judged-file.ts';
+import { fileRefusedError } from './validated-file.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 

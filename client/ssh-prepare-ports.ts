@@ -7,7 +7,7 @@ import { collectServerFacts } from '../activities/node/server-facts.ts';
 import { nodeTarget } from '../activities/node/target.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { describeComplaint } from '../cluster/errors.ts';
-import { type NodeRequirements, requirementsWithAddons } from '../cluster/node-needs/demands.ts';
+import { type NodeRequirements, requirementsWithAddons } from '../cluster/node-needs/requirements.ts';
 import { withManualCure } from '../cluster/node-needs/lack.ts';
 import { lacksOf } from '../cluster/node-needs/lacks.ts';
 import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './turn.ts';
+import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './freeze-detector.ts';
 
 /** Whether an activity attempt still has its turn (the right to act) after heartbeats or checks at these seconds. */
 async function askedAt(...seconds: number[]): Promise<string> {

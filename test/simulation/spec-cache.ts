@@ -1,7 +1,7 @@
 import { componentInfo, type Component } from '../../cluster/components/component.ts';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
 import { explainDrift } from '../../cluster/components/drift.ts';
-import { imageFromSpecLabel } from '../../cluster/components/made-image.ts';
+import { imageFromSpecLabel } from '../../cluster/components/image-from-label.ts';
 import type { EtcdMembershipSpec } from '../../cluster/components/etcd.ts';
 import { specText, type ComponentSpec } from '../../cluster/components/spec.ts';
 import type { Compare } from '../../cluster/decide/facts.ts';

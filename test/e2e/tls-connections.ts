@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { ports } from '../../cluster/components/endpoint.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
-import { repeatUntilStopped } from './again.ts';
+import { repeatUntilStopped } from './repeat.ts';
 import type { Identity } from './api-client.ts';
 import { declaredNames } from './declaration.ts';
 import { lab } from './story.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pollDelayAfter } from './look-again.ts';
+import { pollDelayAfter } from './poll-delay.ts';
 
 test.each<[waited: number, pause: number]>([
   [0, 200],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document, fleet, options } from '../declaration/testing/minimal.ts';
-import { declarationPartsBehind } from './asked-parts.ts';
+import { declarationPartsBehind } from './approval-scope.ts';
 
 const before = {
   ...fleet(1, 2),

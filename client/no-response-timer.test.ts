@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createNoResponseTimer } from './silence.ts';
+import { createNoResponseTimer } from './no-response-timer.ts';
 
 test('an unresponsive server is retried until it has been silent for 120 s', () => {
   let now = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
-import { createSyncTracker } from './steadiness.ts';
+import { createSyncTracker } from './sync-tracker.ts';
 
 const member = (id: string, sync: EtcdMember['sync'] = 'synced', role: EtcdMember['role'] = 'voter'): EtcdMember => ({
   id,

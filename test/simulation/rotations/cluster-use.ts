@@ -3,7 +3,7 @@ import { servingApiServers } from '../model/serving.ts';
 import type { Host, World } from '../model/world.ts';
 import { pick } from '../schedules.ts';
 import { pollKmsPlugin, write } from './secrets.ts';
-import type { RotationState } from './truth.ts';
+import type { RotationState } from './rotation-state.ts';
 
 /** How long a token is in use. The old and the new signing key are both valid for longer (the model's `token_overlap_hours`). */
 const tokenSeconds = 60;

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../cluster/declaration/testing/minimal.ts';
-import { validateDeclarationFile } from './judged-file.ts';
+import { validateDeclarationFile } from './validated-file.ts';
 
 /** A declaration that release 0.1.0 accepted. That release did not store the Kubernetes version with it. */
 const stored = { revision: 3, text: document(), by: 'alice', at: '2026-01-01T00:00:00Z' };

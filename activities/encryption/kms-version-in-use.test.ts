@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { vaultKmsEncryption, declare } from '../../cluster/decide/testing/fleet.ts';
 import type { KmsKeyId } from '../kubernetes/kms-key-id.ts';
-import { whyKmsVersionNotInUse } from './noticed-version.ts';
+import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
 
 const hashOf = (version: string): KmsKeyId => ({
   state: 'known',

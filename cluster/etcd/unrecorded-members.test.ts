@@ -11,7 +11,7 @@ import {
   type Change,
 } from '../decide/testing/situations.ts';
 import type { Membership } from '../observation.ts';
-import { withUnrecordedMembers } from './standing-members.ts';
+import { withUnrecordedMembers } from './unrecorded-members.ts';
 
 const restored =
   (name: string, membership?: Membership): Change =>
