@@ -57,8 +57,8 @@ test('a drain continues under the new epoch when an operation begins in the mean
 
 const did: string[] = [];
 vi.mock('../activities/credentials.ts', () => ({ ownCredentials: () => ({ kubernetes: async () => ({}) }) }));
-vi.mock('./earlier-steps.ts', () => ({ untilLastRoundIsOver: async () => did.push('the last round is over') }));
-vi.mock('./commands/pause.ts', () => ({ tellEntity: async () => did.push('reconcile is woken') }));
+vi.mock('./earlier-steps.ts', () => ({ waitForStepsBeforePause: async () => did.push('the last round is over') }));
+vi.mock('./commands/pause.ts', () => ({ notifyEntity: async () => did.push('reconcile is woken') }));
 vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
   createKubernetes: () => ({
     schedulability: async () => 'schedulable',

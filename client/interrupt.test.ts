@@ -7,7 +7,7 @@ const module = new URL('interrupt.ts', import.meta.url).href;
 
 /** Runs `program` in a child process, sends the next signal each time it prints, and returns its exit code and signal. */
 async function endOf(program: string, signals: NodeJS.Signals[]) {
-  const script = `import { exitOnSignals, interruption } from '${module}'; endOnSignals(); ${program}`;
+  const script = `import { exitOnSignals, abortOnCtrlC } from '${module}'; exitOnSignals(); ${program}`;
   const argv = ['--input-type=module', '--eval', `${script}; console.log('ready'); setInterval(() => {}, 1000);`];
   const child = spawn(execPath, argv, {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -30,10 +30,10 @@ test.each<[NodeJS.Signals, number]>([
 });
 
 test('the first Ctrl-C stops watching, and the second exits the program', async () => {
-  const watching = `interruption().addEventListener('abort', () => console.log('detached'))`;
+  const watching = `abortOnCtrlC().addEventListener('abort', () => console.log('detached'))`;
   expect(await endOf(watching, ['SIGINT', 'SIGINT'])).toEqual([130, null]);
 });
 
 test('after Ctrl-C, a watcher that waits for an unresponsive server does not keep the program running', async () => {
-  expect(await endOf('interruption()', ['SIGINT'])).toEqual([130, null]);
+  expect(await endOf('abortOnCtrlC()', ['SIGINT'])).toEqual([130, null]);
 });

@@ -4,7 +4,7 @@ import type { PendingActivity } from './decrypt-failures.ts';
 import { watchRun } from './watch-run.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: () => Promise.resolve() }));
-vi.mock('./interrupt.ts', () => ({ interruption: () => new AbortController().signal }));
+vi.mock('./interrupt.ts', () => ({ abortOnCtrlC: () => new AbortController().signal }));
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -25,7 +25,7 @@ vi.mock('./proxies.ts', () => ({
     applyInventory: (...args: unknown[]): unknown => follow(...args),
     recordFailedInventory: (...args: unknown[]): unknown => record(...args),
   },
-  lookingActivities: {},
+  generalActivities: {},
 }));
 
 test('each repair that an inventory requests gets its own workflow, unless the machine already has a repair workflow', async () => {
