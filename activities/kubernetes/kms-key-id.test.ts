@@ -1,5 +1,21 @@
-import { expect, test } from 'vitest';
-import { newestHash } from './kms-key-id.ts';
+import type { IncomingMessage } from 'node:http';
+import { Agent } from 'node:https';
+import { PassThrough } from 'node:stream';
+import { expect, test, vi } from 'vitest';
+import { sendIdempotentRequest } from './keep-alive.ts';
+import { kmsKeyIdAt, newestHash } from './kms-key-id.ts';
+
+vi.mock('./keep-alive.ts');
+
+test('a response that breaks off leaves the key id unknown, and does not crash the worker', async () => {
+  const response = Object.assign(new PassThrough(), { statusCode: 200 });
+  vi.mocked(sendIdempotentRequest).mockResolvedValue(response as unknown as IncomingMessage);
+  const credentials = { ca: '', certificate: '', privateKey: '' };
+  const keyId = kmsKeyIdAt({ address: '127.0.0.1', credentials, agent: new Agent() });
+  await Promise.resolve();
+  expect(() => response.emit('error', new Error('aborted'))).not.toThrow();
+  expect(await keyId).toEqual({ state: 'unknown', because: 'aborted' });
+});
 
 const line = (hash: string, time: string, provider = 'vault'): string =>
   `apiserver_envelope_encryption_key_id_hash_status_last_timestamp_seconds{apiserver_id_hash="sha256:aa",key_id_hash="sha256:${hash}",provider_name="${provider}"} ${time}`;

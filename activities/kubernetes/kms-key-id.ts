@@ -34,7 +34,9 @@ export function kmsKeyIdAt({ address, credentials, agent }: MetricsTarget): Prom
       }
       const lines: string[] = [];
       response.on('error', failed);
+      // readline emits the response's errors again, and an error without a listener would end the process.
       createInterface({ input: response })
+        .on('error', failed)
         .on('line', (line) => void (line.startsWith(metric) && lines.push(line)))
         .on('close', () => resolve({ state: 'known', hash: newestHash(lines) }));
     }, failed);
