@@ -2,7 +2,6 @@ import { kmsPluginAuthority } from '../cluster/certificates/certificate.ts';
 import { kmsLoginDriftReasons } from './rotation-login.ts';
 import { tokenSigner, trustedIssuers, type Rotatable, type Rotation } from '../cluster/certificates/trust.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
-import { CkeError } from '../cluster/errors.ts';
 import { serversOf } from './kubernetes/servers-of.ts';
 import type { ApiServers } from './kubernetes/servers.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
@@ -75,7 +74,8 @@ const formatNames = (names: string[]): string =>
   names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', ');
 
 /**
- * Restarts each workload whose pods may trust only the old CA, once per rotation. `pendingTrustHolders` lists the pods that can't be restarted.
+ * Restarts each workload whose pods may trust only the old CA, once per rotation. `pendingTrustHolders` lists the pods that can't be
+ * restarted.
  */
 export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;
@@ -101,22 +101,10 @@ export async function unpublishOldClientCa(
   { declaration, of, rotation }: RotationInput,
 ): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;
+  const ca = { cluster: declaration.name, authority: of };
+  // The old issuer is deleted only after its CA was unpublished, so a missing issuer means that an earlier attempt has done the work.
+  if (!(await ports.vault.issuers(ca)).includes(rotation.from)) return;
+  const certificate = await ports.vault.authorityBundle({ ...ca, issuers: [rotation.from] });
   const servers = await serversOf(ports.credentials, declaration);
-  const certificate = await oldCa(ports, { cluster: declaration.name, of, name: rotation.from });
-  if (certificate === undefined) return;
   await ports.kubernetes.unpublishClientCa({ ...servers, key: configMapKeys[of], certificate });
-}
-
-/** The old CA's certificate. Undefined if Vault no longer has the issuer, which means that the CA was removed earlier. */
-async function oldCa(
-  { vault }: HolderPorts,
-  { cluster, of, name }: { cluster: string; of: keyof typeof configMapKeys; name: string },
-): Promise<string | undefined> {
-  try {
-    return await vault.authorityBundle({ cluster, authority: of, issuers: [name] });
-  } catch (error) {
-    const gone = error instanceof CkeError && ['NotInitialised', 'VaultFailed'].includes(error.complaint.code);
-    if (gone) return undefined;
-    throw error;
-  }
 }

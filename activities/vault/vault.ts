@@ -1,7 +1,7 @@
 import type { Cipher } from '../../cluster/encryption/cipher.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { Rotatable } from '../../cluster/certificates/trust.ts';
-import { readAuthorityBundle } from './authority.ts';
+import { listIssuers, readAuthorityBundle } from './authority.ts';
 import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
@@ -59,6 +59,8 @@ export interface Vault {
     cluster: string;
     names?: readonly string[];
   }): Promise<{ publicKey: string; privateKey: string }[]>;
+  /** Names of an authority's issuers, with the default issuer first. */
+  issuers(asked: { cluster: string; authority: Authority }): Promise<string[]>;
   /** Name of the default issuer, or of the current key pair for service-account tokens. */
   currentIssuer(asked: { cluster: string; of: Rotatable }): Promise<string>;
   /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
@@ -135,6 +137,8 @@ export function createVault({
       withToken(cluster, (token) => readAuthorityBundle({ client, token, cluster, authority }, issuers)),
     serviceAccountKeys: ({ cluster, names }) =>
       withToken(cluster, (token) => readServiceAccountKeys({ client, token, cluster }, names)),
+    issuers: ({ cluster, authority }) =>
+      withToken(cluster, (token) => listIssuers({ client, token, cluster, authority })),
     currentIssuer: ({ cluster, of }) => withToken(cluster, (token) => currentIssuer({ client, token, cluster, of })),
     prepareIssuer: ({ cluster, of, name }) =>
       withToken(cluster, (token) => prepareIssuer({ client, token, cluster, of }, name)),

@@ -63,6 +63,7 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
     await vault.retireIssuer({ cluster, of, name: from, successor: to });
     await vault.retireIssuer({ cluster, of, name: from, successor: to });
     expect(await vault.currentIssuer({ cluster, of })).toBe(to);
+    expect(await vault.issuers({ cluster, authority: of })).toEqual([to]);
     expect(await vault.authorityBundle({ cluster, authority: of })).toBe(
       await vault.authorityBundle({ cluster, authority: of, issuers: [to] }),
     );

@@ -49,6 +49,7 @@ export function modelVault({ world, calls }: Simulation, truth: RotationState, r
       return `ciphers ${ciphers.join()}\n${secret(`keys ${keys.join()}`)}`;
     },
     registryLogin: async () => ({ username: 'robot', password: secret('password') }),
+    issuers: async ({ authority }) => [...issuersOf(authority)],
     currentIssuer: async ({ of }) => issuersOf(of)[0] ?? '',
     prepareIssuer: ({ of, name }) =>
       effect(`make ${name} of ${of}`, () => {
