@@ -1,5 +1,5 @@
 import type { Declaration } from '../declaration/declaration.ts';
-import { flagValue } from '../declaration/extra-args.ts';
+import { booleanFlag } from '../declaration/extra-args.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { ComponentDefinition } from './definition.ts';
 import { ports, readyPath } from './endpoint.ts';
@@ -38,5 +38,5 @@ export const rivers: ComponentDefinition = {
 
 /** If the user disabled anonymous requests, a 401 also passes the check: it shows that the API server answers. */
 function expectedStatus({ options }: Declaration): string {
-  return flagValue(options['kube-api'].extra_args, 'anonymous-auth') === 'false' ? '200|401' : '200';
+  return booleanFlag(options['kube-api'].extra_args, 'anonymous-auth') === 'false' ? '200|401' : '200';
 }

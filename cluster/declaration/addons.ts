@@ -1,3 +1,5 @@
+import { ownEntry } from './mapping.ts';
+
 /** Third-party manifests that belong to a cluster. They are fetched when the declaration is applied, and pinned by their SHA-256. */
 export interface Addon {
   name: string;
@@ -25,7 +27,7 @@ const retiredAddons: Readonly<Record<string, string>> = {
 
 /** Source of a declared add-on; undefined when the add-on has neither a declared nor a default source. */
 export function addonSource({ name, source }: { name: string; source?: string }): string | undefined {
-  return source ?? knownAddons[name] ?? retiredAddons[name];
+  return source ?? ownEntry(knownAddons, name) ?? ownEntry(retiredAddons, name);
 }
 
 export function isRetiredAddon({ name, source }: Pick<Addon, 'name' | 'source'>): boolean {

@@ -1,5 +1,5 @@
 import type { Finding } from './problem.ts';
-import { flagRestriction, isRepeatable, riversFlags } from './service-flags.ts';
+import { flagRestriction, isRepeatable, normaliseGoBoolean, riversFlags } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 
 const entry = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
@@ -17,6 +17,12 @@ export function flagOf(text: string): { name: string; value: string } | undefine
 /** The value of the last entry that sets a flag. */
 export function flagValue(extraArgs: readonly string[], name: string): string | undefined {
   return extraArgs.map(flagOf).findLast((flag) => flag?.name === name)?.value;
+}
+
+/** Like `flagValue`, but returns `true` or `false` for every spelling of a boolean that Go accepts, such as `1` or `False`. */
+export function booleanFlag(extraArgs: readonly string[], name: string): string | undefined {
+  const value = flagValue(extraArgs, name);
+  return value && normaliseGoBoolean(value);
 }
 
 /** Validates one entry of `extra_args` (D-11, D-13). */

@@ -15,3 +15,7 @@ export function rename(mapping: Mapping, from: string, to: string): void {
   mapping[to] = mapping[from];
   delete mapping[from];
 }
+
+/** Looks up a name that a user typed. Unlike `table[name]`, this does not find inherited properties such as `constructor`. */
+export const ownEntry = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined =>
+  Object.hasOwn(table, name) ? table[name] : undefined;

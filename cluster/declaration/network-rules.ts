@@ -1,6 +1,6 @@
 import type { DeclarationParts } from './cross-rules.ts';
 import { POD_CIDR_PLACEHOLDER } from './cni-conf.ts';
-import { flagOf, flagValue } from './extra-args.ts';
+import { booleanFlag, flagOf } from './extra-args.ts';
 import type { Pool } from './pools.ts';
 import { problemAt, redactedValueText } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
@@ -164,7 +164,7 @@ function nodeCidrProblems({ fields }: DeclarationParts): Problem[] {
       ];
     });
   const uses = kubelets(fields).some(({ kubelet }) => kubelet.cni_conf_file?.content.includes(POD_CIDR_PLACEHOLDER));
-  if (!uses || flagValue(extraArgs, 'allocate-node-cidrs') === 'true') return [];
+  if (!uses || booleanFlag(extraArgs, 'allocate-node-cidrs') === 'true') return [];
   const finding = {
     code: 'required',
     got: redactedValueText(undefined),

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { ownEntry } from './mapping.ts';
 import { problemAt } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
 import { isSecretName } from './secrets.ts';
@@ -169,7 +170,7 @@ const misnamed: Readonly<Record<string, string>> = {
 function unknownField(steps: PathStep[], known: string[], root: unknown): Problem {
   const name = String(steps.at(-1));
   if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteral);
-  const near = misnamed[name] ?? closestName(name, known);
+  const near = ownEntry(misnamed, name) ?? closestName(name, known);
   return problemAt(steps, valueAt(root, steps), {
     code: 'unknown-field',
     want: near ?? listed(known),

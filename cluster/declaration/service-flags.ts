@@ -1,3 +1,5 @@
+import { ownEntry } from './mapping.ts';
+
 /**
  * A key of `options` in cluster.yaml. This type can't be `keyof Options`, because `Options` is inferred from a schema that uses this type.
  */
@@ -162,13 +164,13 @@ export type FlagRestriction = 'free' | 'managed' | 'forbidden';
 
 /** Whether a user may set a flag of a component to a value. `name` has no leading dashes. */
 export function flagRestriction(component: ServiceName, name: string, value: string): FlagRestriction {
-  const risky = forbidden[component][name];
+  const risky = ownEntry(forbidden[component], name);
   if (risky !== undefined && (risky.length === 0 || risky.includes(normaliseGoBoolean(value)))) return 'forbidden';
   return managed[component].includes(name) ? 'managed' : 'free';
 }
 
 /** Normalises a boolean to `true` or `false`, because Go's flag parser accepts several spellings of each. */
-function normaliseGoBoolean(value: string): string {
+export function normaliseGoBoolean(value: string): string {
   if (/^(1|t|true)$/iu.test(value)) return 'true';
   return /^(0|f|false)$/iu.test(value) ? 'false' : value;
 }

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { addonSource } from './addons.ts';
+import { accepted, document, options, refused } from './testing/minimal.ts';
+
+test('a flag named after a property of every JavaScript object is treated like any other flag', () => {
+  const { options: declared } = accepted(document(options('kubelet', 'extra_args: [--constructor=x]')));
+  expect(declared.kubelet.extra_args).toContain('--constructor=x');
+});
+
+test('an add-on named `constructor` has no default source', () => {
+  expect(addonSource({ name: 'constructor' })).toBeUndefined();
+});
+
+test('the hint for the unknown field `toString` does not suggest a JavaScript function', () => {
+  const [problem] = refused(document({ toString: 'toString: 1' }));
+  expect(problem).toMatchObject({ code: 'unknown-field', hint: expect.not.stringContaining('function') });
+});
