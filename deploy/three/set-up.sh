@@ -135,6 +135,11 @@ retry "$first" "$once temporal-namespace"
 
 # Stop all workers before starting any, so that workers of two releases never run at the same time.
 echo 'Workers'
-for each; do on "$each" docker compose --progress quiet stop temporal-ui logins worker & done
-wait
+stopping=
+for each; do
+  on "$each" docker compose --progress quiet stop temporal-ui logins worker &
+  stopping="$stopping $!"
+done
+# `wait` without a process id would hide a failure.
+for pid in $stopping; do wait "$pid"; done
 for each; do on "$each" "$up"; done
