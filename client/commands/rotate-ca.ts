@@ -152,7 +152,7 @@ function nothingToRollBack(cluster: string, of: Rotatable): CkeError {
 
 /** @throws CkeError RotationRefused unless the person answers yes */
 async function requireYes(cluster: string, of: Rotatable): Promise<void> {
-  if ((await askPerson(`${of} of ${cluster} gets a new CA. Type yes to go on: `)) === 'yes') return;
+  if ((await askPerson(`${of} of ${cluster} gets a new CA. Type yes to go on: `))?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'RotationRefused',
     message: `the declaration requires a person's confirmation for certificate-authority-rotation`,

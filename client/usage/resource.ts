@@ -30,7 +30,7 @@ function setResourcesCommand(): Command {
   return withExamples(withOutput(withCluster(withSources(command))), [
     'cke-client resource set manifests/ --wait',
     'helm template web ./chart --namespace web | cke-client resource set -',
-    'cke-client resource diff manifests/ --prune && cke-client resource set manifests/ --prune',
+    'cke-client resource set manifests/ --prune',
   ]);
 }
 
