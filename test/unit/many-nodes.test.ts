@@ -28,13 +28,16 @@ const copyOf = ({ declaration, observation, setAside }: Facts): Facts => ({
 
 const workersOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(3).map(({ name }) => name);
 
-/** Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. */
+/**
+ * Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. Only this thread is
+ * measured, because other threads collect the garbage of earlier test files.
+ */
 function cpuOf(run: () => unknown): number {
   run();
   const spent = Array.from({ length: 3 }, () => {
-    const before = process.cpuUsage();
+    const before = process.threadCpuUsage();
     run();
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.threadCpuUsage(before);
     return (user + system) / 1000;
   });
   return Math.min(...spent);
@@ -60,7 +63,8 @@ function sick(facts: Facts): Facts {
   return { ...unreachable(...workers.slice(0, third))(copyOf(facts)), setAside };
 }
 
-describe('run time grows at most linearly with the number of nodes', () => {
+// A noisy machine can spoil one measurement, but quadratic growth fails every attempt.
+describe('run time grows at most linearly with the number of nodes', { retry: 2 }, () => {
   test('making a decision', () => {
     expect(growth((facts) => facts, decide)).toBeLessThan(20);
     expect(growth(sick, decide)).toBeLessThan(20);
