@@ -15,8 +15,8 @@ export const reloadableCertificatePorts: Partial<Record<Component, { kind: Certi
 };
 
 /**
- * The serial number of the certificate that a server presents now, in the format of `normalizeSerial`. The certificate is not verified, only
- * compared. Throws the connection's error.
+ * The serial number of the certificate that a server presents now, in the format of `normalizeSerial`. The certificate is not verified,
+ * only compared. Throws the connection's error.
  */
 export function servedSerial({ address, port }: { address: string; port: number }): Promise<string> {
   return new Promise((resolve, reject) => {

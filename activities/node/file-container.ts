@@ -19,7 +19,9 @@ export interface FileContainerOptions {
   /** The container's image. We use the rivers image, because it has a POSIX shell and coreutils. */
   image: string;
   cluster: string;
-  /** Extra directories to mount, e.g. etcd's data directory. The directories of the components' files (`fileSetRoots`) are always mounted. */
+  /**
+   * Extra directories to mount, e.g. etcd's data directory. The directories of the components' files (`fileSetRoots`) are always mounted.
+   */
   directories: string[];
 }
 

@@ -162,8 +162,8 @@ function isValidUntilEvent({ seen, before }: CachedObservation, stream: EventStr
 }
 
 /**
- * Uptime in seconds at which a container's health port is probed for the last time. From `assumeHealthySeconds` on, a running container counts as
- * healthy without a probe.
+ * Uptime in seconds at which a container's health port is probed for the last time. From `assumeHealthySeconds` on, a running container
+ * counts as healthy without a probe.
  */
 const lastProbeSeconds = assumeHealthySeconds - 10;
 

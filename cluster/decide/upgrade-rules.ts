@@ -101,8 +101,8 @@ export function allowRevertOfUnusedVersion(
 
 /**
  * Allows `wished`, the new declaration, to skip a Kubernetes minor if no API server is more than one minor behind `wished`. The cluster
- * then runs a newer version than the accepted declaration names, and `wished` corrects that (see `api-server-downgrade.ts`). Returns `problems`
- * without the error about the skipped minor.
+ * then runs a newer version than the accepted declaration names, and `wished` corrects that (see `api-server-downgrade.ts`). Returns
+ * `problems` without the error about the skipped minor.
  */
 export function allowSkipIfAlreadyUpgraded(
   problems: Problem[],

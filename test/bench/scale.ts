@@ -8,7 +8,7 @@ import { printTable } from './scale/print-table.ts';
 import type { ProgramOptions } from './scale/program.ts';
 
 /**
- * `growth` measures a worker's computation. `measureFleetObservations` measures its observations and its watch over SSH. `program` measures everything from
+ * `growth` measures a worker's computation. `looks` measures its observations and its watch over SSH. `program` measures everything from
  * `apply` on, with a real Temporal, Vault, etcd and API server, and needs root.
  */
 const parts = ['growth', 'looks', 'program'] as const;

@@ -300,7 +300,11 @@ describe('no output bypasses the escaping', () => {
     const rooms = ['workflows', 'client'];
     expect(found(/setCurrentDetails/u, rooms, ['workflows/show-details.ts'])).toEqual([]);
     expect(
-      found(/\bstatic(?:Summary|Details): (?!inMarkdown`|about\.|(?:definition\.)?details\b)/u, rooms, []),
+      found(
+        /\bstatic(?:Summary|Details): (?!inMarkdown`|workflowDescriptions\.|(?:definition\.)?details\b)/u,
+        rooms,
+        [],
+      ),
     ).toEqual([]);
     expect(found(/\{ summary: (?!'|escapedLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
   });

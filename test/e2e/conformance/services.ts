@@ -239,7 +239,7 @@ async function untilAnswers(place: CheckNamespace, address: string, pods: string
 }
 
 /**
- * Waits until kube-proxy on the node of the pod `startClientPod` knows the Service `web` with all of these pods. kube-proxy learns of Services in
+ * Waits until kube-proxy on the node of the client pod knows the Service `web` with all of these pods. kube-proxy learns of Services in
  * creation order, so it knows `web` once a newer Service for the same pods responds.
  */
 async function untilProxyKnowsService(place: CheckNamespace, pods: string[]): Promise<void> {
