@@ -15,17 +15,27 @@ export async function networkInUse(network: string, except: string): Promise<boo
     .some(({ addr_info }) => addr_info.some(({ local }) => local?.startsWith(`${network}.`)));
 }
 
+/**
+ * A fixed MAC address for an IPv4 address, as real hardware has. By default a node would get a new MAC address at each boot, and the bridge
+ * would take the lowest address of its ports. Peers would then send to the old address until their ARP entry expires, for up to 50 s.
+ */
+function macAddressOf(address: string): string {
+  return ['02', '00', ...address.split('.').map((octet) => Number(octet).toString(16).padStart(2, '0'))].join(':');
+}
+
 /** Creates the lab's bridge unless it exists, sets its address and brings it up. */
 export async function ensureBridge({ bridge, gateway, prefixLength }: LabRecord): Promise<void> {
-  if (!(await linkExists(bridge))) await run('ip', ['link', 'add', bridge, 'type', 'bridge', 'forward_delay', '0']);
+  if (!(await linkExists(bridge)))
+    await run('ip', ['link', 'add', bridge, 'address', macAddressOf(gateway), 'type', 'bridge', 'forward_delay', '0']);
   await run('ip', ['addr', 'replace', `${gateway}/${prefixLength}`, 'dev', bridge]);
   await run('ip', ['link', 'set', bridge, 'up']);
 }
 
 /** Gives the network namespace of process `pid` an eth0 whose other end is on the bridge. */
-export async function connectNode({ bridge }: LabRecord, { link }: NodeRecord, pid: number): Promise<void> {
+export async function connectNode({ bridge }: LabRecord, { link, address }: NodeRecord, pid: number): Promise<void> {
   await deleteLink(link);
-  await run('ip', ['link', 'add', link, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', String(pid)]);
+  const eth0 = ['name', 'eth0', 'address', macAddressOf(address), 'netns', String(pid)];
+  await run('ip', ['link', 'add', link, 'type', 'veth', 'peer', ...eth0]);
   await run('ip', ['link', 'set', link, 'master', bridge, 'up']);
 }
 
