@@ -20,12 +20,17 @@ export async function withTemporal<T>(use: (client: Client) => Promise<T>): Prom
 /** PENDING_ACTIVITY_STATE_STARTED */
 const started = 2;
 
-/** The types of the activities in progress for a workflow, by default the current operation. Empty if the workflow is not running. */
-export async function runningActivities(client: Client, workflowId = operationWorkflowId(cluster)): Promise<string[]> {
+/**
+ * The types of the activities that the current operation is running. With `workerPid`, only the activities of that worker: Temporal keeps
+ * listing the activities of a killed worker until their heartbeats time out. Empty if no operation is running.
+ */
+export async function runningActivities(client: Client, workerPid?: number): Promise<string[]> {
   try {
-    const { raw } = await client.workflow.getHandle(workflowId).describe();
-    const pending = raw.pendingActivities ?? [];
-    return pending.flatMap(({ state, activityType }) => (Number(state) === started ? [activityType?.name ?? ''] : []));
+    const { raw } = await client.workflow.getHandle(operationWorkflowId(cluster)).describe();
+    return (raw.pendingActivities ?? [])
+      .filter(({ state }) => Number(state) === started)
+      .filter(({ lastWorkerIdentity }) => workerPid === undefined || lastWorkerIdentity?.endsWith(`#${workerPid}`))
+      .map(({ activityType }) => activityType?.name ?? '');
   } catch {
     return [];
   }

@@ -10,7 +10,8 @@ import { apply, printMeasurement, lab, reconcile, seconds, untilConverged } from
 import { runningActivities, withTemporal } from './temporal-server.ts';
 import { expectClusterIntact } from './intact.ts';
 
-const moments = 5;
+/** The activities during which the worker is killed, in the order in which a bootstrap reaches them. */
+const moments = ['checkNode', 'installFiles', 'replaceContainer', 'awaitHealthy', 'restartMember'];
 
 interface Kill {
   readonly activity: string;
@@ -33,7 +34,7 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     const kills = await withTemporal((client) => killAtEachMoment(client, applied));
     printMeasurement('bootstrap with five kills of the worker', seconds(performance.now() - begun));
     printMeasurement('killed in the middle of', kills.map(({ activity, sets }) => `${activity} (${sets})`).join(', '));
-    expect(kills).toHaveLength(moments);
+    expect(kills.map(({ activity }) => activity)).toEqual(moments);
     // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
     expect(onlyOnce(await creations.end()), 'containers that were made more than once').toEqual([]);
@@ -44,28 +45,22 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
   }, 1_200_000);
 });
 
-/**
- * Kills the worker whenever it runs a type of activity that no earlier kill has interrupted, and starts a new worker. Returns when the
- * apply has finished.
- */
+/** Kills the worker once during each activity in `moments`, and starts a new worker. Returns when the apply has finished. */
 async function killAtEachMoment(client: Client, applied: Promise<OperationReport>): Promise<Kill[]> {
   const kills: Kill[] = [];
   const over = new AbortController();
   void applied.catch(() => undefined).then(() => over.abort());
-  while (!over.signal.aborted && kills.length < moments) {
-    const fresh = (await runningActivities(client)).find((name) => kills.every(({ activity }) => activity !== name));
-    if (fresh === undefined) {
-      await sleep(5);
-      continue;
-    }
+  for (const activity of moments) {
     const [pid = 0] = await lab.startWorkers();
+    while (!over.signal.aborted && !(await runningActivities(client, pid)).includes(activity)) await sleep(20);
+    if (over.signal.aborted) break;
     process.kill(pid, 'SIGKILL');
     // Temporal has not noticed the kill yet, so the activities it lists as started are the ones that were interrupted.
-    const dyingIn = await runningActivities(client);
-    kills.push({ activity: fresh, sets: dyingIn.filter((name) => name === 'installFiles').length });
+    const dyingIn = await runningActivities(client, pid);
+    kills.push({ activity, sets: dyingIn.filter((name) => name === 'installFiles').length });
     await lab.endWorkers('kill');
-    await lab.startWorkers();
   }
+  await lab.startWorkers();
   await applied;
   return kills;
 }
